@@ -26,7 +26,7 @@ const bucket = 'bench';
 /** Longer than the interval of the ledger. */
 const quietMs = 1_500;
 const cleanupTimeoutMs = 60_000;
-const removedAtTheEnd = /\/(tasks|opened|files)\//;
+const removedAtTheEnd = /\/(tasks|opened|files|claims)\//;
 
 /** One Spark application with all committers on its class path, a daemon and the sink. */
 export class Application {

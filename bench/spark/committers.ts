@@ -54,6 +54,7 @@ function fileOutputCommitter(version: string, why: string): Committer {
 const uploaded: StepConf = { 'commitbridge.inline-limit': '0' };
 /** The daemon's limit is as high. */
 const inline: StepConf = { 'commitbridge.inline-limit': '1m' };
+const withTheDriver: StepConf = { 'commitbridge.task-records': 'driver' };
 
 /** By the names that `--committers` takes, which are those of the result. */
 export const committers: Readonly<Record<string, Committer>> = {
@@ -84,6 +85,16 @@ export const committers: Readonly<Record<string, Committer>> = {
   commitbridge_inline: {
     settings: { ...bindings.protocol, ...inline },
     why: 'BridgeCommitProtocol, files up to 1 MiB inline.',
+    ours: true,
+  },
+  commitbridge_driver: {
+    settings: { ...bindings.protocol, ...uploaded, ...withTheDriver },
+    why: 'BridgeCommitProtocol, every file uploaded, task records with the driver.',
+    ours: true,
+  },
+  commitbridge_driver_inline: {
+    settings: { ...bindings.protocol, ...inline, ...withTheDriver },
+    why: 'BridgeCommitProtocol, files up to 1 MiB inline, task records with the driver.',
     ours: true,
   },
 };

@@ -1,4 +1,5 @@
 import {
+  taskRecordKey,
   isOfTrial,
   type Observer,
   type ObservedRequest,
@@ -127,7 +128,7 @@ async function write(stack: Stack, stopped: AbortSignal) {
     return Promise.race([event, ended]);
   };
 
-  await orJobEnds(observer.seen({ kind: 'put', key: /\/tasks\// }));
+  await orJobEnds(observer.seen({ kind: 'put', key: taskRecordKey }));
   const sights = [await look('first task committed, others write')];
   await orJobEnds(gates.firstCompletion);
   const before = await look('all tasks committed, the job not');

@@ -4,6 +4,7 @@ import type { Metrics } from '../ports/metrics.js';
 import { Background } from './support/background.js';
 import type { AppContext, AppOptions, TryOutput } from './context.js';
 import { abortUploadsOfEndedJob } from './cleanup/ended-job-uploads.js';
+import { clearLateGroups } from './cleanup/late-groups.js';
 import { JobAdmin } from './operator/job-admin.js';
 import { JobDirectory } from './records/job-directory.js';
 import type { Job } from './records/job.js';
@@ -12,6 +13,7 @@ import { Pace } from './support/pace.js';
 import { RunningCommits } from './support/running-commits.js';
 import { SingleFlight } from './support/single-flight.js';
 import { Ledger } from './records/ledger.js';
+import { RecordGroups, type WrittenGroup } from './records/record-groups.js';
 import { Roots, type Root } from './records/roots.js';
 import { WrittenRecords } from './records/written-records.js';
 import { settleAnswered } from './task/settle-record.js';
@@ -37,6 +39,13 @@ export class CommitterApp {
     const { clock, random, logger, metrics, options } = dependencies;
     const roots = new Roots(dependencies.roots);
     const background = new Background(logger);
+    const written = new WrittenRecords(options.heldBytes / 2);
+    const lateGroups = new LateLooks<WrittenGroup>(
+      clock,
+      background,
+      2 * options.ledgerIntervalMs,
+      (...answered) => clearLateGroups(this.context, ...answered),
+    );
     this.context = {
       roots,
       clock,
@@ -48,7 +57,11 @@ export class CommitterApp {
       ledger: new Ledger(clock, random, logger, options.ledgerIntervalMs, (...job) =>
         abortUploadsOfEndedJob(this.context, ...job),
       ),
-      written: new WrittenRecords(options.heldBytes / 2),
+      written,
+      groups: new RecordGroups(clock, random, (job, group) => {
+        written.addGroup(job, group);
+        lateGroups.add(job, group);
+      }),
       lateLooks: new LateLooks(clock, background, options.ledgerIntervalMs, (...answered) =>
         settleAnswered(this.context, ...answered),
       ),

@@ -1,10 +1,12 @@
 import { isCommitterError, type CommitterError } from '../core/errors.js';
 import { isoTime } from '../core/iso-time.js';
+import type { PendingSet } from '../core/records/attempt-record.js';
 import type { StoreUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { CallOptions } from '../ports/object-store.js';
+import type { RecordGroups } from './records/record-groups.js';
 import type { Background } from './support/background.js';
 import type { JobDirectory } from './records/job-directory.js';
 import type { Pace } from './support/pace.js';
@@ -26,7 +28,8 @@ export interface AppContext {
   readonly jobs: JobDirectory;
   readonly ledger: Ledger;
   readonly written: WrittenRecords;
-  readonly lateLooks: LateLooks;
+  readonly groups: RecordGroups;
+  readonly lateLooks: LateLooks<PendingSet>;
   readonly background: Background;
   /** For requests of which one call sends many. */
   readonly pace: Pace;

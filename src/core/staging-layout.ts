@@ -80,6 +80,11 @@ export class JobLayout {
     return `${this.ledger}${start}-${String(sequence).padStart(8, '0')}`;
   }
 
+  /** Its name says how many task records it holds, so that a listing tells how far a job is. */
+  recordGroup(start: string, sequence: number, records: number): string {
+    return `${this.ledgerSegment(start, sequence)}-tasks-${records}`;
+  }
+
   /** The task attempt that a key under {@link records} stands for; `undefined` for anything else. */
   parseRecordKey(key: string): { readonly task: TaskName; readonly attemptNumber: number } | undefined {
     if (!key.startsWith(this.records)) return undefined;
@@ -87,6 +92,11 @@ export class JobLayout {
     if (match === null) return undefined;
     return { task: match[1] as TaskName, attemptNumber: Number(match[2]) };
   }
+}
+
+/** How many task records the ledger segment of this key holds: none, unless it is a group. */
+export function recordsInGroup(key: string): number {
+  return Number(/\/opened\/[^/]+-tasks-([0-9]{1,7})$/.exec(key)?.[1] ?? 0);
 }
 
 /**

@@ -18,13 +18,15 @@ import type { CallContext } from './server/call-context.js';
 
 export function jobService(ctx: AppContext): JobServiceHandlers {
   return {
-    SetupJob: unary(ctx, ({ job, setupId, options, description, protocolVersion }, { principal }) => {
+    SetupJob: unary(ctx, (request, { principal }) => {
+      const { job, setupId, options, description, protocolVersion, mayGroupRecords } = request;
       const input = {
         job: decode.jobRef(job),
         setupId,
         options: decode.jobOptions(options),
         description: decode.shortText(description, 'description'),
         protocolVersion: protocolVersion === 0 ? 1 : protocolVersion,
+        mayGroupRecords,
       };
       return setupJob(ctx, input, principal);
     }),

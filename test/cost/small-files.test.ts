@@ -2,6 +2,7 @@ import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleJar } from '../../scripts/lib/bundle-jar.js';
 import { countTable, Stack } from '../../scripts/lib/stack.js';
+import { recordsInGroup } from '../../src/core/staging-layout.js';
 import { countByKind, type ObservedRequest, type RequestCounts } from '../support/observer/index.js';
 import {
   runSpark,
@@ -64,14 +65,24 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
   it.each<[name: string, perFile: RequestCounts, looks: number, conf: Record<string, string>]>([
     ['3 a file, 2 a task', uploads, 0, { [inline]: '0' }],
     ['1 a file inline, 2 a task', { put: files }, inlineLooks, {}],
-    ['1 a file inline, 1 a task with the commit protocol', { put: files }, inlineLooks, protocol],
+    [
+      '1 a file inline, 1 a task with the commit protocol',
+      { put: files },
+      inlineLooks,
+      { ...protocol, 'commitbridge.task-records': 'client' },
+    ],
+    ['3 a file, at most 1 a task in groups', uploads, 0, { ...protocol, [inline]: '0' }],
     ['3 a file, 0 a task with the driver', uploads, 0, { ...carried, [inline]: '0' }],
     ['1 a file inline, 0 a task with the driver', { put: files }, inlineLooks, carried],
   ])('Commitbridge: %s and a constant', async (name, perFile, looks, conf) => {
-    const isCarried = name.includes('with the driver');
+    const isGrouped = name.includes('in groups');
+    const isCarried = isGrouped || name.includes('with the driver');
     const isNamed = name.includes('with the commit protocol');
     const path = name.replaceAll(/[ ,]+/g, '-');
     const { requests, seconds } = await writeSmallFiles(stack, path, (step) => spark.step({ ...step, conf }));
+    const groups = requests.filter(({ key }) => recordsInGroup(key) > 0);
+    // Each record is in one PUT, which nobody reads back.
+    expect(groups.reduce((sum, { key }) => sum + recordsInGroup(key), 0)).toBe(isGrouped ? files : 0);
     const ledger = requests.filter(({ key, prefix }) => (prefix ?? key).includes('/opened/'));
     const others = requests.filter((request) => !ledger.includes(request));
     const data = countByKind(others.filter(({ who }) => who === 'data'));
@@ -99,13 +110,19 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
     for (const count of Object.values(constant.data)) expect(count).toBeGreaterThan(0);
     expect(exceeding(constant.data, constantBounds.data)).toEqual({});
     // Where no record takes uploads over, there are new ones in each second's flush.
-    const looksASecond = isNamed ? 2 : isCarried && looks === 0 ? 1 : 1 / secondsPerLookAtDecision;
+    const looksASecond = isGrouped
+      ? 3
+      : isNamed
+        ? 2
+        : isCarried && looks === 0
+          ? 1
+          : 1 / secondsPerLookAtDecision;
     const flushes = looksASecond * (seconds + 2);
     const claims = isCarried ? claimRequests : { put: 0, get: 0 };
     const get = constantBounds.staging.get + Math.ceil(flushes) + Math.ceil(looks) + claims.get;
     const put = constantBounds.staging.put + claims.put;
     expect(exceeding(constant.staging, { ...constantBounds.staging, get, put })).toEqual({});
-    expect(ledger.length).toBeLessThanOrEqual(ledgerRequestsASecond * (seconds + 2));
+    expect(ledger.length - groups.length).toBeLessThanOrEqual(ledgerRequestsASecond * (seconds + 2));
     expect(await stack.records()).toEqual([]);
     expect(await stack.reader.listUploads()).toEqual([]);
   });

@@ -42,6 +42,8 @@ export interface DriverOptions {
   readonly repeats?: boolean;
   /** Its commitJob names the attempts that it counts, and its commitTask says so. */
   readonly namesWinners?: boolean;
+  /** With `TASK_RECORDS_DRIVER`. */
+  readonly recordGroups?: true | undefined;
   /** It calls commitJob beside its tasks' calls, as no framework does: what is told OK from then on doesn't count. */
   readonly isReckless?: boolean;
 }
@@ -104,7 +106,9 @@ export class Driver {
   }
 
   setup(): Promise<unknown> {
-    const options = { ...plain, ...this.options.options };
+    const asked = { ...plain, ...this.options.options };
+    const options =
+      asked.taskRecords === 'driver' ? { ...asked, recordGroups: this.options.recordGroups } : asked;
     const input = { job: this.ref, setupId: this.setupId, options, description: '', protocolVersion: 1 };
     return this.call((ctx) => setupJob(ctx, input, principal));
   }

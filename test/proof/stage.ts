@@ -29,6 +29,8 @@ export interface Scenario {
   readonly heldBytes?: number;
   /** Half of it is the most that a driver carries of an attempt. */
   readonly maxMessageBytes?: number;
+  /** Jobs whose pendingsets the driver carries write them in groups too. */
+  readonly recordGroups?: true;
   /** Without any failure something is left that only gc ends: tombstones of late calls, or uploads as well. */
   readonly leavesToGc?: 'records' | 'uploads';
   /** After the recovery the operator has to end the job by force. */
@@ -119,7 +121,7 @@ export class Stage {
   }
 
   driver(options: DriverOptions): Driver {
-    const driver = new Driver(this.world, options);
+    const driver = new Driver(this.world, { recordGroups: this.scenario.recordGroups, ...options });
     this.drivers.push(driver);
     return driver;
   }

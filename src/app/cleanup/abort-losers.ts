@@ -16,6 +16,8 @@ import { stagedObjects, StagedStates, type StagedObject } from '../records/stage
 
 /** A record has one file. */
 const closedFilesAtOnce = 1_000;
+/** Most are one task's, and few have megabytes. */
+const claimsAtOnce = 16;
 
 /**
  * Aborts every upload of the job attempts up to `upTo` that the decision does not publish. It looks anew, in
@@ -59,7 +61,8 @@ export async function abortLosers(
     const ledger: UploadIdentity[] = [];
     await eachLimit(staged.ledgerSegments, ctx.options.recordConcurrency, async (key) => {
       try {
-        for (const upload of await job.readLedgerSegment(key)) if (!winning.has(upload)) ledger.push(upload);
+        const uploads = ctx.written.takeUploads(job, key) ?? (await job.readLedgerSegment(key));
+        for (const upload of uploads) if (!winning.has(upload)) ledger.push(upload);
         keys.add(key);
       } catch (error) {
         leaveOutUnreadable(ctx, error);
@@ -73,11 +76,15 @@ export async function abortLosers(
       await abort([], files);
       for (const record of closed) keys.add(job.closedFileKey(record));
     }
-    for (const key of staged.claims) {
+    await eachLimit(staged.claims, claimsAtOnce, async (key) => {
+      if (known.has({ key })) {
+        keys.add(key);
+        return;
+      }
       const claims = await readClaims(ctx, job, [key]);
       await abort(claims.sets, []);
       for (const name of claims.keys) keys.add(name);
-    }
+    });
   }
   return { root: upTo.root, keys, aborted };
 }

@@ -3,7 +3,7 @@ import type { Plan } from '../../core/records/plan.js';
 import { notCommitted } from '../../core/winners.js';
 import { CommitterError } from '../../core/errors.js';
 import type { AppContext } from '../context.js';
-import type { DriverPendingset } from '../records/claims.js';
+import { carriedSet, type DriverPendingset } from '../records/claims.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
 
@@ -88,7 +88,7 @@ export function refuseOtherWinners(
 ): void {
   const planned = new Set(Array.from(plan.winners, ({ digest }) => digest));
   const other = handedOver.find(
-    ({ set, claimed }) => !planned.has(set === undefined ? claimed.digest : pendingSetDigest(set)),
+    (each) => !planned.has(each.claimed?.digest ?? pendingSetDigest(carriedSet(each))),
   );
   if (other === undefined && planned.size === handedOver.length) return;
   const what = other === undefined ? 'others besides these' : `without task attempt ${other.attempt.id}`;

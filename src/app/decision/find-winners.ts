@@ -4,15 +4,17 @@ import { pendingSetDigest, type PendingSet } from '../../core/records/attempt-re
 import { unreadable } from '../../core/records/codec.js';
 import { WinnerList, type Winner } from '../../core/records/plan.js';
 import { WinnerChoice } from '../../core/winners.js';
-import { readClaimed, type DriverPendingset } from '../records/claims.js';
+import { carriedSet, readClaimed, type DriverPendingset } from '../records/claims.js';
 import { claimPendingsets } from './driver-pendingsets.js';
 import type { AppContext } from '../context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { byteCount, fileCount, outputsOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { loadRecord } from '../records/load-records.js';
+import { Limit } from '../support/limit.js';
 import { eachInOrder } from '../support/map-limit.js';
 import { Turns } from '../support/turns.js';
+import { readGroupedWinners } from './grouped-winners.js';
 import { OutputKeys } from './output-keys.js';
 import { RecordSet } from '../records/record-set.js';
 import { WinnerSets } from '../records/winner-sets.js';
@@ -62,25 +64,19 @@ export class Winners {
 export async function findWinners(
   ctx: AppContext,
   job: Job,
-  { exact, handedOver }: NamedWinners,
+  { exact, handedOver, byHand }: NamedWinners,
 ): Promise<Winners> {
-  const winners = new Winners(ctx, job);
-  const turns = new Turns(ctx.clock);
-  if (handedOver !== undefined) {
-    const claims = await claimPendingsets(ctx, job, handedOver);
-    for (const [index, each] of handedOver.entries()) {
-      const set = each.set ?? (await readClaimed(job, each.claimed));
-      winners.list.add(await turns.run(() => winners.take(set, claims[index])));
-      await winners.keys.settled();
-    }
-    return winners;
-  }
+  if (handedOver !== undefined) return claimWinners(ctx, job, handedOver);
+  if (job.record.options.recordGroups === true)
+    return claimWinners(ctx, job, await readGroupedWinners(ctx, job, exact, byHand === true));
   if (job.record.options.taskRecords === 'driver') {
     throw new CommitterError(
       'WINNER_NOT_COMMITTED',
       `job ${job.token} was set up with commitbridge.task-records=driver, and its driver has not handed the task records over: only the driver can commit it; with the driver gone, end it with \`commitbridge jobs abort ${job.token}\``,
     );
   }
+  const winners = new Winners(ctx, job);
+  const turns = new Turns(ctx.clock);
   const choice = new WinnerChoice(exact);
   const find = async (listed: readonly ListedRecord[]): Promise<Winner | undefined> => {
     for (const candidate of choice.candidates(listed)) {
@@ -98,6 +94,30 @@ export async function findWinners(
     if (winner !== undefined) winners.list.add(winner);
   });
   choice.refuseMissing();
+  return winners;
+}
+
+async function claimWinners(
+  ctx: AppContext,
+  job: Job,
+  handedOver: readonly DriverPendingset[],
+): Promise<Winners> {
+  const winners = new Winners(ctx, job);
+  const turns = new Turns(ctx.clock);
+  const claims = await claimPendingsets(ctx, job, handedOver);
+  for (const hash of new Set(claims)) winners.records.add({ key: job.layout.claim(hash) });
+  // Else the keys of many would be packed at once.
+  const oneByOne = new Limit(1);
+  const take = async ([index, each]: [number, DriverPendingset]): Promise<Winner> => {
+    const read = each.claimed === undefined ? undefined : await readClaimed(job, each.claimed);
+    return oneByOne.run(async () => {
+      await winners.keys.settled();
+      return turns.run(() => winners.take(read ?? carriedSet(each), claims[index]));
+    });
+  };
+  await eachInOrder(handedOver.entries(), ctx.options.recordConcurrency, take, (winner) => {
+    winners.list.add(winner);
+  });
   return winners;
 }
 

@@ -82,7 +82,8 @@ async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise
   const { publication, state } = await beginPublication(ctx, job, seen, named);
   const decision = await publication.run(state);
   // Not before it is published: the abortJob that follows a failure would undo it.
-  if (named.byHand === undefined) await refuseOperatorsWinners(job.decidedBy, decision, named.exact);
+  const exact = named.exact ?? named.handedOver?.map(({ attempt }) => attempt);
+  if (named.byHand === undefined) await refuseOperatorsWinners(job.decidedBy, decision, exact);
   return decision;
 }
 
@@ -100,7 +101,7 @@ async function beginPublication(
   const state = decided?.state ?? seen;
 
   // Whoever ended the job may have looked for claims before this call's were there.
-  const isLate = named.handedOver !== undefined && decided !== undefined;
+  const isLate = job.record.options.taskRecords === 'driver' && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
   await refuseOthersPendingsets(deciding, state, named, decided);
   return { publication: new Publication(ctx, job, decided), state };
@@ -135,6 +136,8 @@ async function refuseOthersPendingsets(
   decided: Decided | undefined,
 ): Promise<void> {
   if (handedOver === undefined || decided?.planned !== undefined) return;
+  // An operator's is finished before it is refused.
+  if ('decision' in state && state.decision.byHand === true) return;
   const plan = await readPublishedPlan(deciding, state);
   if (plan !== undefined) refuseOtherWinners(deciding, plan, handedOver);
 }

@@ -7,8 +7,8 @@ import { decodeClaimedPendingset } from '../../core/records/claimed-pendingset.j
 import { refuseTwoOfOneTask } from '../../core/winners.js';
 import { commitSetUpJob, type CommitJobResult } from './commit-job.js';
 import type { AppContext } from '../context.js';
-import { InlineBudget } from './inline-budget.js';
 import type { DriverPendingset } from '../records/claims.js';
+import { heldBytesOf } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 
@@ -18,7 +18,7 @@ const maxPendingsets = 1_000_000;
 export class CommitWithPendingsets {
   readonly #handedOver: DriverPendingset[] = [];
   readonly #byTask = new Map<TaskName, TaskAttempt>();
-  readonly #budget = new InlineBudget();
+  #heldBytes = 0;
 
   private constructor(
     private readonly ctx: AppContext,
@@ -75,7 +75,9 @@ export class CommitWithPendingsets {
       const set = decodeAttemptRecord(record, 'of a driver');
       if (set.kind !== 'pendingset' || set.token !== token)
         throw new CommitterError('FORGED_HANDLE', `a pendingset is not of job ${token}`);
-      return { attempt: set.attempt, record, set: this.#budget.take(set) };
+      this.#heldBytes += heldBytesOf(set);
+      const isHeld = this.#heldBytes <= this.ctx.options.heldBytes;
+      return { attempt: set.attempt, record, set: isHeld ? set : undefined };
     }
     const name = openCarried(hmacKey, 'claimed-pendingset', sealed);
     if (name === undefined) {

@@ -22,6 +22,7 @@ export interface SetupJobInput {
   readonly options: JobOptions;
   readonly description: string;
   readonly protocolVersion: number;
+  readonly mayGroupRecords?: boolean | undefined;
 }
 
 export async function setupJob(
@@ -66,7 +67,7 @@ export async function setupJob(
     setupId,
     fingerprint: setupFingerprint(destination, input.options, input.description),
     principal,
-    options: input.options,
+    options: optionsOf(input, jobAttempt),
     hmacKey: Buffer.from(ctx.random.bytes(32)).toString('base64'),
     adopts,
     description: input.description,
@@ -88,6 +89,12 @@ export async function setupJob(
     replay: created.status === 'exists',
   });
   return { token };
+}
+
+/** A daemon that knows no groups finds a job with its records at the driver, and serves it so. */
+function optionsOf({ options, mayGroupRecords }: SetupJobInput, jobAttempt: number): JobOptions {
+  const isGrouped = mayGroupRecords === true && options.taskRecords === undefined && jobAttempt === 0;
+  return isGrouped ? { ...options, taskRecords: 'driver', recordGroups: true } : options;
 }
 
 function fileAt(destination: string): CommitterError {

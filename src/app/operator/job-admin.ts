@@ -2,7 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { parseToken, type JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import { parseTokens } from '../../core/staging-layout.js';
+import { parseTokens, recordsInGroup } from '../../core/staging-layout.js';
 import type { AppContext } from '../context.js';
 import { abortUpTo } from '../job/abort-job.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
@@ -68,7 +68,12 @@ export class JobAdmin {
     const staged = await listState(attempt, () => {
       records++;
     });
-    for (const each of staged) records += each.records.length;
+    const isGrouped = record?.options.recordGroups === true;
+    for (const each of staged) {
+      // Until the commit a claim is the record of one large attempt.
+      records += each.records.length + (isGrouped && state.state === 'undecided' ? each.claims.length : 0);
+      for (const key of each.ledgerSegments) records += recordsInGroup(key);
+    }
     const count = (names: (each: StagedState) => readonly string[]): number =>
       staged.reduce((sum, each) => sum + names(each).length, 0);
     return {

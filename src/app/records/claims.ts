@@ -1,5 +1,5 @@
 import type { TaskAttempt } from '../../core/ids.js';
-import { pendingSetDigest, type PendingSet } from '../../core/records/attempt-record.js';
+import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/records/attempt-record.js';
 import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { unreadable } from '../../core/records/codec.js';
 import { notCommitted } from '../../core/winners.js';
@@ -9,15 +9,20 @@ import { withoutContent } from './files-of.js';
 import type { JobAttempt } from './job-attempt.js';
 
 /** What CommitTask returned for an attempt, and the driver handed over with CommitJob. */
-export type DriverPendingset = {
+export interface DriverPendingset {
   readonly attempt: TaskAttempt;
   /** The encoded record that the driver carried. */
   readonly record: Uint8Array;
-} & (
-  | { readonly set: PendingSet; readonly claimed?: undefined }
-  /** Too large to be carried. */
-  | { readonly set?: undefined; readonly claimed: ClaimedPendingset }
-);
+  /** The same decoded, as far as memory has room. */
+  readonly set?: PendingSet | undefined;
+  /** What the record says instead, of one that was too large to be carried. */
+  readonly claimed?: ClaimedPendingset | undefined;
+}
+
+/** Of one that isn't `claimed`. */
+export function carriedSet({ set, record }: DriverPendingset): PendingSet {
+  return set ?? decodePendingSet(record, 'of a driver');
+}
 
 /** @throws CommitterError WINNER_NOT_COMMITTED where it is gone, as after the end of the job. */
 export async function readClaimed(

@@ -12,7 +12,13 @@ import { decodeClosedFile, encodeClosedFile, type ClosedFileRecord } from '../..
 import { unreadable } from '../../core/records/codec.js';
 import { decodeDecision, encodeDecision, type Decision } from '../../core/records/decision.js';
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from '../../core/records/job-record.js';
-import { decodeLedgerSegment, encodeLedgerSegment } from '../../core/records/ledger-segment.js';
+import {
+  decodeLedgerSegment,
+  decodeRecordGroup,
+  encodeLedgerSegment,
+  encodeRecordGroup,
+  type RecordGroup,
+} from '../../core/records/ledger-segment.js';
 import { decodeOutcome, encodeOutcome, type Outcome } from '../../core/records/outcome.js';
 import { decodePlan, encodePlan, type Plan } from '../../core/records/plan.js';
 import { isBeingWritten, JobLayout } from '../../core/staging-layout.js';
@@ -225,6 +231,17 @@ export class JobAttempt {
 
   async readLedgerSegment(key: string): Promise<readonly UploadIdentity[]> {
     return (await this.#records.read(key, decodeLedgerSegment))?.value ?? [];
+  }
+
+  /** @returns its key. */
+  async writeRecordGroup(start: string, sequence: number, group: RecordGroup): Promise<string> {
+    const key = this.layout.recordGroup(start, sequence, group.pendingsets.length);
+    await this.root.store.put({ bucket: this.bucket, key }, encodeRecordGroup(group), {});
+    return key;
+  }
+
+  async readRecordGroup(key: string): Promise<RecordGroup | undefined> {
+    return (await this.#records.read(key, decodeRecordGroup))?.value;
   }
 
   async *#list(prefix: string): AsyncGenerator<ListedObject> {

@@ -1,19 +1,25 @@
 import { TextSet } from '../../core/text-set.js';
 
+interface Version {
+  readonly key: string;
+  /** None of what is named by its content. */
+  readonly etag?: string;
+}
+
 /** Records as they were read, by key and ETag. */
 export class RecordSet {
   readonly #names = new TextSet();
 
-  add(record: { readonly key: string; readonly etag: string }): void {
+  add(record: Version): void {
     this.#names.add(nameOf(record));
   }
 
-  has(record: { readonly key: string; readonly etag: string }): boolean {
+  has(record: Version): boolean {
     return this.#names.has(nameOf(record));
   }
 }
 
-function nameOf({ key, etag }: { readonly key: string; readonly etag: string }): string {
+function nameOf({ key, etag = '' }: Version): string {
   return `${key} ${unquoted(etag)}`;
 }
 

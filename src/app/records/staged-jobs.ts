@@ -1,5 +1,5 @@
 import { isToken, type JobToken } from '../../core/ids.js';
-import { probePrefix, tokenPrefix } from '../../core/staging-layout.js';
+import { probePrefix, recordsInGroup, tokenPrefix } from '../../core/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import type { JobAttempt } from './job-attempt.js';
@@ -13,7 +13,7 @@ export interface StagedJob {
   readonly newestMs: number;
   /** There are task records or ledger segments. */
   readonly hasRecords: boolean;
-  /** Of task attempts. */
+  /** Of task attempts; until the commit a claim is the record of one. */
   readonly taskRecords: number;
   /** ETags of what settles where the job stands, by names such as `0/decision.json`. */
   readonly facts: ReadonlyMap<string, string>;
@@ -46,7 +46,8 @@ export async function* stagedJobs(
     current.jobAttempts.add(Number(number));
     current.newestMs = Math.max(current.newestMs, object.lastModifiedMs);
     current.hasRecords ||= rest.length > 1;
-    if (rest.length > 1 && rest[0] === 'tasks') current.taskRecords++;
+    if (rest.length > 1 && (rest[0] === 'tasks' || rest[0] === 'claims')) current.taskRecords++;
+    current.taskRecords += recordsInGroup(object.key);
     if (rest.length === 1 && factNames.has(rest[0])) current.facts.set(`${number}/${rest[0]}`, object.etag);
   }
   if (current !== undefined) yield stagedJob(current);

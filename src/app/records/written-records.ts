@@ -1,12 +1,13 @@
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import { heldBytesOf } from './files-of.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
+import type { WrittenGroup } from './record-groups.js';
 import { sameEtag } from './record-set.js';
 
 interface Written {
-  readonly set: PendingSet;
-  readonly etag: string;
-  readonly bytes: number;
+  readonly sets: readonly PendingSet[];
+  /** Of what may be overwritten. */
+  readonly etag?: string;
 }
 
 /**
@@ -16,29 +17,42 @@ interface Written {
  */
 export class WrittenRecords {
   /** Oldest first. */
-  readonly #held = new Map<string, Written>();
+  readonly #held = new Map<string, Written & { readonly bytes: number }>();
   #bytes = 0;
 
   constructor(private readonly maxBytes: number) {}
 
   add(job: JobAttempt, set: PendingSet, etag: string): void {
     const { task, number } = set.attempt;
-    const name = nameOf(job, job.layout.record(task, number));
-    this.#remove(name);
-    const bytes = heldBytesOf(set);
-    if (bytes > this.maxBytes || etag === '') return;
-    for (const oldest of this.#held.keys()) {
-      if (this.#bytes + bytes <= this.maxBytes) break;
-      this.#remove(oldest);
-    }
-    this.#held.set(name, { set, etag, bytes });
-    this.#bytes += bytes;
+    this.#hold(nameOf(job, job.layout.record(task, number)), { sets: [set], etag });
   }
 
   /** Gives it away; `undefined` where it isn't known, or another record is there by now. */
   take(job: JobAttempt, { key, etag }: ListedRecord): PendingSet | undefined {
     const written = this.#remove(nameOf(job, key));
-    return written !== undefined && sameEtag(etag, written.etag) ? written.set : undefined;
+    return sameEtag(written?.etag, etag) ? written?.sets[0] : undefined;
+  }
+
+  /** Only its uploads will be asked for. */
+  addGroup(job: JobAttempt, { key, sets }: WrittenGroup): void {
+    this.#hold(nameOf(job, key), { sets: sets.map((set) => ({ ...set, inline: [] })) });
+  }
+
+  /** Gives away the uploads that a group names, which never changes; `undefined` where it isn't known. */
+  takeUploads(job: JobAttempt, key: string): PendingSet['files'] | undefined {
+    return this.#remove(nameOf(job, key))?.sets.flatMap(({ files }) => files);
+  }
+
+  #hold(name: string, written: Written): void {
+    this.#remove(name);
+    const bytes = written.sets.reduce((sum, set) => sum + heldBytesOf(set), 0);
+    if (bytes > this.maxBytes || written.etag === '') return;
+    for (const oldest of this.#held.keys()) {
+      if (this.#bytes + bytes <= this.maxBytes) break;
+      this.#remove(oldest);
+    }
+    this.#held.set(name, { ...written, bytes });
+    this.#bytes += bytes;
   }
 
   #remove(name: string): Written | undefined {

@@ -38,6 +38,8 @@ export async function abortFile(
 
 /** What is known of what the attempt has committed: with `TASK_RECORDS_DRIVER` nothing before the driver's call. */
 async function committedBy(ctx: AppContext, job: Job, attempt: TaskAttempt): Promise<readonly PendingSet[]> {
+  // Any group may have it: to read all for each file that is given up would cost by the square of the tasks.
+  if (job.record.options.recordGroups === true) return [];
   if (job.record.options.taskRecords === 'driver') {
     const keys: string[] = [];
     for await (const { key } of job.listClaims()) keys.push(key);

@@ -6,7 +6,6 @@ import { signHandle } from '../../core/handle.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { refuseDuplicateKeys } from '../../core/key-clash.js';
 import {
-  pendingSetDigest,
   uriOf,
   type AttemptRecord,
   type InlineFile,
@@ -20,13 +19,12 @@ import { readClosedFilesOf } from '../records/closed-files.js';
 import { byteCount, fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
-import { refuseUsedToken } from '../records/refuse-used-token.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseClosedFile, type UploadedFileRef } from '../requests/closed-file-ref.js';
 import { checkContentType, parseFileUri } from '../requests/file-ref.js';
 import { inlineLimits } from '../requests/inline-limits.js';
 import { reportResult } from '../support/report-result.js';
-import { sealForDriver } from './seal-for-driver.js';
+import { handToDriver } from './hand-to-driver.js';
 import { settleRecord } from './settle-record.js';
 
 /** A closed file: its upload, or its bytes. */
@@ -119,7 +117,9 @@ export class TaskCommit {
       files: this.#files.sort((a, b) => compareUtf8(uploadName(a), uploadName(b))),
       inline: this.#inline.sort((a, b) => compareUtf8(uriOf(a), uriOf(b))),
     };
-    if (this.job.record.options.taskRecords === 'driver') return this.#handOver(set);
+    const sums = { files: fileCount(set), bytes: byteCount(set) };
+    if (this.job.record.options.taskRecords === 'driver')
+      return { ...sums, pendingset: await handToDriver(this.ctx, this.job, set) };
     const created = await this.job.createRecord(set);
     if (created.status === 'exists') refuseOtherRecord(created.value, this.attempt);
     this.ctx.ledger.remove(this.job, this.#files);
@@ -127,21 +127,7 @@ export class TaskCommit {
     // After the record, so that a decision that did not see it is seen.
     if (this.winnersAreNamed) this.ctx.lateLooks.add(this.job, set);
     else await settleRecord(this.ctx, this.job, set);
-    return { files: fileCount(set), bytes: byteCount(set) };
-  }
-
-  /**
-   * Asks the store for nothing, unless the pendingset is too large: the claim that the commit makes of it takes the record's
-   * place. The ledger keeps the uploads, for whoever ends the job without one.
-   */
-  async #handOver(set: PendingSet): Promise<CommitTaskResult> {
-    const { ctx, job } = this;
-    if (ctx.ledger.hasEnded(job)) refuseUsedToken(job.token, await job.readState());
-    const digest = pendingSetDigest(set);
-    const pendingset = await sealForDriver(ctx, job, set, digest);
-    ctx.ledger.handOver(job, set.files, digest);
-    if (set.files.length === 0) await ctx.ledger.signOfLife(job);
-    return { files: fileCount(set), bytes: byteCount(set), pendingset };
+    return sums;
   }
 
   /** What UploadService.CloseFile recorded for this attempt; a file may have been handed over besides. */

@@ -132,6 +132,10 @@ export function decodeAttemptRecord(body: Uint8Array, where: string): AttemptRec
       };
 }
 
+export function decodePendingSet(body: Uint8Array, where: string): PendingSet {
+  return pendingSetOf(decodeJson(pendingSetSchema, body, where));
+}
+
 /** The pendingset that a record holds, whichever form it has. */
 export function pendingSetIn(record: AttemptRecord): PendingSet | undefined {
   return record.kind === 'pendingset' ? record : record.replaced;

@@ -21,6 +21,8 @@ export interface JobOptions {
    * returns the pendingset, and the driver hands all of them over at the commit.
    */
   readonly taskRecords?: (typeof taskRecordKeepers)[number] | undefined;
+  /** With `driver`: commitTask writes the pendingset too, in one object with those that come at the same time. */
+  readonly recordGroups?: true | undefined;
 }
 
 /** job.json: written once by SetupJob, after every lower job attempt is settled. */
@@ -60,6 +62,7 @@ const schema = z.object({
     allowOtherLocations: z.boolean(),
     successMarker: z.boolean(),
     taskRecords: z.enum(taskRecordKeepers).optional(),
+    recordGroups: z.literal(true).optional(),
   }),
   hmacKey: z.string(),
   adopts: z.int().nonnegative().optional(),

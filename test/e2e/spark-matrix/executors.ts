@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { taskRecordKey } from '../../support/observer/index.js';
 import type { StepConf, WriteStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
 import { bindings, both, uploaded, uploads, type Binding } from './bindings.js';
@@ -48,7 +49,7 @@ export function executors(stage: () => Stage): void {
   it.each(both)('%s: the executors are killed in commitTask: each row once', async (binding) => {
     const directory = `${binding}/killed-in-commit`;
     const spark = stage().spark;
-    const gate = new Gate(stage().observer, { kind: 'put', key: /\/tasks\// });
+    const gate = new Gate(stage().observer, { kind: 'put', key: taskRecordKey });
     const written = stage().run({ ...write, path: uri(directory), conf: uploads[binding] });
     await Promise.race([gate.reached, written]);
     const pids = await spark.executorPids();
@@ -68,7 +69,7 @@ export function executors(stage: () => Stage): void {
     await stage().run({ ...write, path: uri(directory), conf });
 
     await expectWhole(directory);
-    expect(stage().observer.select({ kind: 'put', key: /\/tasks\// }, since).length).toBeGreaterThan(2);
+    expect(stage().observer.select({ kind: 'put', key: taskRecordKey }, since).length).toBeGreaterThan(2);
   });
 
   it.each(both)('%s: an executor is decommissioned while it writes: each row once', async (binding) => {

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { errorBody, type RequestMatch } from '../../support/observer/index.js';
+import { taskRecordKey, errorBody, type RequestMatch } from '../../support/observer/index.js';
 import { bindings, uploads } from './bindings.js';
 import { Gate } from '../spark/gate.js';
 import { Looks } from './looks.js';
@@ -106,15 +106,17 @@ export function overwrites(stage: () => Stage): void {
   const put = (fact: string): RequestMatch => ({ kind: 'put', key: new RegExp(`/${token}[^/]*/.*${fact}`) });
   /** Before them Spark itself lists the destination. */
   const afterRecords = ({ seq }: { seq: number }): boolean =>
-    stage().observer.select({ ...put('/tasks/'), where: (record) => record.seq < seq }, failingSince)
-      .length >= 2;
+    stage().observer.select(
+      { ...put(taskRecordKey.source), where: (record) => record.seq < seq },
+      failingSince,
+    ).length >= 2;
   let failingSince = 0;
   it.each<[point: string, refused: RequestMatch | undefined]>([
     ['a row throws', undefined],
     ['setupJob is refused', put('job\\.json$')],
     ['uploads are refused', { kind: 'initiate' }],
     ['parts are refused', { kind: 'part' }],
-    ['commitTask is refused', put('/tasks/')],
+    ['commitTask is refused', put(taskRecordKey.source)],
     ['the listing for the plan is refused', { kind: 'list', key: /^failing\//, where: afterRecords }],
     ['the plan is refused', put('plan-')],
     ['the decision is refused', put('decision\\.json$')],

@@ -1,5 +1,6 @@
+import { basename, dirname } from 'node:path/posix';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ObservedRequest } from '../../support/observer/index.js';
+import { taskRecordKey, type ObservedRequest } from '../../support/observer/index.js';
 import { StandaloneCluster, type SparkFormat } from '../../support/spark/index.js';
 import { both, uploads, type Binding } from './bindings.js';
 import { Stage, uri } from './stage.js';
@@ -71,11 +72,11 @@ describe.each(fewVersions())('speculation in stock Spark %s', (_name, version) =
     );
     // One record a task: that of the second attempt, while the first one hangs.
     const records = stage.observer.on(
-      { kind: 'put', key: /\/tasks\// },
+      { kind: 'put', key: taskRecordKey },
       {
-        after: ({ key }: ObservedRequest) => {
-          const number = /\/tasks\/[a-z]-(\d+)\//.exec(key)?.[1];
-          if (number !== undefined) gateOf(`part-${number.slice(-5)}`).resolve();
+        after: async ({ key }: ObservedRequest) => {
+          const record = await stage.text(dirname(key), basename(key));
+          for (const [task] of record.matchAll(/part-\d{5}/g)) gateOf(task).resolve();
           return undefined;
         },
       },

@@ -100,9 +100,9 @@ export const carriedMutations: readonly Mutation[] = [
     name: 'the ledger forgets what was handed over',
     edits: [
       edit(
-        'app/task/commit-task.ts',
-        'ctx.ledger.handOver(job, set.files, digest);',
-        'ctx.ledger.remove(job, set.files);',
+        'app/task/hand-to-driver.ts',
+        'ctx.ledger.handOver(job, files, digest);',
+        'ctx.ledger.remove(job, files);',
       ),
     ],
     tryFirst: ['carried, the driver dies before the commit', 'carried, job aborted'],
@@ -127,7 +127,7 @@ export const carriedMutations: readonly Mutation[] = [
         'void [readClaims, key];\n      const claims = { keys: [], sets: [] };',
       ),
     ],
-    tryFirst: ['carried'],
+    tryFirst: ['carried, an aborted attempt is handed over'],
   },
   {
     name: 'a task that its driver kept had nothing to commit',
@@ -150,5 +150,37 @@ export const carriedMutations: readonly Mutation[] = [
       ),
     ],
     tryFirst: ['carried, other pendingsets'],
+  },
+  {
+    name: 'commitTask answers before its group is written',
+    edits: [
+      edit(
+        'app/task/hand-to-driver.ts',
+        'await ctx.groups.write(job, set, record);',
+        'ctx.groups.write(job, set, record).catch(() => undefined);',
+      ),
+    ],
+    tryFirst: ['grouped, the driver dies before the commit'],
+  },
+  {
+    name: 'an operator takes aborted attempts from groups',
+    edits: [
+      edit(
+        'app/decision/grouped-winners.ts',
+        'if (buried.has(job.layout.record(task, number))) continue;',
+        'void buried;',
+      ),
+    ],
+    tryFirst: ['grouped, the driver dies before the commit'],
+  },
+  {
+    name: 'nobody looks at groups that came late',
+    edits: [edit('app/app.ts', 'lateGroups.add(job, group);', 'void lateGroups;')],
+    tryFirst: ['grouped, zombie after the end'],
+  },
+  {
+    name: 'the look at late groups aborts winners',
+    edits: [edit('app/cleanup/late-groups.ts', 'sets.filter(isLoser)', 'sets')],
+    tryFirst: ['grouped, tasks at once'],
   },
 ];

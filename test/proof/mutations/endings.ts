@@ -137,7 +137,7 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'no look at the decision after a commitTask that was answered before',
-    edits: [edit('app/records/late-looks.ts', 'await this.settle(job, sets);', '')],
+    edits: [edit('app/records/late-looks.ts', 'await this.settle(job, answered);', '')],
     tryFirst: ['zombie after the end, winners are named'],
   },
   {
@@ -145,8 +145,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/records/written-records.ts',
-        'written !== undefined && sameEtag(etag, written.etag) ? written.set',
-        "written !== undefined && etag !== '' ? written.set",
+        'sameEtag(written?.etag, etag) ?',
+        "etag !== '' ?",
       ),
     ],
     tryFirst: ['abort of the later of two committed attempts'],
@@ -279,7 +279,7 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/job/commit-job.ts',
-        'if (named.byHand === undefined) await refuseOperatorsWinners(job.decidedBy, decision, named.exact);',
+        'if (named.byHand === undefined) await refuseOperatorsWinners(job.decidedBy, decision, exact);',
         'void refuseOperatorsWinners;',
       ),
     ],

@@ -1,4 +1,5 @@
 import type { Scenario, Stage } from '../stage.js';
+import { options } from './carried-support.js';
 
 /** `jobs commit` of a job that is not decided: the operator knows nothing of tasks that had not committed. */
 
@@ -40,14 +41,17 @@ export const byHandScenarios: readonly Scenario[] = [
       await Promise.all([stage.operate('job', 'commit'), rerun(stage)]);
     },
   },
-  ...([true, false] as const).map((isExact): Scenario => ({
-    name: `jobs commit beside a driver that lives${isExact ? ', exact winners' : ''}`,
+  ...([', exact winners', '', ', grouped'] as const).map((way): Scenario => ({
+    name: `jobs commit beside a driver that lives${way}`,
     about: 'a task that commits at that moment may be left out: commitJob then says so',
     isRace: true,
     isSmall: true,
     leavesToGc: 'uploads',
     async run(stage) {
-      const job = stage.driver({ token: 'job' });
+      const job = stage.driver({
+        token: 'job',
+        ...(way === ', grouped' ? { options, recordGroups: true } : {}),
+      });
       await job.setup();
       await job.runTask(0, ['part-0']);
       const late = job.attempt(1);
@@ -55,7 +59,7 @@ export const byHandScenarios: readonly Scenario[] = [
       const goOn = async (): Promise<void> => {
         // The operator has listed the records by then, and nothing is decided yet.
         await stage.untilWritten('/plan-');
-        if (await late.commit()) await job.commit(isExact ? job.committedAttempts : undefined);
+        if (await late.commit()) await job.commit(way === '' ? undefined : job.committedAttempts);
         else await job.abort();
       };
       await Promise.all([stage.operate('job', 'commit'), goOn()]);

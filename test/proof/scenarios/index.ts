@@ -9,6 +9,7 @@ import { masterScenarios } from './masters.js';
 import { oneJobScenarios } from './one-job.js';
 import { outsideScenarios } from './outside.js';
 import { raceScenarios } from './races.js';
+import { recordGroupScenarios } from './record-groups.js';
 import { restartScenarios } from './restarts.js';
 import { setupScenarios } from './setup.js';
 import { storeScenarios } from './stores.js';
@@ -20,6 +21,7 @@ const ordinary: readonly Scenario[] = [
   ...closedFileScenarios,
   ...carriedScenarios,
   ...carriedRaceScenarios,
+  ...recordGroupScenarios,
   ...raceScenarios,
   ...taskCommitScenarios,
   ...restartScenarios,
@@ -60,6 +62,13 @@ const asClaimedByTasks = [
   'carried, commitJob on two daemons',
 ];
 
+const asGrouped = [
+  'carried, job aborted',
+  'carried, zombie after the end',
+  'carried, abortTask of a winner beside commitJob',
+  'carried, then a restart',
+];
+
 function named(name: string): Scenario {
   const scenario = ordinary.find((each) => each.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
@@ -72,6 +81,12 @@ function claimedByTasks(name: string): Scenario {
   return { ...scenario, name: `${name}, claimed by tasks`, about, maxMessageBytes: 0 };
 }
 
+function grouped(name: string): Scenario {
+  const scenario = named(name);
+  const about = `${scenario.about}; commitTask writes record groups`;
+  return { ...scenario, name: name.replace('carried', 'grouped'), about, recordGroups: true };
+}
+
 function large(name: string): Scenario {
   const scenario = named(name);
   const about = `${scenario.about}; every pendingset is read again for its publication`;
@@ -82,4 +97,5 @@ export const scenarios: readonly Scenario[] = [
   ...ordinary,
   ...asLarge.map(large),
   ...asClaimedByTasks.map(claimedByTasks),
+  ...asGrouped.map(grouped),
 ];

@@ -14,3 +14,4 @@ export {
 export { StoreReader } from './store-reader.js';
 export { TableReader, type ListedObject, type ListedUpload } from './table-reader.js';
 export { settle } from './settle.js';
+export { taskRecordKey } from './observed-request.js';

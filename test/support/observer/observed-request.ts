@@ -28,3 +28,6 @@ export function countByKind(requests: Iterable<ObservedRequest>): RequestCounts 
     requestKinds.filter((kind) => counts.has(kind)).map((kind) => [kind, counts.get(kind)]),
   );
 }
+
+/** Keys of what commitTask writes: an attempt's own record, or a group of them. */
+export const taskRecordKey = /(?:\/tasks\/|\/opened\/.*-tasks-)/;

@@ -4,6 +4,7 @@ import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
 import { abortLosers } from '../../../src/app/cleanup/abort-losers.js';
+import { WrittenRecords } from '../../../src/app/records/written-records.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { UploadIdentity } from '../../../src/core/records/attempt-record.js';
 import type { ObjectRef } from '../../../src/ports/object-store.js';
@@ -39,7 +40,7 @@ async function closeFiles(count: number) {
     uploads.push(upload);
     await job.createClosedFile({ token, attempt, file: { ...upload, lengthBytes: 1, etags: ['e'] } });
   }
-  const ctx = { roots: new Roots([root]), options: { recordConcurrency: 16 } } as unknown as AppContext;
+  const ctx = { roots: new Roots([root]), written: new WrittenRecords(0), options: { recordConcurrency: 16 } } as unknown as AppContext;
   return { ctx, job, store, uploads };
 }
 

@@ -18,7 +18,12 @@ import {
 import { decodeClosedFile, encodeClosedFile } from '../../../src/core/records/closed-file.js';
 import { decodeDecision, encodeDecision } from '../../../src/core/records/decision.js';
 import { decodeJobRecord, encodeJobRecord } from '../../../src/core/records/job-record.js';
-import { decodeLedgerSegment, encodeLedgerSegment } from '../../../src/core/records/ledger-segment.js';
+import {
+  decodeLedgerSegment,
+  decodeRecordGroup,
+  encodeLedgerSegment,
+  encodeRecordGroup,
+} from '../../../src/core/records/ledger-segment.js';
 import { decodeOutcome, encodeOutcome } from '../../../src/core/records/outcome.js';
 import {
   decodePlan,
@@ -177,6 +182,16 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-record-groups.json': format(
+    { ...job, options: { ...job.options, taskRecords: 'driver', recordGroups: true } } as const,
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
+  'record-group.json': format(
+    { uploads: pendingSet.files, pendingsets: [encodeAttemptRecord(pendingSet)] },
+    encodeRecordGroup,
+    decodeRecordGroup as never,
+  ),
   'claimed-pendingset.json': format(
     { token, attempt, claim: 'c'.repeat(64), digest: pendingSetDigest(pendingSet) },
     encodeClaimedPendingset,
@@ -248,6 +263,11 @@ describe('golden files of version 1', () => {
       });
     }
   }
+
+  it('record-group.json is a ledger segment to those who know no groups', () => {
+    const uploads = decodeLedgerSegment(readFileSync(join(directory, 'record-group.json')), 'golden');
+    expect(uploads.map(({ uploadId }) => uploadId)).toEqual(pendingSet.files.map(({ uploadId }) => uploadId));
+  });
 
   it('has no file that no test reads', () => {
     expect(readdirSync(directory).sort()).toEqual(Object.keys(formats).sort());

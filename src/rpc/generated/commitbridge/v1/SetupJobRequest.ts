@@ -9,6 +9,7 @@ export interface SetupJobRequest {
   'options'?: (_commitbridge_v1_JobOptions | null);
   'description'?: (string);
   'protocolVersion'?: (number);
+  'mayGroupRecords'?: (boolean);
 }
 
 export interface SetupJobRequest__Output {
@@ -17,4 +18,5 @@ export interface SetupJobRequest__Output {
   'options': (_commitbridge_v1_JobOptions__Output | null);
   'description': (string);
   'protocolVersion': (number);
+  'mayGroupRecords': (boolean);
 }

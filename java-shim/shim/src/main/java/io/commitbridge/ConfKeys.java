@@ -131,16 +131,16 @@ public final class ConfKeys {
 
   /**
    * Who keeps the record of a committed task until commitJob. {@code client}: commitTask writes it to
-   * the store, durably. {@code driver}: Spark carries it to the driver and commitJob brings all of
-   * them, which saves three requests a task; a driver that dies before commitJob loses them, and the
-   * job can then only be aborted. Only with {@link io.commitbridge.spark.BridgeCommitProtocol}; any
-   * other write, as those of RDDs and of MapReduce, takes it for {@code client}. Default
-   * {@value #TASK_RECORDS_DEFAULT}.
+   * the store, durably. {@code grouped}: the same, in one object with those that commit at that
+   * time. {@code driver}: only Spark's driver has it, which saves the request; a driver that dies
+   * before commitJob loses them, and the job can then only be aborted. Writes that don't go by
+   * {@link io.commitbridge.spark.BridgeCommitProtocol}, as those of RDDs and of MapReduce, take each
+   * for {@code client}. Default {@value #TASK_RECORDS_DEFAULT}.
    */
   public static final String TASK_RECORDS = "commitbridge.task-records";
 
   /** Default of {@link #TASK_RECORDS}. */
-  public static final String TASK_RECORDS_DEFAULT = "client";
+  public static final String TASK_RECORDS_DEFAULT = "grouped";
 
   /**
    * Parts that a task attempt uploads at once, from 1 on, those of files that it has closed too. A part

@@ -93,6 +93,7 @@ public final class JobSetup {
         .setOptions(options)
         .setDescription(description(context, settings.user))
         .setProtocolVersion(PROTOCOL_VERSION)
+        .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"))
         .build();
     try {
       client.setupJob(request);
@@ -177,16 +178,20 @@ public final class JobSetup {
 
   /** Whether commitTask returns the attempt's record instead of writing it. */
   public static boolean isWithDriver(Configuration conf) throws IOException {
+    return taskRecords(conf).equals("driver");
+  }
+
+  private static String taskRecords(Configuration conf) throws IOException {
     String keeper = conf.getTrimmed(ConfKeys.TASK_RECORDS, ConfKeys.TASK_RECORDS_DEFAULT)
         .toLowerCase(Locale.ROOT);
     switch (keeper) {
+      case "grouped":
       case "client":
-        return false;
       case "driver":
-        return true;
+        return keeper;
       default:
         throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-            ConfKeys.TASK_RECORDS + " is '" + keeper + "': it must be client or driver");
+            ConfKeys.TASK_RECORDS + " is '" + keeper + "': it must be grouped, client or driver");
     }
   }
 

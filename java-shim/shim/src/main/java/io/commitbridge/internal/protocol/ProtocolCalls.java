@@ -8,6 +8,7 @@ import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -18,6 +19,10 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
 
 /** Spark's commit protocol without Spark: what its class needs of the daemon. */
 public final class ProtocolCalls {
+  // The last byte of a task's message says what it is: the daemon that set the job up has chosen.
+  private static final byte NAME = 0;
+  private static final byte PENDINGSET = 1;
+
   private final DaemonCommitter committer;
   /** Of the one attempt that a task's calls are for; made of the whole configuration. */
   private Path workPath;
@@ -82,19 +87,32 @@ public final class ProtocolCalls {
    * @param commits what {@link #attempt} gave for each
    */
   public void commitJob(JobContext context, List<byte[]> commits) throws IOException {
-    if (JobSetup.isWithDriver(context.getConfiguration())) {
-      committer.commitJobWithPendingsets(context, commits);
-      return;
-    }
-    List<TaskAttemptRef> winners = new ArrayList<>(commits.size());
+    List<byte[]> pendingsets = new ArrayList<>();
+    List<TaskAttemptRef> winners = new ArrayList<>();
     for (byte[] commit : commits) {
-      try {
-        winners.add(TaskAttemptRef.parseFrom(commit));
-      } catch (InvalidProtocolBufferException e) {
-        throw new CommitbridgeException("INTERNAL", "A task's commit message isn't readable", e);
+      byte[] content = Arrays.copyOf(commit, commit.length - 1);
+      if (commit[content.length] == PENDINGSET) {
+        pendingsets.add(content);
+      } else {
+        winners.add(parseName(content));
       }
     }
-    committer.commitJob(context, winners);
+    if (pendingsets.isEmpty() && !JobSetup.isWithDriver(context.getConfiguration())) {
+      committer.commitJob(context, winners);
+    } else if (winners.isEmpty()) {
+      committer.commitJobWithPendingsets(context, pendingsets);
+    } else {
+      throw new CommitbridgeException("INTERNAL",
+          "CommitTask returned no pendingset for " + winners.get(0).getAttemptId());
+    }
+  }
+
+  private static TaskAttemptRef parseName(byte[] name) throws IOException {
+    try {
+      return TaskAttemptRef.parseFrom(name);
+    } catch (InvalidProtocolBufferException e) {
+      throw new CommitbridgeException("INTERNAL", "A task's commit message isn't readable", e);
+    }
   }
 
   public void abortJob(JobContext context) throws IOException {
@@ -147,7 +165,14 @@ public final class ProtocolCalls {
    */
   public byte[] attempt(TaskAttemptContext context) {
     byte[] pendingset = committer.pendingset();
-    return pendingset.length > 0 ? pendingset : DaemonCommitter.attempt(context).toByteArray();
+    return pendingset.length > 0 ? marked(pendingset, PENDINGSET)
+        : marked(DaemonCommitter.attempt(context).toByteArray(), NAME);
+  }
+
+  private static byte[] marked(byte[] content, byte kind) {
+    byte[] message = Arrays.copyOf(content, content.length + 1);
+    message[content.length] = kind;
+    return message;
   }
 
   /** The same calls as a committer, for Spark's code that asks the driver before it commits. */

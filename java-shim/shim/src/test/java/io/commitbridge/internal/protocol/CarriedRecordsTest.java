@@ -1,7 +1,7 @@
 package io.commitbridge.internal.protocol;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +15,7 @@ import io.commitbridge.testing.Answers;
 import io.commitbridge.testing.Fixture;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
@@ -83,7 +84,6 @@ class CarriedRecordsTest extends Fixture {
     // Committed too, but Spark counts the other one.
     runTask(driver, 0, 5);
     messages.add(runTask(driver, 1, 6));
-    assertArrayEquals(pendingset(0, 4).toByteArray(), (byte[]) messages.get(0).obj());
     commit(driver, messages);
 
     SetupJobRequest setup = daemon.only(SetupJobRequest.class);
@@ -139,7 +139,30 @@ class CarriedRecordsTest extends Fixture {
   }
 
   @Test
-  void theDefaultWritesTheRecords() throws Exception {
+  void theDefaultOffersGroupsAndHandsOverWhatItGets() throws Exception {
+    conf.unset(ConfKeys.TASK_RECORDS);
+    BridgeCommitProtocol driver = setUp();
+    commit(driver, Collections.singletonList(runTask(driver, 0, 4)));
+    assertTrue(daemon.only(SetupJobRequest.class).getMayGroupRecords());
+    assertEquals(Collections.singletonList(pendingset(0, 4)), handedOver());
+  }
+
+  @Test
+  void clientOffersNoGroups() {
+    conf.set(ConfKeys.TASK_RECORDS, "client");
+    setUp();
+    assertFalse(daemon.only(SetupJobRequest.class).getMayGroupRecords());
+  }
+
+  @Test
+  void otherBindingsOfferNoGroups() throws Exception {
+    conf.unset(ConfKeys.TASK_RECORDS);
+    committer(task(0, 0)).setupJob(job());
+    assertFalse(daemon.only(SetupJobRequest.class).getMayGroupRecords());
+  }
+
+  @Test
+  void aDaemonThatKnowsNoGroupsIsToldTheWinners() throws Exception {
     conf.unset(ConfKeys.TASK_RECORDS);
     daemon.pendingsetBytes = 0;
     BridgeCommitProtocol driver = setUp();

@@ -1,0 +1,86 @@
+import type { PendingSet } from '../../core/records/attempt-record.js';
+import type { Clock, Random } from '../../ports/clock.js';
+import { filesOf } from './files-of.js';
+import type { Job } from './job.js';
+
+export interface WrittenGroup {
+  readonly key: string;
+  readonly sets: readonly PendingSet[];
+}
+
+/** Task records that wait to be written together. */
+interface Group {
+  readonly sets: PendingSet[];
+  readonly pendingsets: Uint8Array[];
+  readonly callers: ((written: Promise<void>) => void)[];
+  bytes: number;
+  readonly stopWaiting: () => void;
+}
+
+/** Of a job that has a group being written. */
+interface Queue {
+  underWay: number;
+  next?: Group | undefined;
+}
+
+/** From here on a PUT takes its time by the bytes, and a second one beside it is faster. */
+const fullBytes = 256 * 1024;
+
+/** One request that hangs must not hold up every task of the job. */
+const maxWaitMs = 250;
+
+/**
+ * Group commit of task records: one that comes while none of its job is being written goes at once, and those that come
+ * meanwhile go together when that is through. Nobody waits for company. See docs/decisions/0017.
+ */
+export class RecordGroups {
+  readonly #queues = new Map<string, Queue>();
+  #start: string | undefined;
+  #sequence = 0;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly random: Random,
+    private readonly onWritten: (job: Job, group: WrittenGroup) => void,
+  ) {}
+
+  /** Resolves when the store has `record`, which is the encoded `set`. */
+  write(job: Job, set: PendingSet, record: Uint8Array): Promise<void> {
+    const queue = this.#queues.get(job.name) ?? { underWay: 0 };
+    this.#queues.set(job.name, queue);
+    const sendNext = (): void => {
+      this.#sendNext(job, queue);
+    };
+    const group = (queue.next ??= {
+      ...{ sets: [], pendingsets: [], callers: [], bytes: 0 },
+      stopWaiting: this.clock.after(maxWaitMs, sendNext),
+    });
+    group.sets.push(set);
+    group.pendingsets.push(record);
+    group.bytes += record.length;
+    const written = new Promise<void>((resolve) => group.callers.push(resolve));
+    if (queue.underWay === 0 || group.bytes >= fullBytes) sendNext();
+    return written;
+  }
+
+  #sendNext(job: Job, queue: Queue): void {
+    const group = queue.next;
+    if (group === undefined) return;
+    queue.next = undefined;
+    group.stopWaiting();
+    queue.underWay++;
+    const written = this.#put(job, group).finally(() => {
+      queue.underWay--;
+      this.#sendNext(job, queue);
+      if (queue.underWay === 0) this.#queues.delete(job.name);
+    });
+    for (const answer of group.callers) answer(written);
+  }
+
+  async #put(job: Job, { sets, pendingsets }: Group): Promise<void> {
+    this.#start ??= Buffer.from(this.random.bytes(8)).toString('hex');
+    const uploads = [...filesOf(sets)];
+    const key = await job.writeRecordGroup(this.#start, this.#sequence++, { uploads, pendingsets });
+    this.onWritten(job, { key, sets });
+  }
+}

@@ -1,0 +1,40 @@
+import type { Scenario } from '../stage.js';
+import { inlineTask, mustBeCommitted, mustHave, options } from './carried-support.js';
+
+/** Pendingsets that the driver carries, and that commitTask has written in groups besides. */
+export const recordGroupScenarios: readonly Scenario[] = [
+  {
+    name: 'grouped, tasks at once',
+    about: 'a winner and a loser may share a group, which its daemon looks at during the publication',
+    recordGroups: true,
+    isRace: true,
+    async run(stage) {
+      const job = stage.driver({ token: 'job', options });
+      await job.setup();
+      const attempts = [job.attempt(0), job.attempt(1, 0), job.attempt(1, 1)];
+      for (const [index, attempt] of attempts.entries()) await attempt.write(`part-${index}`);
+      await Promise.all(attempts.map((attempt) => attempt.commit()));
+      await job.commit();
+    },
+    check(stage) {
+      mustBeCommitted(stage);
+      mustHave(stage, 'part-0,part-2');
+    },
+  },
+  {
+    name: 'grouped, the driver dies before the commit',
+    about: '`jobs commit` publishes every task that was told OK, and no attempt that was aborted',
+    recordGroups: true,
+    async run(stage) {
+      const job = stage.driver({ token: 'job', options });
+      await job.setup();
+      await job.runTask(0, ['part-0-a'], 0);
+      await (await job.runTask(0, ['part-0-b'], 1)).abort();
+      await inlineTask(job, 1, ['part-1']);
+      await stage.operate('job', 'commit');
+    },
+    check(stage) {
+      mustHave(stage, 'part-0-a,part-1');
+    },
+  },
+];

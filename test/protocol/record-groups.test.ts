@@ -1,0 +1,92 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import {
+  closeAllDaemons,
+  expectError,
+  startMemoryDaemon,
+  TestJob,
+  type MemoryDaemon,
+} from '../support/memory-daemon/index.js';
+
+let daemon: MemoryDaemon;
+let job: TestJob;
+beforeEach(async () => {
+  daemon = await startMemoryDaemon({ ledgerIntervalMs: 10 });
+  job = new TestJob(daemon.client, daemon.memory);
+  await job.setup({}, { mayGroupRecords: true });
+});
+afterEach(closeAllDaemons);
+
+const isGroup = (key: string) => key.includes('-tasks-');
+const several = Object.fromEntries(Array.from({ length: 8 }, (_, file) => [`file-${file}`, 'x']));
+
+async function runTask(task: number, files: Record<string, string>) {
+  const attempt = job.attempt(task);
+  for (const [name, content] of Object.entries(files)) await attempt.write(name, content);
+  return (await attempt.commit()).pendingset;
+}
+
+async function expectEnd(visible: Record<string, string>) {
+  await expect.poll(() => [job.visible(), job.openUploads(), job.recordsLeft()]).toEqual([visible, [], []]);
+}
+
+it('the commit reads neither the groups nor the claim that its daemon wrote', async () => {
+  const pendingsets = [await runTask(0, { a: '1' }), await runTask(1, { b: '2' })];
+  expect(job.staged().filter(isGroup)).toHaveLength(2);
+  daemon.faults.watch();
+  await job.handOver(...pendingsets);
+  const read = daemon.faults.calls.filter(({ op }) => op === 'get').map(({ key }) => key);
+  expect(read.filter((key) => isGroup(key) || key.includes('/claims/'))).toEqual([]);
+  await expectEnd({ a: '1', b: '2' });
+});
+
+it('an operator publishes the last attempt of each task that was not aborted, large ones too', async () => {
+  await job.runTask(0, { a: 'first' }, 0);
+  await job.runTask(0, { a: 'second' }, 1);
+  await (await job.runTask(0, { a: 'aborted' }, 2)).abort();
+  await job.runTask(9_000, several);
+  const { admin } = (await startMemoryDaemon({ memory: daemon.memory })).app;
+  expect(await admin.show(job.token)).toMatchObject({ records: 5, claims: 1 });
+  expect(await admin.commit(job.token)).toMatchObject({ tasks: 2, files: 9 });
+  await expectEnd({ a: 'second', ...several });
+});
+
+it('after an operator, a driver hears OK only where it has just those attempts', async () => {
+  const first = await runTask(0, { a: '1' });
+  await daemon.app.admin.commit(job.token);
+  await job.handOver(first);
+  await expectError(job.handOver(), 'JOB_COMMITTED', /by hand/);
+});
+
+it('the driver carries the files of an early task, and of a late one only a name', async () => {
+  expect((await runTask(0, several)).length).toBeGreaterThan(2_048);
+  expect((await runTask(9_000, several)).length).toBeLessThan(512);
+});
+
+it('CommitJob publishes the attempts that it names, and nothing where it names none', async () => {
+  const first = await job.runTask(0, { a: 'first' }, 0);
+  await job.runTask(0, { a: 'second' }, 1);
+  await expectError(job.commit(), 'WINNER_NOT_COMMITTED', /exact_winners/);
+  await expectError(job.commit([first, job.attempt(1)]), 'WINNER_NOT_COMMITTED', /no record/);
+  await job.commit([first]);
+  await expectEnd({ a: 'first' });
+});
+
+it.each(['before', 'after'] as const)(
+  'a PUT that fails %s its effect: the call is repeated',
+  async (fail) => {
+    const attempt = job.attempt(0);
+    await attempt.write('a', '1');
+    daemon.faults.watch(({ key }) => (isGroup(key) ? { fail } : undefined));
+    await expectError(attempt.commit(), 'STORE_UNAVAILABLE');
+    daemon.faults.watch();
+    await job.handOver((await attempt.commit()).pendingset);
+    await expectEnd({ a: '1' });
+  },
+);
+
+it('a later job attempt writes records that the next can recover', async () => {
+  job = job.nextAttempt();
+  await job.setup({}, { mayGroupRecords: true });
+  expect(await runTask(0, { a: '1' })).toHaveLength(0);
+  expect(job.staged()).toContain('1/tasks/m-000000/0');
+});
