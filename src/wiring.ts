@@ -217,6 +217,7 @@ function buildRoots(config: Config, stores: ReadonlyMap<string, ObjectStore>): R
       store,
       staging: { bucket: root.staging.bucket, key: root.staging.key },
       principals: root.principals,
+      dataPlane: root.dataPlane,
       listing: root.listing,
     };
   });

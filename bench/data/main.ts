@@ -6,7 +6,7 @@ import { runTool } from '../../test/support/servers/run-tool.js';
 import { s3aConf } from '../../test/support/spark/index.js';
 import { dataPlane } from '../lib/java-programs.js';
 import { options } from '../lib/options.js';
-import { cpuSeconds } from '../lib/process-usage.js';
+import { cpuSeconds, rssMb } from '../lib/process-usage.js';
 import { median, report, rounded, say } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
 import { runExecutor } from './executor.js';
@@ -160,6 +160,8 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
         .map(([key, value]) => `${key}=${value}`)
         .join(' ')}`,
     );
+  const peakMb = rssMb(daemons.http.pid, 'peak');
+  say(`peak of the daemon's resident memory, over http: ${peakMb} MB`);
   report(
     chosen.json,
     [
@@ -178,6 +180,7 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
       s3a: Object.fromEntries(
         theirs.map(([name, row]) => [name, { ...row, settings: plane(name).settings }]),
       ),
+      daemon_peak_mb: peakMb,
       s3a_cpu_s_per_gb: cpuOf('s3a'),
       s3a_https_cpu_s_per_gb: cpuOf('s3a_https'),
       direct_vs_s3a: ratio('direct'),

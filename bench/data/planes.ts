@@ -16,6 +16,7 @@ const s3a = {
 /** By their names in the result. */
 export const planes: Readonly<Record<string, Plane>> = {
   direct: ours('http', false),
+  stream: { ...ours('http', false), settings: { 'commitbridge.data-plane': 'stream' } },
   s3a: theirs('http', false),
   direct_https: ours('https', false),
   s3a_https: theirs('https', false),
@@ -28,6 +29,7 @@ export const planes: Readonly<Record<string, Plane>> = {
 /** Whose upload of the same bytes each of ours is beside. */
 export const peers: Readonly<Record<string, string>> = {
   direct: 's3a',
+  stream: 's3a',
   direct_https: 's3a_https',
   inline: 's3a_small',
   inline_https: 's3a_small_https',

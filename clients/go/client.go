@@ -2,6 +2,7 @@ package commitbridge
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -13,6 +14,7 @@ import (
 const (
 	// batchBytes is half of what every daemon takes in one message.
 	batchBytes     = 512 << 10
+	dataBytes      = 256 << 10
 	timeoutPerFile = 10 * time.Millisecond
 	// abortPatience is short: an abort that doesn't arrive costs little, since the daemon knows the uploads.
 	abortPatience = 30 * time.Second
@@ -48,6 +50,28 @@ func (c *attemptClient) commit(ctx context.Context, files []*v1.ClosedFile) (ans
 		return err
 	})
 	return answer, err
+}
+
+// uploadPart sends a part through the daemon.
+func (c *attemptClient) uploadPart(ctx context.Context, file *v1.PendingFile, number int32, body []byte) (etag string, err error) {
+	header := &v1.UploadPartHeader{Job: c.job, Attempt: c.attempt, File: file, PartNumber: number, SizeBytes: int64(len(body))}
+	err = c.connection.repeat(ctx, "UploadPart", callTimeout, func(ctx context.Context, channel grpc.ClientConnInterface) error {
+		stream, err := v1.NewUploadServiceClient(channel).UploadPart(ctx)
+		if err != nil {
+			return err
+		}
+		err = stream.Send(&v1.UploadPartRequest{Message: &v1.UploadPartRequest_Header{Header: header}})
+		for data := range slices.Chunk(body, dataBytes) {
+			if err != nil {
+				break // io.EOF, whose cause CloseAndRecv knows
+			}
+			err = stream.Send(&v1.UploadPartRequest{Message: &v1.UploadPartRequest_Data{Data: data}})
+		}
+		answer, err := stream.CloseAndRecv()
+		etag = answer.GetPart().GetEtag()
+		return err
+	})
+	return etag, err
 }
 
 // abort gives up the attempt, with the uploads that this process knows of.

@@ -243,3 +243,11 @@ func TestErrors(t *testing.T) {
 		t.Errorf("without a daemon: %v", err)
 	}
 }
+
+// TestStreamed writes below a root whose parts go through the daemon.
+func TestStreamed(t *testing.T) {
+	job := begin(t, "s3://lake/streamed/go", nil)
+	write(t, job, "large", large, nil)
+	commit(t, job)
+	expectObjects(t, "streamed/go", map[string]string{"large": large})
+}

@@ -43,6 +43,7 @@ func openUpload(ctx context.Context, client *attemptClient, uri string, options 
 	opened, err := client.uploads.OpenFile(ctx, &v1.OpenFileRequest{
 		Job: client.job, Attempt: client.attempt, Uri: uri,
 		PartsToSign: 1, ContentType: options.ContentType, PartBytes: options.PartBytes,
+		DataPlanes: []v1.DataPlane{v1.DataPlane_DATA_PLANE_DIRECT, v1.DataPlane_DATA_PLANE_STREAM},
 	})
 	if err != nil {
 		return nil, err
@@ -87,6 +88,9 @@ func (u *upload) orFirst(err error) error {
 
 // store sends a part until the store has it.
 func (u *upload) store(number int32, body []byte) (string, error) {
+	if u.pending.GetStreamed() {
+		return u.client.uploadPart(u.ctx, u.pending, number, body)
+	}
 	var waits backoffs
 	var signed *v1.SignedPart
 	for refusals := 0; ; {

@@ -79,7 +79,11 @@ export async function generateRust() {
       `${prostPlugin}@${prostPluginVersion}`,
     ];
     await run('cargo', install, { cwd: root });
-    const plugin = { local: join(tools, 'bin', prostPlugin), out: outDir, opt: 'disable_comments=.' };
+    const plugin = {
+      local: join(tools, 'bin', prostPlugin),
+      out: outDir,
+      opt: ['disable_comments=.', 'bytes=.commitbridge.v1.UploadPartRequest'],
+    };
     const template = JSON.stringify({ version: 'v2', plugins: [plugin] });
     await run(bin('buf'), ['generate', '--template', template], { cwd: root });
     const messages = readFileSync(join(outDir, 'commitbridge/v1/commitbridge.v1.rs'), 'utf8');

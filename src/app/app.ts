@@ -2,13 +2,14 @@ import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import { Background } from './support/background.js';
-import type { AppContext, AppOptions, TryOutput } from './context.js';
+import { batchLimits, type AppContext, type AppOptions, type TryOutput } from './context.js';
 import { abortUploadsOfEndedJob } from './cleanup/ended-job-uploads.js';
 import { clearLateGroups } from './cleanup/late-groups.js';
 import { JobAdmin } from './operator/job-admin.js';
 import { JobDirectory } from './records/job-directory.js';
 import type { Job } from './records/job.js';
 import { LateLooks } from './records/late-looks.js';
+import { MemoryBudget } from './support/memory-budget.js';
 import { Pace } from './support/pace.js';
 import { RunningCommits } from './support/running-commits.js';
 import { SingleFlight } from './support/single-flight.js';
@@ -67,6 +68,7 @@ export class CommitterApp {
       ),
       background,
       pace: new Pace(clock),
+      partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),
       tryOutput: dependencies.tryOutput,

@@ -9,6 +9,7 @@ import type { CallOptions } from '../ports/object-store.js';
 import type { RecordGroups } from './records/record-groups.js';
 import type { Background } from './support/background.js';
 import type { JobDirectory } from './records/job-directory.js';
+import type { MemoryBudget } from './support/memory-budget.js';
 import type { Pace } from './support/pace.js';
 import type { RunningCommits } from './support/running-commits.js';
 import type { SingleFlight } from './support/single-flight.js';
@@ -33,6 +34,8 @@ export interface AppContext {
   readonly background: Background;
   /** For requests of which one call sends many. */
   readonly pace: Pace;
+  /** For parts that go through the daemon. */
+  readonly partMemory: MemoryBudget;
   readonly singleFlight: SingleFlight;
   readonly commits: RunningCommits;
   readonly tryOutput: TryOutput | undefined;
@@ -106,6 +109,8 @@ export const batchLimits = {
   /** What a client should put into one batch. */
   maxBatchBytes: 1024 * 1024,
   maxSignedParts: 1_000,
+  /** Of a part that goes through the daemon, and of all such that it holds at a time. */
+  maxStreamedBytes: 64 * 1024 * 1024,
 } as const;
 
 /** For people who read a record; no decision is made by it. */

@@ -1,12 +1,13 @@
 import { parseUri } from '../core/uri.js';
 import type { StoreCapabilities } from '../ports/store-capabilities.js';
 import { batchLimits, protocolVersion, type AppContext } from './context.js';
+import { isDirect } from './records/roots.js';
 import { inlineLimits, type InlineLimits } from './requests/inline-limits.js';
 
 export interface ServerInfo {
   readonly version: string;
   readonly protocolVersion: { readonly min: number; readonly max: number };
-  readonly dataPlanes: readonly ('direct' | 'inline')[];
+  readonly dataPlanes: readonly ('direct' | 'inline' | 'stream')[];
   readonly limits: {
     readonly maxMessageBytes: number;
     readonly maxBatchBytes: number;
@@ -25,14 +26,14 @@ export function serverInfo(ctx: AppContext, destination: string, principal: stri
   const roots =
     destination === '' ? ctx.roots.all : [ctx.roots.resolve(parseUri(destination, 'destination'), principal)];
   const capabilities = roots.map(({ store }) => store.capabilities);
-  const isSigning = capabilities.every(({ presign }) => presign);
   const inline = inlineLimits(ctx, ...capabilities);
   return {
     version: ctx.options.version,
     protocolVersion,
     dataPlanes: [
-      ...(isSigning ? (['direct'] as const) : []),
+      ...(roots.every(isDirect) ? (['direct'] as const) : []),
       ...(inline.maxInlineBytes > 0 ? (['inline'] as const) : []),
+      'stream',
     ],
     limits: {
       maxMessageBytes: ctx.options.maxMessageBytes,

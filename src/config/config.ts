@@ -154,6 +154,7 @@ export interface RootConfig {
   readonly staging: StoreUri;
   /** None named: everybody. */
   readonly principals: readonly string[];
+  readonly dataPlane: 'direct' | 'stream';
   /** Its own, or `cleanup.listing`. */
   readonly listing: 'never' | 'exclusive';
 }

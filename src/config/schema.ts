@@ -17,7 +17,7 @@ const capabilities = section(
     dearConditionalComplete: flag(
       'Conditional Completes are so slow or so limited that only jobs in conflict mode `fail` ask for them.',
     ).optional(),
-    presign: flag('Presigned UploadPart URLs work.').optional(),
+    presign: flag('Presigned URLs work. Without them parts go through the daemon.').optional(),
     emptyParts: flag('A part of 0 bytes is taken.').optional(),
     minPart: size('1B', '5GiB', 'Least size of every part but the last.').optional(),
     maxPart: size('1MiB', '50GiB', 'Greatest size of a part.').optional(),
@@ -153,6 +153,10 @@ const root = section('A URI prefix that jobs may write below. Of nested roots th
     .array(text('A principal.'))
     .prefault([])
     .meta({ description: 'Who may use this root. Default: everybody who may call the daemon.' }),
+  dataPlane: oneOf(
+    ['direct', 'stream'],
+    '`stream`: all parts go through the daemon, for writers that cannot reach the store.',
+  ).prefault('direct'),
   listing: oneOf(
     ['never', 'exclusive'],
     'As `cleanup.listing`, for this root. Default: that one.',

@@ -123,8 +123,17 @@ function rootsOf(
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
     if (twin !== undefined)
       problems.push(`${path}.uri ("${root.uri}") is that of roots[${twin.index}] again.`);
-    const { principals, listing = values.cleanup.listing } = root;
-    roots.push({ index, uri: root.uri, location, store: root.store, staging, principals, listing });
+    const { principals, dataPlane, listing = values.cleanup.listing } = root;
+    roots.push({
+      index,
+      uri: root.uri,
+      location,
+      store: root.store,
+      staging,
+      principals,
+      dataPlane,
+      listing,
+    });
   }
   refuseRootsInStaging(roots, problems);
   refuseOtherBuckets(roots, stores, problems);

@@ -95,6 +95,12 @@ function conflictScope(value: string | number): JobOptions['conflictScope'] {
   }
 }
 
+/** Of the planes that a client offers, those that this daemon doesn't know count for nothing. */
+export function streaming(planes: readonly (string | number)[]): 'always' | 'where needed' | undefined {
+  if (!planes.includes('DATA_PLANE_STREAM')) return undefined;
+  return planes.includes('DATA_PLANE_DIRECT') ? 'where needed' : 'always';
+}
+
 function taskRecords(value: string | number): Pick<JobOptions, 'taskRecords'> {
   switch (value) {
     case 'TASK_RECORDS_UNSPECIFIED':

@@ -11,6 +11,7 @@ import { toError } from '../app/support/store-errors.js';
 import { CommitterError } from '../core/errors.js';
 import { Messages } from './messages.js';
 import { contextOf, type CallContext } from './server/call-context.js';
+import { readOneAhead } from './server/flow-control.js';
 import { countedStatusOf, statusOf } from './status.js';
 
 /** Where it is told how calls end. */
@@ -90,6 +91,7 @@ export function clientStream<Request, Response>(
   work: (messages: AsyncIterable<Request>, context: CallContext) => Promise<Response>,
 ): handleClientStreamingCall<Request, Response> {
   return (call: ServerReadableStream<Request, Response>, callback) => {
+    readOneAhead(call);
     const messages = new Messages(call, wellFormed);
     respond(ctx, call, (context) => work(messages, context), callback);
   };

@@ -1,12 +1,16 @@
 import { abortFile } from '../app/task/abort-file.js';
 import { closeFile } from '../app/task/close-file.js';
-import type { AppContext } from '../app/context.js';
+import { batchLimits, type AppContext } from '../app/context.js';
 import { openFile } from '../app/task/open-file.js';
 import { signMoreParts } from '../app/task/sign-parts.js';
+import { uploadPart } from '../app/task/upload-part.js';
+import { CommitterError } from '../core/errors.js';
+import type { PartInfo } from '../ports/object-store.js';
 import * as decode from './decode.js';
 import * as encode from './encode.js';
+import type { UploadPartRequest__Output } from './generated/commitbridge/v1/UploadPartRequest.js';
 import type { UploadServiceHandlers } from './generated/commitbridge/v1/UploadService.js';
-import { unary } from './handler.js';
+import { clientStream, unary } from './handler.js';
 
 export function uploadService(ctx: AppContext): UploadServiceHandlers {
   return {
@@ -19,10 +23,11 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         partsToSign,
         contentType,
         partBytes: decode.wholeNumber(partBytes),
+        stream: decode.streaming(request.dataPlanes),
       };
-      const { file, signedParts } = await openFile(ctx, input, principal);
+      const { file, streamed, signedParts } = await openFile(ctx, input, principal);
       return {
-        file: { ...encode.pendingFile(file), partBytes },
+        file: { ...encode.pendingFile(file), partBytes, streamed },
         signedParts: signedParts.map(encode.signedPart),
       };
     }),
@@ -33,11 +38,14 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         attempt: decode.attemptRef(attempt),
         file: decode.fileRef(file),
         partBytes: decode.wholeNumber(file?.partBytes ?? '0'),
+        streamed: file?.streamed ?? false,
         firstPartNumber,
         count,
       };
       return { signedParts: (await signMoreParts(ctx, input, principal)).map(encode.signedPart) };
     }),
+
+    UploadPart: clientStream(ctx, (messages, { principal }) => receivePart(ctx, messages, principal)),
 
     CloseFile: unary(ctx, async ({ job, attempt, file }, { principal }) => {
       const input = {
@@ -59,4 +67,38 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
       return {};
     }),
   };
+}
+
+async function receivePart(
+  ctx: AppContext,
+  stream: AsyncIterable<UploadPartRequest__Output, undefined>,
+  principal: string,
+): Promise<{ part: PartInfo }> {
+  const messages = stream[Symbol.asyncIterator]();
+  const read = async (): Promise<Uint8Array | undefined> => {
+    const { value } = await messages.next();
+    const bytes = value?.data?.length ?? 0;
+    if (value === undefined || (bytes > 0 && bytes <= batchLimits.maxBatchBytes)) return value?.data;
+    throw new CommitterError(
+      'INVALID_FIELD',
+      `messages of UploadPart after the first must carry 1 to ${batchLimits.maxBatchBytes} bytes of data; got ${bytes}`,
+    );
+  };
+  try {
+    const header = (await messages.next()).value?.header;
+    if (header === null || header === undefined)
+      throw new CommitterError('INVALID_FIELD', 'the first message of UploadPart must be its header');
+    const input = {
+      job: decode.jobRef(header.job),
+      attempt: decode.attemptRef(header.attempt),
+      file: decode.fileRef(header.file),
+      partNumber: header.partNumber,
+      sizeBytes: decode.wholeNumber(header.sizeBytes),
+      read,
+    };
+    return { part: await uploadPart(ctx, input, principal) };
+  } catch (error) {
+    await messages.return?.();
+    throw error;
+  }
 }

@@ -39,7 +39,10 @@ const daemon = await DaemonProcess.start({
     listen: [address, socket],
     tls: { cert: join(tls, 'server.pem'), key: join(tls, 'server.key') },
     auth: { tokensFile: join(dir, 'tokens') },
-    roots: [{ uri: `s3://${bucket}/`, store: 'main' }],
+    roots: [
+      { uri: `s3://${bucket}/`, store: 'main' },
+      { uri: `s3://${bucket}/streamed/`, store: 'main', dataPlane: 'stream' },
+    ],
   },
 });
 

@@ -269,7 +269,7 @@ describe('GetServerInfo', () => {
         version: '0.0.0-test',
         minProtocolVersion: 1,
         maxProtocolVersion: 1,
-        dataPlanes: ['DATA_PLANE_DIRECT', 'DATA_PLANE_INLINE'],
+        dataPlanes: ['DATA_PLANE_DIRECT', 'DATA_PLANE_INLINE', 'DATA_PLANE_STREAM'],
         limits: { maxKeyBytes: '1024', maxParts: 10_000, minPartBytes: '16', maxSignedParts: 1_000 },
       });
     }

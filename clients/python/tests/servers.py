@@ -106,7 +106,10 @@ class DaemonProcess:
                     "credentials": credentials,
                 }
             },
-            "roots": [{"uri": "s3://lake/", "store": "main"}],
+            "roots": [
+                {"uri": "s3://lake/", "store": "main"},
+                {"uri": "s3://lake/streamed/", "store": "main", "dataPlane": "stream"},
+            ],
             **more,
         }
         self._config.write_text(json.dumps(config))  # JSON is YAML

@@ -31,6 +31,14 @@ def test_files_appear_together_when_the_job_commits(lake: Lake, destination: str
     assert found == contents
 
 
+def test_parts_go_through_the_daemon_where_the_root_says_so(lake: Lake) -> None:
+    content = b"0123456789abcde" * 800_000
+    destination = "s3://lake/streamed/python"
+    with commitbridge.job(destination, success_marker=False) as job, job.open("large") as file:
+        file.write(content)
+    assert lake.read(destination) == {"large": content}
+
+
 def test_an_exception_leaves_nothing(lake: Lake, destination: str) -> None:
     with pytest.raises(ZeroDivisionError), commitbridge.job(destination) as job:
         with job.open("whole") as file:

@@ -4,6 +4,7 @@ use std::{
     time::Duration,
 };
 
+use bytes::Bytes;
 use prost::Message;
 
 use crate::{
@@ -12,14 +13,15 @@ use crate::{
     connection::{Connection, Limits, TRY},
     v1::{
         AbortFileRequest, AbortFileResponse, AbortTaskRequest, AbortTaskResponse, ClosedFile, ClosedFiles,
-        CommitTaskHeader, CommitTaskRequest, CommitTaskResponse, JobRef, OpenFileRequest, OpenFileResponse,
+        CommitTaskHeader, CommitTaskRequest, CommitTaskResponse, DataPlane, JobRef, OpenFileRequest, OpenFileResponse,
         PendingFile, SetupTaskRequest, SetupTaskResponse, SignPartsRequest, SignPartsResponse, SignedPart,
-        TaskAttemptRef, commit_task_request,
+        TaskAttemptRef, UploadPartHeader, UploadPartRequest, UploadPartResponse, UploadedPart, commit_task_request, upload_part_request,
     },
 };
 
 /// Half of what every daemon takes in one message.
 const BATCH_BYTES: usize = 512 << 10;
+const DATA_BYTES: usize = 256 << 10;
 /// An abort that doesn't arrive costs little: the daemon knows the uploads.
 const ABORT: Limits = Limits { one_try: TRY, patience: Duration::from_secs(30) };
 
@@ -163,7 +165,7 @@ impl AttemptClient {
         let (job, attempt) = self.names();
         let FileOptions { content_type, part_bytes } = options;
         let part_bytes = part_bytes as i64;
-        let request = OpenFileRequest { job, attempt, uri: uri.to_owned(), parts_to_sign: 1, content_type, part_bytes };
+        let request = OpenFileRequest { data_planes: vec![DataPlane::Direct.into(), DataPlane::Stream.into()], job, attempt, uri: uri.to_owned(), parts_to_sign: 1, content_type, part_bytes };
         let opened: OpenFileResponse =
             self.connection.call("UploadService/OpenFile", &[request], Limits::default()).await?;
         let pending = opened.file.unwrap_or_default();
@@ -171,6 +173,17 @@ impl AttemptClient {
             entry.pending = Some(pending.clone());
         }
         Ok((pending, opened.signed_parts))
+    }
+
+    /// Sends a part through the daemon.
+    pub async fn upload_part(&self, file: &PendingFile, part_number: i32, body: Bytes) -> Result<UploadedPart, Error> {
+        use upload_part_request::Message::{Data, Header};
+        let (job, attempt) = self.names();
+        let header = UploadPartHeader { job, attempt, file: Some(file.clone()), part_number, size_bytes: body.len() as i64 };
+        let data = body.chunks(DATA_BYTES).map(|chunk| Data(body.slice_ref(chunk)));
+        let messages: Vec<_> = [Header(header)].into_iter().chain(data).map(|each| UploadPartRequest { message: Some(each) }).collect();
+        let answer: UploadPartResponse = self.connection.call("UploadService/UploadPart", &messages, Limits::default()).await?;
+        answer.part.ok_or_else(|| Error::new(format!("the daemon named no part {part_number} of {}", file.uri)))
     }
 
     pub async fn sign_parts(&self, file: &PendingFile, first: i32, count: i32) -> Result<Vec<SignedPart>, Error> {

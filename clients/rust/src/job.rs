@@ -94,6 +94,7 @@ impl Job {
             }),
             description: options.description,
             protocol_version: PROTOCOL_VERSION,
+            ..Default::default()
         };
         let _: SetupJobResponse = connection.call("JobService/SetupJob", &[request], Limits::default()).await?;
         Ok(Self { daemon, connection, job, own: OnceCell::new(), receipts: Mutex::default() })

@@ -91,6 +91,9 @@ impl Upload {
 
     /// Sends a part until the store has it.
     async fn store(&self, number: i32, body: Bytes) -> Result<UploadedPart, Error> {
+        if self.pending.streamed {
+            return self.client.upload_part(&self.pending, number, body).await;
+        }
         let mut waits = Backoff::new(PATIENCE);
         let mut refusals = 0;
         let mut refused = None;

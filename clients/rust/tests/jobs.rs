@@ -160,3 +160,11 @@ async fn errors() {
     let error = Job::begin("s3://lake/errors", options).await.err().unwrap();
     assert!(error.to_string().contains("host:port"), "{error}");
 }
+
+#[tokio::test]
+async fn parts_go_through_the_daemon_where_the_root_says_so() {
+    let job = begin("streamed/rust").await;
+    write(&job, "large", &large(), FileOptions::default()).await.unwrap();
+    job.commit().await.unwrap();
+    assert!(objects("streamed/rust") == one("large", &large()));
+}

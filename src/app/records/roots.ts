@@ -13,6 +13,13 @@ export interface Root {
   readonly principals: readonly string[];
   /** `exclusive`: nobody but the daemon's jobs opens uploads there, one job at a time for each destination. */
   readonly listing?: 'never' | 'exclusive';
+  /** `stream`: writers get no URLs of the store. */
+  readonly dataPlane?: 'direct' | 'stream';
+}
+
+/** Whether writers may send parts to the store themselves. Through the daemon they always may. */
+export function isDirect({ dataPlane, store }: Root): boolean {
+  return dataPlane !== 'stream' && store.capabilities.presign;
 }
 
 /** Finds the root of a URI: the longest one that holds it. */

@@ -7,7 +7,8 @@ import { batchLimits, randomHex, type AppContext } from '../context.js';
 import { checkContentType, parseFileUri, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
-import { planParts, refuseWithoutPresign, signParts, type SignedPart } from './sign-parts.js';
+import { isDirect } from '../records/roots.js';
+import { planParts, requireDirect, signParts, type SignedPart } from './sign-parts.js';
 
 export interface OpenFileInput {
   readonly job: JobRef;
@@ -17,17 +18,21 @@ export interface OpenFileInput {
   readonly contentType: string;
   /** The size that the client wants parts to have; by default the daemon's own. */
   readonly partBytes?: number;
+  /** When the client sends parts through the daemon; by default never. */
+  readonly stream?: 'always' | 'where needed' | undefined;
 }
 
 export async function openFile(
   ctx: AppContext,
   input: OpenFileInput,
   principal: string,
-): Promise<{ file: FileRef; signedParts: readonly SignedPart[] }> {
+): Promise<{ file: FileRef; streamed: boolean; signedParts: readonly SignedPart[] }> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
   const { uri, store } = parseFileUri(ctx.roots, job, input.uri);
-  refuseWithoutPresign(uri, store);
+  const root = ctx.roots.resolve(uri, principal);
+  const streamed = input.stream === 'always' || (input.stream === 'where needed' && !isDirect(root));
+  if (!streamed) requireDirect(root);
   if (input.partsToSign < 0 || input.partsToSign > batchLimits.maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
@@ -35,7 +40,7 @@ export async function openFile(
     );
   }
   checkContentType(input.contentType);
-  const plan = planParts(ctx, store, input.partBytes);
+  const plan = planParts(ctx, store, streamed, input.partBytes);
   if (ctx.ledger.hasEnded(job)) refuseUsedToken(job.token, await job.readState());
 
   const commitbridgeId = randomHex(ctx.random, 16);
@@ -51,7 +56,7 @@ export async function openFile(
     attempt,
     ...identity,
   });
-  const signedParts = await signParts(ctx, store, plan, identity, 1, input.partsToSign);
+  const signedParts = await signParts(ctx, store, plan, { ...identity, streamed }, 1, input.partsToSign);
   const file = { uri: formatUri(uri), uploadId, commitbridgeId, handle };
-  return { file, signedParts };
+  return { file, streamed, signedParts };
 }

@@ -1,15 +1,17 @@
 import { CommitterError } from '../../core/errors.js';
 import { PartPlan } from '../../core/part-planning.js';
-import { formatUri, type StoreUri } from '../../core/uri.js';
+import { formatUri } from '../../core/uri.js';
 import type { ObjectStore, UploadRef } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, type AppContext } from '../context.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
+import { isDirect, type Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 
 export interface SignedPart {
   readonly partNumber: number;
+  /** Empty where it goes through the daemon. */
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   /** What this part must have, but for the last of the file. */
@@ -24,6 +26,8 @@ export interface SignPartsInput {
   readonly file: FileRef;
   /** As OpenFile was asked. */
   readonly partBytes?: number;
+  /** As OpenFile answered. */
+  readonly streamed?: boolean;
   readonly firstPartNumber: number;
   readonly count: number;
 }
@@ -37,8 +41,8 @@ export async function signMoreParts(
   const job = await ctx.jobs.find(input.job, principal);
   const upload = parseFile(ctx.roots, job, attempt, input.file);
   const store = ctx.roots.storeOf(upload);
-  refuseWithoutPresign(upload, store);
-  const { firstPartNumber, count } = input;
+  const { firstPartNumber, count, streamed = false } = input;
+  if (!streamed) requireDirect(ctx.roots.resolve(upload, principal));
   if (firstPartNumber < 1 || count < 1 || count > batchLimits.maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
@@ -47,9 +51,9 @@ export async function signMoreParts(
   }
   const { maxParts, equalParts } = store.capabilities;
   const partBytes = input.partBytes ?? 0;
-  const plan = planParts(ctx, store, partBytes);
+  const plan = planParts(ctx, store, streamed, partBytes);
   if (firstPartNumber > maxParts) {
-    const areEqual = partBytes > 0 || equalParts;
+    const areEqual = partBytes > 0 || equalParts || streamed;
     const cure = 'ask OpenFile for larger ones by part_bytes, or raise upload.partSize of the daemon';
     throw new CommitterError(
       'INVALID_FIELD',
@@ -60,45 +64,49 @@ export async function signMoreParts(
     ctx,
     store,
     plan,
-    upload,
+    { ...upload, streamed },
     firstPartNumber,
     Math.min(count, maxParts - firstPartNumber + 1),
   );
 }
 
 /** @throws CommitterError INVALID_FIELD */
-export function planParts(ctx: AppContext, store: ObjectStore, partBytes = 0): PartPlan {
+export function planParts(ctx: AppContext, store: ObjectStore, streamed: boolean, partBytes = 0): PartPlan {
   if (partBytes < 0) {
     throw new CommitterError('INVALID_FIELD', 'part_bytes must be a size, or 0 for that of the daemon');
   }
-  return new PartPlan(store.capabilities, ctx.options.firstPartBytes, partBytes);
+  const { firstPartBytes } = ctx.options;
+  if (!streamed) return new PartPlan(store.capabilities, firstPartBytes, partBytes);
+  // They don't grow: the daemon holds each whole.
+  const wanted = partBytes === 0 ? firstPartBytes : partBytes;
+  return new PartPlan(store.capabilities, firstPartBytes, Math.min(wanted, batchLimits.maxStreamedBytes));
 }
 
 export function signParts(
   ctx: AppContext,
   store: ObjectStore,
   plan: PartPlan,
-  upload: UploadRef,
+  { streamed, ...upload }: UploadRef & { readonly streamed: boolean },
   first: number,
   count: number,
 ): Promise<SignedPart[]> {
-  const needsContentMd5 = store.capabilities.partsNeedMd5;
+  const needsContentMd5 = store.capabilities.partsNeedMd5 && !streamed;
   const numbers = Array.from({ length: count }, (_, index) => first + index);
   return mapLimit(numbers, 16, async (partNumber) => {
-    const { url, headers, expiresAtMs } = await store.presignPart(
-      upload,
-      partNumber,
-      ctx.options.signedUrlSeconds,
-    );
+    const { url, headers, expiresAtMs } = streamed
+      ? { url: '', headers: {}, expiresAtMs: ctx.clock.nowMs() + ctx.options.signedUrlSeconds * 1_000 }
+      : await store.presignPart(upload, partNumber, ctx.options.signedUrlSeconds);
     const sizeBytes = plan.sizeOf(partNumber);
     return { partNumber, url, headers, sizeBytes, expiresAtMs, needsContentMd5 };
   });
 }
 
-export function refuseWithoutPresign(place: StoreUri, store: ObjectStore): void {
-  if (store.capabilities.presign) return;
+export function requireDirect(root: Root): void {
+  if (isDirect(root)) return;
+  const key =
+    root.dataPlane === 'stream' ? 'roots[].dataPlane' : `stores.${root.storeName}.capabilities.presign`;
   throw new CommitterError(
     'UNSUPPORTED',
-    `the store of ${formatUri(place)} cannot sign part URLs, which the data plane \`direct\` needs: see commitbridge.data-plane`,
+    `below ${formatUri(root.uri)} parts go through the daemon (${key}), and the client asks for signed URLs: use one of this release, and allow DATA_PLANE_STREAM (data_planes; in Hadoop commitbridge.data-plane=auto)`,
   );
 }

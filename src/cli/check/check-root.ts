@@ -166,7 +166,7 @@ class RootProbe {
     if (!this.store.capabilities.presign) {
       return {
         status: 'skipped',
-        message: `${this.capabilitiesKey}.presign is false: there is no direct data plane.`,
+        message: `${this.capabilitiesKey}.presign is false: parts go through the daemon.`,
       };
     }
     const { bucket, key } = this.root.location;
@@ -185,7 +185,7 @@ class RootProbe {
           status: 'unmet',
           message:
             `the store refuses a PUT to a presigned URL (${error.message}): check stores.${this.root.store}.endpoint, ` +
-            `region and pathStyle, or set ${this.capabilitiesKey}.presign to false.`,
+            `region and pathStyle, or set ${this.capabilitiesKey}.presign to false where a policy forbids such URLs: parts then go through the daemon.`,
         };
       }
     });

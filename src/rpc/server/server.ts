@@ -18,6 +18,7 @@ import { anonymousPrincipal, type AuthPolicy, localPrincipal } from './authentic
 import { bind } from './bind.js';
 import { BoundedLog, hostOf } from './bounded-log.js';
 import { CallTracker } from './call-tracker.js';
+import { widenWindows } from './flow-control.js';
 import { watchHandshakes } from './handshakes.js';
 import { IdentityFiles } from './identity-files.js';
 import { callInterceptor, type RefusalStatus } from './interceptor.js';
@@ -100,6 +101,7 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     // In megabytes; the default of 10 stalls clients with many calls at a time.
     'grpc-node.max_session_memory': Math.ceil(config.limits.sessionMemoryBytes / 1024 ** 2),
   });
+  widenWindows(server);
   const health = addServices(server, deps);
 
   const addresses: string[] = [];

@@ -46,6 +46,28 @@ export function executors(stage: () => Stage): void {
     await expect.poll(() => stage().openUploads(directory)).toBe(0);
   });
 
+  it('parts go through the daemon where that is asked for: no signed URL is used', async () => {
+    const since = stage().observer.lastSeq;
+    const large = {
+      format: 'csv',
+      rows: 300,
+      tasks: 2,
+      value_bytes: 64 * 1024,
+      path: uri('streamed'),
+    } as const;
+    await stage().run({ do: 'write', ...large, conf: { 'commitbridge.data-plane': 'stream' } });
+
+    const parts = stage().observer.select({ kind: 'part', key: /^streamed\/part-/ }, since);
+    expect(parts.map(({ target }) => target.includes('X-Amz-Signature'))).toEqual([
+      false,
+      false,
+      false,
+      false,
+    ]);
+    const read = await stage().run({ do: 'read', ...large });
+    expect(read).toMatchObject({ rows: 300, distinct_ids: 300, wrong_values: 0 });
+  });
+
   it.each(both)('%s: the executors are killed in commitTask: each row once', async (binding) => {
     const directory = `${binding}/killed-in-commit`;
     const spark = stage().spark;

@@ -112,8 +112,12 @@ export class DaemonClient {
     return this.#clientStream('CommitJobWithPendingsets');
   }
 
-  #clientStream<Request, Response>(name: string): ClientStream<Request, Response> {
-    const method = methodOf('JobService', name);
+  uploadPartStream(): ClientStream<wire.UploadPartRequest, wire.UploadPartResponse__Output> {
+    return this.#clientStream('UploadPart', 'UploadService');
+  }
+
+  #clientStream<Request, Response>(name: string, service = 'JobService'): ClientStream<Request, Response> {
+    const method = methodOf(service, name);
     let settle: (error: ServiceError | null, response: unknown) => void = () => undefined;
     const reply = new Promise<Response>((resolve, reject) => {
       settle = (error, response) => {

@@ -165,3 +165,5 @@ export type {
   UploadedPart,
   UploadedPart__Output,
 } from '../../../src/rpc/generated/commitbridge/v1/UploadedPart.js';
+export type { UploadPartRequest } from '../../../src/rpc/generated/commitbridge/v1/UploadPartRequest.js';
+export type { UploadPartResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/UploadPartResponse.js';

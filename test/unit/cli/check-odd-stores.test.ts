@@ -8,7 +8,7 @@ import type { RootConfig } from '../../../src/config/config.js';
 import { S3Double, type Oddity } from '../../support/s3-double/index.js';
 
 const root: RootConfig = {
-  ...{ index: 0, uri: 's3a://lake/t', store: 'main', principals: [], listing: 'never' },
+  ...{ index: 0, uri: 's3a://lake/t', store: 'main', principals: [], dataPlane: 'direct', listing: 'never' },
   location: { scheme: 's3', bucket: 'lake', key: 't' },
   staging: { scheme: 's3', bucket: 'lake', key: '.commitbridge/jobs' },
 };

@@ -14,7 +14,7 @@ const root: RootConfig = {
   store: 'main',
   staging: { scheme: 's3', bucket: 'bucket', key: '.commitbridge/jobs' },
   principals: [],
-  listing: 'never',
+  dataPlane: 'direct', listing: 'never',
 };
 
 let over: AbortController;

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 import grpc
@@ -10,7 +10,12 @@ from google.protobuf.message import Message
 
 from commitbridge._daemon import Daemon
 from commitbridge._rpc import PATIENCE_SECONDS, TRY_SECONDS, Metadata, call
-from commitbridge.v1.admin_service_pb2 import GetServerInfoRequest, GetServerInfoResponse
+from commitbridge.v1.admin_service_pb2 import (
+    DATA_PLANE_DIRECT,
+    DATA_PLANE_STREAM,
+    GetServerInfoRequest,
+    GetServerInfoResponse,
+)
 from commitbridge.v1.common_pb2 import ClosedFile, JobRef, PendingFile, TaskAttemptRef
 from commitbridge.v1.job_service_pb2 import (
     AbortJobRequest,
@@ -36,6 +41,9 @@ from commitbridge.v1.upload_service_pb2 import (
     OpenFileResponse,
     SignPartsRequest,
     SignPartsResponse,
+    UploadPartHeader,
+    UploadPartRequest,
+    UploadPartResponse,
 )
 
 FIRST_PATIENCE_SECONDS = 10.0
@@ -47,6 +55,7 @@ _ABORT_PATIENCE_SECONDS = 30.0
 """An abort that doesn't arrive costs little: the daemon knows the uploads."""
 _BATCH_BYTES = 512 * 1024
 """Half of what every daemon takes."""
+_DATA_BYTES = 256 * 1024
 
 _Answer = TypeVar("_Answer", bound=Message)
 _Sized = TypeVar("_Sized", bound=Message)
@@ -131,16 +140,8 @@ class AttemptClient:
             for batch in _batches(files):
                 yield CommitTaskRequest(files=ClosedFiles(files=batch))
 
-        def send(channel: grpc.Channel, timeout: float, metadata: Metadata) -> CommitTaskResponse:
-            stub = channel.stream_unary(
-                "/commitbridge.v1.JobService/CommitTask",
-                request_serializer=CommitTaskRequest.SerializeToString,
-                response_deserializer=CommitTaskResponse.FromString,
-            )
-            return stub(messages(), timeout=timeout, metadata=metadata)
-
         seconds = TRY_SECONDS + _SECONDS_PER_FILE * len(files)
-        return call(self._daemon, "CommitTask", send, seconds)
+        return self._stream("JobService/CommitTask", messages, CommitTaskResponse, seconds)
 
     def abort_task(self, files: Sequence[PendingFile]) -> None:
         for batch in _batches(files) if files else iter([[]]):
@@ -161,6 +162,7 @@ class AttemptClient:
             parts_to_sign=1,
             content_type=content_type,
             part_bytes=part_bytes,
+            data_planes=[DATA_PLANE_DIRECT, DATA_PLANE_STREAM],
         )
         return self._client.call("UploadService/OpenFile", request, OpenFileResponse)
 
@@ -174,6 +176,24 @@ class AttemptClient:
         )
         return self._client.call("UploadService/SignParts", request, SignPartsResponse)
 
+    def upload_part(self, file: PendingFile, number: int, body: memoryview) -> str:
+        """Sends a part through the daemon, and returns its ETag."""
+
+        def messages() -> Iterator[UploadPartRequest]:
+            header = UploadPartHeader(
+                job=self._job,
+                attempt=self._attempt,
+                file=file,
+                part_number=number,
+                size_bytes=len(body),
+            )
+            yield UploadPartRequest(header=header)
+            for start in range(0, len(body), _DATA_BYTES):
+                yield UploadPartRequest(data=bytes(body[start : start + _DATA_BYTES]))
+
+        method = "UploadService/UploadPart"
+        return self._stream(method, messages, UploadPartResponse, TRY_SECONDS).part.etag
+
     def abort_file(self, file: PendingFile) -> None:
         request = AbortFileRequest(job=self._job, attempt=self._attempt, file=file)
         self._client.call(
@@ -182,6 +202,29 @@ class AttemptClient:
             AbortFileResponse,
             patience=_ABORT_PATIENCE_SECONDS,
         )
+
+    def _stream(
+        self,
+        method: str,
+        messages: Callable[[], Iterator[Message]],
+        answer: type[_Answer],
+        seconds: float,
+    ) -> _Answer:
+        """A call of several messages, which are made anew for each try."""
+
+        def send(channel: grpc.Channel, timeout: float, metadata: Metadata) -> _Answer:
+            stub = channel.stream_unary(
+                f"/commitbridge.v1.{method}",
+                request_serializer=_serialized,
+                response_deserializer=answer.FromString,
+            )
+            return stub(messages(), timeout=timeout, metadata=metadata)
+
+        return call(self._daemon, method.partition("/")[2], send, seconds)
+
+
+def _serialized(message: Message) -> bytes:
+    return message.SerializeToString()
 
 
 def _batches(messages: Sequence[_Sized]) -> Iterator[list[_Sized]]:

@@ -93,6 +93,8 @@ class Upload:
         refused = 0
         part = self._part(number)
         while not self._stopped.is_set():
+            if self.pending is not None and self.pending.streamed:
+                return self._client.upload_part(self.pending, number, body)
             answer = put(transfers().http, part, body)
             if answer.is_stored and answer.etag:
                 with self._lock:

@@ -2,6 +2,7 @@
 
 import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge_v1_JobRef__Output } from '../../commitbridge/v1/JobRef.js';
 import type { TaskAttemptRef as _commitbridge_v1_TaskAttemptRef, TaskAttemptRef__Output as _commitbridge_v1_TaskAttemptRef__Output } from '../../commitbridge/v1/TaskAttemptRef.js';
+import type { DataPlane as _commitbridge_v1_DataPlane, DataPlane__Output as _commitbridge_v1_DataPlane__Output } from '../../commitbridge/v1/DataPlane.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface OpenFileRequest {
@@ -11,6 +12,7 @@ export interface OpenFileRequest {
   'partsToSign'?: (number);
   'contentType'?: (string);
   'partBytes'?: (number | string | Long);
+  'dataPlanes'?: (_commitbridge_v1_DataPlane)[];
 }
 
 export interface OpenFileRequest__Output {
@@ -20,4 +22,5 @@ export interface OpenFileRequest__Output {
   'partsToSign': (number);
   'contentType': (string);
   'partBytes': (string);
+  'dataPlanes': (_commitbridge_v1_DataPlane__Output)[];
 }

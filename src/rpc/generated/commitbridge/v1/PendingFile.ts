@@ -8,6 +8,7 @@ export interface PendingFile {
   'commitbridgeId'?: (string);
   'handle'?: (Buffer | Uint8Array | string);
   'partBytes'?: (number | string | Long);
+  'streamed'?: (boolean);
 }
 
 export interface PendingFile__Output {
@@ -16,4 +17,5 @@ export interface PendingFile__Output {
   'commitbridgeId': (string);
   'handle': (Buffer);
   'partBytes': (string);
+  'streamed': (boolean);
 }

@@ -10,6 +10,8 @@ import type { OpenFileRequest as _commitbridge_v1_OpenFileRequest, OpenFileReque
 import type { OpenFileResponse as _commitbridge_v1_OpenFileResponse, OpenFileResponse__Output as _commitbridge_v1_OpenFileResponse__Output } from '../../commitbridge/v1/OpenFileResponse.js';
 import type { SignPartsRequest as _commitbridge_v1_SignPartsRequest, SignPartsRequest__Output as _commitbridge_v1_SignPartsRequest__Output } from '../../commitbridge/v1/SignPartsRequest.js';
 import type { SignPartsResponse as _commitbridge_v1_SignPartsResponse, SignPartsResponse__Output as _commitbridge_v1_SignPartsResponse__Output } from '../../commitbridge/v1/SignPartsResponse.js';
+import type { UploadPartRequest as _commitbridge_v1_UploadPartRequest, UploadPartRequest__Output as _commitbridge_v1_UploadPartRequest__Output } from '../../commitbridge/v1/UploadPartRequest.js';
+import type { UploadPartResponse as _commitbridge_v1_UploadPartResponse, UploadPartResponse__Output as _commitbridge_v1_UploadPartResponse__Output } from '../../commitbridge/v1/UploadPartResponse.js';
 
 export interface UploadServiceClient extends grpc.Client {
   AbortFile(argument: _commitbridge_v1_AbortFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_AbortFileResponse__Output>): grpc.ClientUnaryCall;
@@ -48,6 +50,15 @@ export interface UploadServiceClient extends grpc.Client {
   signParts(argument: _commitbridge_v1_SignPartsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_SignPartsResponse__Output>): grpc.ClientUnaryCall;
   signParts(argument: _commitbridge_v1_SignPartsRequest, callback: grpc.requestCallback<_commitbridge_v1_SignPartsResponse__Output>): grpc.ClientUnaryCall;
   
+  UploadPart(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  UploadPart(metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  UploadPart(options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  UploadPart(callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  uploadPart(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  uploadPart(metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  uploadPart(options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  uploadPart(callback: grpc.requestCallback<_commitbridge_v1_UploadPartResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_UploadPartRequest>;
+  
 }
 
 export interface UploadServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -59,6 +70,8 @@ export interface UploadServiceHandlers extends grpc.UntypedServiceImplementation
   
   SignParts: grpc.handleUnaryCall<_commitbridge_v1_SignPartsRequest__Output, _commitbridge_v1_SignPartsResponse>;
   
+  UploadPart: grpc.handleClientStreamingCall<_commitbridge_v1_UploadPartRequest__Output, _commitbridge_v1_UploadPartResponse>;
+  
 }
 
 export interface UploadServiceDefinition extends grpc.ServiceDefinition {
@@ -66,4 +79,5 @@ export interface UploadServiceDefinition extends grpc.ServiceDefinition {
   CloseFile: MethodDefinition<_commitbridge_v1_CloseFileRequest, _commitbridge_v1_CloseFileResponse, _commitbridge_v1_CloseFileRequest__Output, _commitbridge_v1_CloseFileResponse__Output>
   OpenFile: MethodDefinition<_commitbridge_v1_OpenFileRequest, _commitbridge_v1_OpenFileResponse, _commitbridge_v1_OpenFileRequest__Output, _commitbridge_v1_OpenFileResponse__Output>
   SignParts: MethodDefinition<_commitbridge_v1_SignPartsRequest, _commitbridge_v1_SignPartsResponse, _commitbridge_v1_SignPartsRequest__Output, _commitbridge_v1_SignPartsResponse__Output>
+  UploadPart: MethodDefinition<_commitbridge_v1_UploadPartRequest, _commitbridge_v1_UploadPartResponse, _commitbridge_v1_UploadPartRequest__Output, _commitbridge_v1_UploadPartResponse__Output>
 }

@@ -57,8 +57,8 @@ public final class ConfKeys {
   public static final String TLS_KEY_FILE = "commitbridge.tls.key-file";
 
   /**
-   * How bytes reach the store: {@code auto}, {@code direct}, {@code stream} or {@code local}. This
-   * version has {@code direct} only, which {@code auto} chooses. Default auto.
+   * How bytes reach the store: {@code direct}, by signed URLs; {@code stream}, through the daemon;
+   * {@code auto}, the first where the daemon offers it. Default auto.
    */
   public static final String DATA_PLANE = "commitbridge.data-plane";
 

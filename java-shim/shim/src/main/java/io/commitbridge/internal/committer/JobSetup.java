@@ -11,7 +11,6 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.settings.UnknownKeys;
 import io.commitbridge.internal.settings.Values;
 import io.commitbridge.proto.v1.ConflictMode;
-import io.commitbridge.proto.v1.DataPlane;
 import io.commitbridge.proto.v1.GetServerInfoResponse;
 import io.commitbridge.proto.v1.JobOptions;
 import io.commitbridge.proto.v1.SetupJobRequest;
@@ -73,7 +72,6 @@ public final class JobSetup {
     UnknownKeys.warn(conf);
     LateSettings.warn(conf);
     S3aSettings.warn(outputPath, conf);
-    refuseOtherPlanes(conf);
     JobOptions options = options(conf);
     Settings settings = settings(conf);
     settings.requireEndpoints();
@@ -129,23 +127,6 @@ public final class JobSetup {
       return new Settings(conf);
     } catch (IllegalArgumentException e) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, e.getMessage());
-    }
-  }
-
-  private static void refuseOtherPlanes(Configuration conf) throws IOException {
-    String plane = conf.getTrimmed(ConfKeys.DATA_PLANE, "auto").toLowerCase(Locale.ROOT);
-    switch (plane) {
-      case "auto":
-      case "direct":
-        return;
-      case "stream":
-      case "local":
-        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-            ConfKeys.DATA_PLANE + " is " + plane
-                + ", which this version of the shim doesn't have: set it to auto or direct");
-      default:
-        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-            ConfKeys.DATA_PLANE + " is '" + plane + "': it must be auto, direct, stream or local");
     }
   }
 
@@ -206,10 +187,10 @@ public final class JobSetup {
           + PROTOCOL_VERSION + ", " + daemon + " speaks " + min + " to " + max
           + ". Use a jar and a daemon of one release");
     }
-    if (!info.getDataPlanesList().contains(DataPlane.DATA_PLANE_DIRECT)) {
-      throw new CommitbridgeException("UNSUPPORTED", "The shim sends bytes straight to the store"
-          + " and " + daemon + " doesn't offer the direct data plane for this destination: its"
-          + " store can't presign. " + ConfKeys.DATA_PLANE + " has no other choice in this version");
+    if (Collections.disjoint(info.getDataPlanesList(), settings.dataPlanes)) {
+      throw new CommitbridgeException("UNSUPPORTED", ConfKeys.DATA_PLANE + " allows "
+          + settings.dataPlanes + ", and for this destination " + daemon + " offers "
+          + info.getDataPlanesList() + ". Set it to auto, and use a jar and a daemon of one release");
     }
   }
 

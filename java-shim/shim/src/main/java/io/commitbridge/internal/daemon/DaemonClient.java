@@ -1,6 +1,7 @@
 package io.commitbridge.internal.daemon;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.ByteString;
 import io.commitbridge.internal.daemon.Rpc.Limits;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.AbortFileRequest;
@@ -33,11 +34,18 @@ import io.commitbridge.proto.v1.SetupTaskResponse;
 import io.commitbridge.proto.v1.SignPartsRequest;
 import io.commitbridge.proto.v1.SignPartsResponse;
 import io.commitbridge.proto.v1.TaskAttemptRef;
+import io.commitbridge.proto.v1.UploadPartHeader;
+import io.commitbridge.proto.v1.UploadPartRequest;
+import io.commitbridge.proto.v1.UploadPartResponse;
 import io.commitbridge.proto.v1.UploadServiceGrpc;
+import io.commitbridge.proto.v1.UploadedPart;
 import io.grpc.Channel;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The calls of the protocol, blocking, with their time limits. Errors are IOExceptions. */
 public final class DaemonClient {
@@ -144,12 +152,38 @@ public final class DaemonClient {
     job("RecoverTask", quick, stub -> stub.recoverTask(request));
   }
 
-  public OpenFileResponse openFile(OpenFileRequest request) throws IOException {
+  public OpenFileResponse openFile(OpenFileRequest.Builder file) throws IOException {
+    OpenFileRequest request = file.addAllDataPlanes(settings.dataPlanes).build();
     return upload("OpenFile", usual(0), stub -> stub.openFile(request));
   }
 
   public SignPartsResponse signParts(SignPartsRequest request) throws IOException {
     return upload("SignParts", usual(0), stub -> stub.signParts(request));
+  }
+
+  /**
+   * Sends a part through the daemon.
+   *
+   * @param onTry is given each try, and may cancel it
+   */
+  public UploadedPart uploadPart(UploadPartHeader header, List<ByteString> data,
+      Consumer<Future<?>> onTry) throws IOException {
+    List<UploadPartRequest> messages = new ArrayList<>();
+    messages.add(UploadPartRequest.newBuilder().setHeader(header).build());
+    for (ByteString piece : data) {
+      messages.add(UploadPartRequest.newBuilder().setData(piece).build());
+    }
+    // It may wait for its turn at the daemon, and then for the store.
+    long tryMs = settings.rpcTimeoutMs + settings.uploadReadTimeoutMs;
+    long windowMs = settings.uploadRetryTimeoutMs;
+    return call("UploadPart", new Limits(tryMs, windowMs, tryMs + windowMs), (channel, deadlineMs) -> {
+      Future<UploadPartResponse> answer =
+          new MessageStream<UploadPartRequest, UploadPartResponse>(messages).send(
+              stream -> UploadServiceGrpc.newStub(channel)
+                  .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS).uploadPart(stream));
+      onTry.accept(answer);
+      return answer;
+    }).getPart();
   }
 
   public void abortFile(JobRef job, TaskAttemptRef attempt, PendingFile file) throws IOException {

@@ -31,12 +31,20 @@ final class MessageStream<Q, R> implements ClientResponseObserver<Q, R> {
     requests.setOnReadyHandler(this::push);
     result.whenComplete((value, error) -> {
       if (result.isCancelled()) {
-        requests.cancel("The caller was interrupted", null);
+        cancel();
       }
     });
   }
 
-  private void push() {
+  /** By any thread, and a call takes one at a time. */
+  private synchronized void cancel() {
+    requests.cancel("The caller gave up", null);
+  }
+
+  private synchronized void push() {
+    if (result.isDone()) {
+      return;
+    }
     while (requests.isReady() && messages.hasNext()) {
       requests.onNext(messages.next());
     }

@@ -2,11 +2,13 @@ package io.commitbridge.internal.settings;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
+import io.commitbridge.proto.v1.DataPlane;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
@@ -34,6 +36,8 @@ public final class Settings {
   /** Bytes of a file that travels with commitTask, as far as the daemon takes such; 0 for none. */
   public final long inlineLimitBytes;
   public final boolean uniqueFilenames;
+  /** The ways that parts may take. */
+  public final List<DataPlane> dataPlanes;
   public final int uploadParallelism;
   public final long uploadRetryTimeoutMs;
   public final int uploadConnectTimeoutMs;
@@ -64,6 +68,7 @@ public final class Settings {
         ms(conf, ConfKeys.COMMIT_JOB_TIMEOUT, ConfKeys.COMMIT_JOB_TIMEOUT_DEFAULT);
     inlineLimitBytes = Values.bytes(conf, ConfKeys.INLINE_LIMIT, ConfKeys.INLINE_LIMIT_DEFAULT);
     uniqueFilenames = Values.flag(conf, ConfKeys.UNIQUE_FILENAMES, false);
+    dataPlanes = dataPlanes(conf);
     uploadParallelism =
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
     uploadRetryTimeoutMs =
@@ -72,6 +77,17 @@ public final class Settings {
         ms(conf, ConfKeys.UPLOAD_CONNECT_TIMEOUT, ConfKeys.UPLOAD_CONNECT_TIMEOUT_DEFAULT));
     uploadReadTimeoutMs = (int) Math.min(Integer.MAX_VALUE,
         ms(conf, ConfKeys.UPLOAD_READ_TIMEOUT, ConfKeys.UPLOAD_READ_TIMEOUT_DEFAULT));
+  }
+
+  private static List<DataPlane> dataPlanes(Configuration conf) {
+    switch (Values.oneOf(conf, ConfKeys.DATA_PLANE, "auto", "auto", "direct", "stream")) {
+      case "direct":
+        return Collections.singletonList(DataPlane.DATA_PLANE_DIRECT);
+      case "stream":
+        return Collections.singletonList(DataPlane.DATA_PLANE_STREAM);
+      default:
+        return Arrays.asList(DataPlane.DATA_PLANE_DIRECT, DataPlane.DATA_PLANE_STREAM);
+    }
   }
 
   private static long ms(Configuration conf, String key, String defaultValue) {
@@ -126,7 +142,7 @@ public final class Settings {
         Long.toString(commitJobTimeoutMs), Long.toString(inlineLimitBytes),
         Boolean.toString(uniqueFilenames), Integer.toString(uploadParallelism),
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
-        Integer.toString(uploadReadTimeoutMs)));
+        Integer.toString(uploadReadTimeoutMs), dataPlanes.toString()));
   }
 
   /** The first 64 bits of a text's SHA-256, in hex. */

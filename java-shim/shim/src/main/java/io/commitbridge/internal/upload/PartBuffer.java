@@ -1,5 +1,7 @@
 package io.commitbridge.internal.upload;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.commitbridge.CommitbridgeException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +18,7 @@ import java.util.List;
 final class PartBuffer {
   private static final int FIRST_PIECE = 8 * 1024;
   private static final int LARGEST_PIECE = 1024 * 1024;
+  private static final int LARGEST_SLICE = 256 * 1024;
 
   private final List<byte[]> pieces = new ArrayList<>();
   private int usedInLast;
@@ -72,6 +75,21 @@ final class PartBuffer {
       }
       pieceStart += piece.length;
     }
+  }
+
+  /** A range in sizes for messages, without a copy. */
+  List<ByteString> slices(long from, long count) {
+    List<ByteString> slices = new ArrayList<>();
+    long pieceStart = 0;
+    for (byte[] piece : pieces) {
+      long stop = Math.min(from + count, pieceStart + piece.length);
+      for (long at = Math.max(from, pieceStart); at < stop; at += LARGEST_SLICE) {
+        slices.add(UnsafeByteOperations.unsafeWrap(
+            piece, (int) (at - pieceStart), (int) Math.min(LARGEST_SLICE, stop - at)));
+      }
+      pieceStart += piece.length;
+    }
+    return slices;
   }
 
   /** The digest of a range, as the header Content-MD5 has it. */

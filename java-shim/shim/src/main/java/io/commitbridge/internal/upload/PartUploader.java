@@ -7,7 +7,10 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
 import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +24,8 @@ final class PartUploader {
   private final UploadSession session;
   private final PartPut put;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  /** Calls that take parts through the daemon, by the number of the part. */
+  private final Map<Integer, Future<?>> streams = new ConcurrentHashMap<>();
 
   PartUploader(Settings settings, UploadSession session) {
     this.settings = settings;
@@ -32,9 +37,27 @@ final class PartUploader {
   void stop() {
     put.stop();
     stopped.countDown();
+    streams.values().forEach(call -> call.cancel(true));
   }
 
   UploadedPart upload(int number, PartBuffer buffer, long from, long count) throws IOException {
+    return session.isStreamed() ? stream(number, buffer, from, count) : put(number, buffer, from, count);
+  }
+
+  private UploadedPart stream(int number, PartBuffer buffer, long from, long count) throws IOException {
+    try {
+      return session.stream(number, buffer.slices(from, count), count, call -> {
+        streams.put(number, call);
+        if (stopped.getCount() == 0) {
+          call.cancel(true);
+        }
+      });
+    } finally {
+      streams.remove(number);
+    }
+  }
+
+  private UploadedPart put(int number, PartBuffer buffer, long from, long count) throws IOException {
     SignedPart signed = session.part(number);
     long firstFailure = -1;
     int failures = 0;
@@ -67,7 +90,8 @@ final class PartUploader {
       if (left <= 0) {
         throw failed(number, answer.text + "; tried " + failures + " times in "
             + (now - firstFailure) / 1000 + " s", ". Raise " + ConfKeys.UPLOAD_RETRY_TIMEOUT
-            + " if the store is only slow to come back, or check that this host reaches it");
+            + " if the store is only slow to come back, or check that this host reaches it; with "
+            + ConfKeys.DATA_PLANE + "=stream only the daemon has to");
       }
       pause(Math.min(left, Retry.delayMs(failures)));
       // A store that refuses early cuts the connection, and its 403 is lost: sign anew after that.

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.upload;
 
+import com.google.protobuf.ByteString;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.proto.v1.JobRef;
@@ -9,10 +10,14 @@ import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.SignPartsRequest;
 import io.commitbridge.proto.v1.SignedPart;
 import io.commitbridge.proto.v1.TaskAttemptRef;
+import io.commitbridge.proto.v1.UploadPartHeader;
+import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +53,31 @@ final class UploadSession {
 
   synchronized void open(int partsToSign) throws IOException {
     OpenFileResponse opened = client.openFile(OpenFileRequest.newBuilder().setJob(job)
-        .setAttempt(attempt).setUri(file.uri).setPartsToSign(partsToSign).build());
+        .setAttempt(attempt).setUri(file.uri).setPartsToSign(partsToSign));
     if (!file.opened(opened.getFile())) {
       abort(opened.getFile());
       file.requireWritable();
     }
     pending = opened.getFile();
     keep(opened.getSignedPartsList());
+  }
+
+  /** Whether its parts go through the daemon; once it's open. */
+  synchronized boolean isStreamed() {
+    return pending.getStreamed();
+  }
+
+  /** See {@link DaemonClient#uploadPart}. Several at a time. */
+  UploadedPart stream(int number, List<ByteString> data, long size, Consumer<Future<?>> onTry)
+      throws IOException {
+    UploadedPart stored = client.uploadPart(header(number, size), data, onTry);
+    done(number);
+    return stored;
+  }
+
+  private synchronized UploadPartHeader header(int number, long size) {
+    return UploadPartHeader.newBuilder().setJob(job).setAttempt(attempt).setFile(pending)
+        .setPartNumber(number).setSizeBytes(size).build();
   }
 
   /** A URL for the part. */

@@ -173,7 +173,7 @@ class LifecycleTest extends Fixture {
 
   @Test
   void halfConfiguredBindingsFailInSetupJob() throws Exception {
-    refusedSetup(ConfKeys.DATA_PLANE, "stream", ConfKeys.DATA_PLANE);
+    refusedSetup(ConfKeys.DATA_PLANE, "local", ConfKeys.DATA_PLANE);
     refusedSetup(ConfKeys.DATA_PLANE, "pigeon", ConfKeys.DATA_PLANE);
     refusedSetup(ConfKeys.ENDPOINTS, "", ConfKeys.ENDPOINTS);
     refusedSetup(ConfKeys.ENDPOINTS, "http://host/", ConfKeys.ENDPOINTS);
@@ -218,6 +218,7 @@ class LifecycleTest extends Fixture {
 
   @Test
   void daemonWithoutTheDirectPlaneIsRefused() throws Exception {
+    conf.set(ConfKeys.DATA_PLANE, "direct");
     daemon.planes = Arrays.asList(DataPlane.DATA_PLANE_STREAM);
     IOException e = assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
     assertTrue(e.getMessage().contains(ConfKeys.DATA_PLANE), e.getMessage());

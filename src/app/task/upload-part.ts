@@ -1,0 +1,94 @@
+import { CommitterError } from '../../core/errors.js';
+import type { Clock } from '../../ports/clock.js';
+import { isStoreError, type PartInfo } from '../../ports/object-store.js';
+import { batchLimits, type AppContext } from '../context.js';
+import type { JobRef } from '../records/job-directory.js';
+import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
+import { parseFile, type FileRef } from '../requests/file-ref.js';
+
+export interface UploadPartInput {
+  readonly job: JobRef;
+  readonly attempt: AttemptRef;
+  readonly file: FileRef;
+  readonly partNumber: number;
+  readonly sizeBytes: number;
+  /** The next of its bytes; `undefined` after the last. */
+  readonly read: () => Promise<Uint8Array | undefined>;
+}
+
+/** Each that waits has sent a megabyte or so ahead, which no budget counts. */
+const maxWaiting = 64;
+
+/** A client that stands still must not keep the memory from others. */
+const maxSilenceMs = 30_000;
+
+/** The data plane `stream`. A part is held whole, so that a request to the store can be repeated without its client. */
+export async function uploadPart(
+  ctx: AppContext,
+  input: UploadPartInput,
+  principal: string,
+): Promise<PartInfo> {
+  const attempt = parseAttempt(input.attempt);
+  const job = await ctx.jobs.find(input.job, principal);
+  const upload = parseFile(ctx.roots, job, attempt, input.file);
+  const store = ctx.roots.storeOf(upload);
+  refuseOutOfRange(input, store.capabilities.maxParts);
+  if (ctx.partMemory.waiting >= maxWaiting) {
+    throw new CommitterError(
+      'STORE_UNAVAILABLE',
+      `${maxWaiting} parts wait for their way through this daemon: run more daemons, or send fewer parts at a time (in Hadoop commitbridge.upload.parallelism)`,
+    );
+  }
+  try {
+    return await ctx.partMemory.run(input.sizeBytes, async () =>
+      store.uploadPart(upload, input.partNumber, await receive(ctx.clock, input)),
+    );
+  } catch (cause) {
+    if (!isStoreError(cause, 'no-such-upload')) throw cause;
+    const why = 'the file, its task attempt or its job was ended';
+    throw new CommitterError('ATTEMPT_ABORTED', `the upload of ${input.file.uri} is gone: ${why}`, { cause });
+  }
+}
+
+function refuseOutOfRange({ partNumber, sizeBytes }: UploadPartInput, maxParts: number): void {
+  if (partNumber < 1 || partNumber > maxParts || !(sizeBytes >= 0)) {
+    throw new CommitterError(
+      'INVALID_FIELD',
+      `part_number must be 1 to ${maxParts} and size_bytes at least 0; got ${partNumber} and ${sizeBytes}`,
+    );
+  }
+  if (sizeBytes > batchLimits.maxStreamedBytes) {
+    throw new CommitterError(
+      'LIMIT_EXCEEDED',
+      `a part that goes through the daemon has at most ${batchLimits.maxStreamedBytes} bytes; size_bytes is ${sizeBytes}`,
+    );
+  }
+}
+
+async function receive(clock: Clock, { sizeBytes, read }: UploadPartInput): Promise<Uint8Array> {
+  const body = Buffer.allocUnsafe(sizeBytes);
+  for (let received = 0; ;) {
+    const data = await unlessSilent(clock, read());
+    if (data === undefined && received === sizeBytes) return body;
+    // A stream that its client cancelled can look like one that it ended: the size tells them apart.
+    if (data === undefined || received + data.length > sizeBytes) {
+      const came = data === undefined ? received : 'more';
+      throw new CommitterError(
+        'INVALID_FIELD',
+        `size_bytes says ${sizeBytes}, ${came} came: nothing was written`,
+      );
+    }
+    body.set(data, received);
+    received += data.length;
+  }
+}
+
+function unlessSilent<T>(clock: Clock, next: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const stop = clock.after(maxSilenceMs, () => {
+      const text = `no bytes of the part came for ${maxSilenceMs / 1_000} s: send it again`;
+      reject(new CommitterError('STORE_UNAVAILABLE', text));
+    });
+    next.finally(stop).then(resolve, reject);
+  });
+}

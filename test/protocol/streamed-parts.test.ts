@@ -1,0 +1,133 @@
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { Readable } from 'node:stream';
+import { afterEach, expect, it } from 'vitest';
+import { SystemClock } from '../../src/adapters/system/clock.js';
+import { readOneAhead } from '../../src/rpc/server/flow-control.js';
+import { closeAllDaemons, expectError, startMemoryDaemon, TestJob } from '../support/memory-daemon/index.js';
+
+afterEach(closeAllDaemons);
+
+const allMemory = 64 * 1024 * 1024;
+const both = ['DATA_PLANE_DIRECT', 'DATA_PLANE_STREAM'] as const;
+
+async function scene(options: Parameters<typeof startMemoryDaemon>[0] = {}) {
+  const daemon = await startMemoryDaemon({ capabilities: { presign: false }, ...options });
+  const job = new TestJob(daemon.client, daemon.memory);
+  await job.setup();
+  const attempt = job.attempt(0);
+  const names = { job: job.ref, attempt: attempt.ref };
+  const open = (dataPlanes: readonly (typeof both)[number][] = both, partBytes = 0) =>
+    daemon.client.openFile({
+      ...names,
+      uri: `${job.destination}/a`,
+      partsToSign: 2,
+      dataPlanes: [...dataPlanes],
+      partBytes,
+    });
+  const { file, signedParts } = await open();
+  const begin = (header: object, ...pieces: string[]) => {
+    const stream = daemon.client.uploadPartStream();
+    stream.send({ header: { ...names, file, partNumber: 1, sizeBytes: pieces.join('').length, ...header } });
+    for (const piece of pieces) stream.send({ data: Buffer.from(piece) });
+    return stream;
+  };
+  const send = async (header: object, ...pieces: string[]) => (await begin(header, ...pieces).end()).part!;
+  const publish = async (...parts: Awaited<ReturnType<typeof send>>[]) => {
+    await attempt.commit([{ pending: file, parts }]);
+    await job.commit();
+    return job.visible();
+  };
+  return { daemon, attempt, names, open, file: file!, signedParts, begin, send, publish };
+}
+
+it('a store without signed URLs gets its parts through the daemon, all of one size', async () => {
+  const { daemon, names, file, signedParts, send, publish } = await scene();
+  const more = await daemon.client.signParts({ ...names, file, firstPartNumber: 9, count: 1 });
+  for (const part of [...signedParts, ...more.signedParts])
+    expect(part).toMatchObject({ url: '', sizeBytes: '16' });
+  const parts = await Promise.all([send({}, '01234567', '89abcdef'), send({ partNumber: 2 }, '!')]);
+  expect(await publish(...parts)).toEqual({ a: '0123456789abcdef!' });
+});
+
+it('where there are signed URLs, only a client that wants none streams, in parts that the daemon can hold', async () => {
+  const { file, open } = await scene({ capabilities: {} });
+  expect(file.streamed).toBe(false);
+  const opened = await open(['DATA_PLANE_STREAM'], 2 * allMemory);
+  expect([opened.file?.streamed, opened.signedParts[0]?.sizeBytes]).toEqual([true, String(allMemory)]);
+});
+
+it('an empty file is a header alone', async () => {
+  const { send, publish } = await scene();
+  expect(await publish(await send({}))).toEqual({ a: '' });
+});
+
+it('what is wrong is refused, and nothing of it reaches the store', async () => {
+  const { daemon, file, send } = await scene();
+  daemon.faults.watch();
+  await expectError(send({ sizeBytes: 3 }, 'ab'), 'INVALID_FIELD', /says 3, 2 came/);
+  await expectError(send({ sizeBytes: 1 }, 'ab'), 'INVALID_FIELD', /says 1, more came/);
+  await expectError(send({ sizeBytes: -1 }), 'INVALID_FIELD', /size_bytes/);
+  await expectError(send({ partNumber: 0 }, 'a'), 'INVALID_FIELD', /part_number/);
+  await expectError(send({}, 'a', ''), 'INVALID_FIELD', /bytes of data/);
+  await expectError(send({ sizeBytes: allMemory + 1 }), 'LIMIT_EXCEEDED');
+  await expectError(send({ file: { ...file, uploadId: 'other' } }, 'a'), 'FORGED_HANDLE');
+  await expectError(daemon.client.uploadPartStream().end(), 'INVALID_FIELD', /header/);
+  expect(daemon.faults.calls).toEqual([]);
+});
+
+it.each(['before', 'after'] as const)(
+  'a request that fails %s its effect: the part is sent again',
+  async (fail) => {
+    const { daemon, send, publish } = await scene();
+    daemon.faults.watch(() => ({ fail }));
+    await expectError(send({}, 'rows'), 'STORE_UNAVAILABLE');
+    daemon.faults.watch();
+    expect(await publish(await send({}, 'rows'))).toEqual({ a: 'rows' });
+  },
+);
+
+it('a part of an attempt that was aborted fails for good', async () => {
+  const { attempt, file, send } = await scene();
+  await attempt.abort([file]);
+  await expectError(send({}, 'rows'), 'ATTEMPT_ABORTED');
+});
+
+it('parts wait for memory, too many are sent away, and a client that goes gives its share back', async () => {
+  const { daemon, begin, send } = await scene();
+  const large = begin({ sizeBytes: allMemory }, 'a');
+  await daemon.client.getServerInfo({});
+  const waiting = Array.from({ length: 64 }, (_, index) => send({ partNumber: index + 2 }, 'b'));
+  await expect.poll(() => daemon.app.context.partMemory.waiting).toBe(64);
+  await expectError(send({}, 'c'), 'STORE_UNAVAILABLE', /more daemons/);
+  large.cancel();
+  expect(await Promise.all(waiting)).toHaveLength(64);
+});
+
+it('a client that stands still loses its share', async () => {
+  const silences = new Set<() => void>();
+  const clock = new SystemClock();
+  const after = clock.after.bind(clock);
+  clock.after = (ms, run) => {
+    if (ms !== 30_000) return after(ms, run);
+    silences.add(run);
+    return () => void silences.delete(run);
+  };
+  const { begin, send } = await scene({ clock });
+  const still = begin({ sizeBytes: allMemory });
+  await expect.poll(() => silences.size).toBe(1);
+  for (const run of silences) run();
+  await send({}, 'rows');
+  await expectError(still.end(), 'STORE_UNAVAILABLE', /no bytes/);
+});
+
+it('a connection may send megabytes ahead, and a call that is not read takes one message', async () => {
+  const session = connect(`http://${(await startMemoryDaemon()).address}`);
+  await once(session, 'remoteSettings');
+  expect(session.remoteSettings.initialWindowSize).toBe(512 * 1024);
+  await expect.poll(() => session.state.remoteWindowSize).toBe(8 * 1024 * 1024);
+  session.close();
+  const call = new Readable({ objectMode: true });
+  readOneAhead(call);
+  expect(call.readableHighWaterMark).toBe(1);
+});
