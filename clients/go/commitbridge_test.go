@@ -251,3 +251,13 @@ func TestStreamed(t *testing.T) {
 	commit(t, job)
 	expectObjects(t, "streamed/go", map[string]string{"large": large})
 }
+
+func TestManifest(t *testing.T) {
+	key, destination := folder(t)
+	job := begin(t, destination, &commitbridge.JobOptions{PublishManifest: true})
+	write(t, job, "a", "rows", nil)
+	commit(t, job)
+	if named := lake(t, "object/"+key+"/_symlink_format_manifest/manifest"); named != destination+"/a\n" {
+		t.Errorf("the manifest names %q", named)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -45,6 +44,8 @@ type JobOptions struct {
 	ConflictScope ConflictScope
 	// NoSuccessMarker leaves out the object _SUCCESS, which is written after the last file.
 	NoSuccessMarker bool
+	// PublishManifest has the commit replace manifests, by which readers see the old files or the new ones, never a mix.
+	PublishManifest bool
 	// Description is for people who look at the running job.
 	Description string
 	// Daemon is by default what DaemonFromEnvironment says.
@@ -101,6 +102,7 @@ func Begin(ctx context.Context, destination string, options *JobOptions) (*Job, 
 			ConflictMode:      options.ConflictMode,
 			ConflictScope:     options.ConflictScope,
 			SkipSuccessMarker: options.NoSuccessMarker,
+			PublishManifest:   options.PublishManifest,
 		},
 		Description:     options.Description,
 		ProtocolVersion: protocolVersion,
@@ -122,10 +124,6 @@ func checkDaemon(ctx context.Context, admin v1.AdminServiceClient, destination s
 		return &Error{Reason: "UNSUPPORTED", text: fmt.Sprintf(
 			"the daemon %s speaks protocol versions %d to %d, this package %d: update the older one",
 			info.GetVersion(), info.GetMinProtocolVersion(), info.GetMaxProtocolVersion(), protocolVersion)}
-	}
-	if !slices.Contains(info.GetDataPlanes(), v1.DataPlane_DATA_PLANE_DIRECT) {
-		return &Error{Reason: "UNSUPPORTED", text: fmt.Sprintf(
-			"the daemon's store for %s can't sign URLs, which this package writes to", destination)}
 	}
 	return nil
 }

@@ -10,6 +10,12 @@ export function isDataObject(directoryKey: string, key: string): boolean {
   return segments.every((segment) => !isHidden(segment));
 }
 
+/** Data with rows in it, and not what describes such. */
+export function isDataFile(directoryKey: string, key: string): boolean {
+  const describes = /(?:^|\/)_(?:spark_|common_)?metadata(?:\/|$)/.test(key.slice(directoryKey.length));
+  return !describes && isDataObject(directoryKey, key);
+}
+
 function isHidden(segment: string): boolean {
   if (segment === '_metadata' || segment === '_common_metadata') return false;
   return segment.startsWith('.') || (segment.startsWith('_') && !segment.includes('='));

@@ -63,6 +63,7 @@ export function jobOptions(options: JobOptions__Output | null): JobOptions {
     conflictPaths: options?.conflictPaths ?? [],
     allowOtherLocations: options?.allowOtherLocations ?? false,
     ...taskRecords(options?.taskRecords ?? 'TASK_RECORDS_UNSPECIFIED'),
+    ...(options?.publishManifest === true && { publishManifest: true }),
   };
 }
 

@@ -176,7 +176,10 @@ type PendingFile struct {
 	// handle does not verify is refused.
 	Handle []byte `protobuf:"bytes,4,opt,name=handle,proto3" json:"handle,omitempty"`
 	// As OpenFile was asked; SignParts goes by it.
-	PartBytes     int64 `protobuf:"varint,5,opt,name=part_bytes,json=partBytes,proto3" json:"part_bytes,omitempty"`
+	PartBytes int64 `protobuf:"varint,5,opt,name=part_bytes,json=partBytes,proto3" json:"part_bytes,omitempty"`
+	// True where its parts go by UploadService.UploadPart: they have sizes, and no
+	// URLs.
+	Streamed      bool `protobuf:"varint,6,opt,name=streamed,proto3" json:"streamed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -244,6 +247,13 @@ func (x *PendingFile) GetPartBytes() int64 {
 		return x.PartBytes
 	}
 	return 0
+}
+
+func (x *PendingFile) GetStreamed() bool {
+	if x != nil {
+		return x.Streamed
+	}
+	return false
 }
 
 // One part of an upload, as the store answered it.
@@ -448,7 +458,8 @@ type SignedPart struct {
 	// The part it is for.
 	PartNumber int32 `protobuf:"varint,1,opt,name=part_number,json=partNumber,proto3" json:"part_number,omitempty"`
 	// Absolute URL for an HTTP PUT of the part's bytes. Its query is a right to
-	// write: a client MUST keep it out of logs and errors.
+	// write: a client MUST keep it out of logs and errors. Empty where the file is
+	// `streamed`.
 	Url string `protobuf:"bytes,2,opt,name=url,proto3" json:"url,omitempty"`
 	// Headers that the PUT must carry, besides Content-Length.
 	Headers map[string]string `protobuf:"bytes,3,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
@@ -553,14 +564,15 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\x04task\x18\x01 \x01(\tR\x04task\x12%\n" +
 	"\x0eattempt_number\x18\x02 \x01(\x05R\rattemptNumber\x12\x1d\n" +
 	"\n" +
-	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\x9c\x01\n" +
+	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\xb8\x01\n" +
 	"\vPendingFile\x12\x10\n" +
 	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x1b\n" +
 	"\tupload_id\x18\x02 \x01(\tR\buploadId\x12'\n" +
 	"\x0fcommitbridge_id\x18\x03 \x01(\tR\x0ecommitbridgeId\x12\x16\n" +
 	"\x06handle\x18\x04 \x01(\fR\x06handle\x12\x1d\n" +
 	"\n" +
-	"part_bytes\x18\x05 \x01(\x03R\tpartBytes\"b\n" +
+	"part_bytes\x18\x05 \x01(\x03R\tpartBytes\x12\x1a\n" +
+	"\bstreamed\x18\x06 \x01(\bR\bstreamed\"b\n" +
 	"\fUploadedPart\x12\x1f\n" +
 	"\vpart_number\x18\x01 \x01(\x05R\n" +
 	"partNumber\x12\x12\n" +

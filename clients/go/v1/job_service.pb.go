@@ -280,9 +280,15 @@ type JobOptions struct {
 	// that the caller may use: custom partition locations.
 	AllowOtherLocations bool `protobuf:"varint,5,opt,name=allow_other_locations,json=allowOtherLocations,proto3" json:"allow_other_locations,omitempty"`
 	// OPTIONAL. Default TASK_RECORDS_CLIENT.
-	TaskRecords   TaskRecords `protobuf:"varint,6,opt,name=task_records,json=taskRecords,proto3,enum=commitbridge.v1.TaskRecords" json:"task_records,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	TaskRecords TaskRecords `protobuf:"varint,6,opt,name=task_records,json=taskRecords,proto3,enum=commitbridge.v1.TaskRecords" json:"task_records,omitempty"`
+	// OPTIONAL. True where the commit replaces `_manifest.json` and
+	// `_symlink_format_manifest/manifest` in the destination, each by one PUT:
+	// readers that follow one see the old files or the new ones, never a mix. The
+	// commit is refused where a file would overwrite an object (DESTINATION_EXISTS),
+	// and `allow_other_locations` allows no files.
+	PublishManifest bool `protobuf:"varint,7,opt,name=publish_manifest,json=publishManifest,proto3" json:"publish_manifest,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *JobOptions) Reset() {
@@ -357,6 +363,13 @@ func (x *JobOptions) GetTaskRecords() TaskRecords {
 	return TaskRecords_TASK_RECORDS_UNSPECIFIED
 }
 
+func (x *JobOptions) GetPublishManifest() bool {
+	if x != nil {
+		return x.PublishManifest
+	}
+	return false
+}
+
 // The request of SetupJob.
 type SetupJobRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -373,6 +386,13 @@ type SetupJobRequest struct {
 	// OPTIONAL. The protocol version that the client speaks: 1, which is also what
 	// is meant where it is left out.
 	ProtocolVersion int32 `protobuf:"varint,5,opt,name=protocol_version,json=protocolVersion,proto3" json:"protocol_version,omitempty"`
+	// OPTIONAL, with TASK_RECORDS_CLIENT. True where the records of tasks that
+	// commit at the same time may be written as one object. A daemon that takes
+	// the offer runs the job as one with TASK_RECORDS_DRIVER whose task commits are
+	// durable all the same: CommitTask then returns a pendingset, for
+	// CommitJobWithPendingsets. Where it returned none, the caller calls CommitJob
+	// with `exact_winners`.
+	MayGroupRecords bool `protobuf:"varint,6,opt,name=may_group_records,json=mayGroupRecords,proto3" json:"may_group_records,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -440,6 +460,13 @@ func (x *SetupJobRequest) GetProtocolVersion() int32 {
 		return x.ProtocolVersion
 	}
 	return 0
+}
+
+func (x *SetupJobRequest) GetMayGroupRecords() bool {
+	if x != nil {
+		return x.MayGroupRecords
+	}
+	return false
 }
 
 // The response of SetupJob.
@@ -1906,7 +1933,7 @@ var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\n" +
-	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\"\xe3\x02\n" +
+	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\"\x8e\x03\n" +
 	"\n" +
 	"JobOptions\x12B\n" +
 	"\rconflict_mode\x18\x01 \x01(\x0e2\x1d.commitbridge.v1.ConflictModeR\fconflictMode\x12E\n" +
@@ -1914,13 +1941,15 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x13skip_success_marker\x18\x03 \x01(\bR\x11skipSuccessMarker\x12%\n" +
 	"\x0econflict_paths\x18\x04 \x03(\tR\rconflictPaths\x122\n" +
 	"\x15allow_other_locations\x18\x05 \x01(\bR\x13allowOtherLocations\x12?\n" +
-	"\ftask_records\x18\x06 \x01(\x0e2\x1c.commitbridge.v1.TaskRecordsR\vtaskRecords\"\xdb\x01\n" +
+	"\ftask_records\x18\x06 \x01(\x0e2\x1c.commitbridge.v1.TaskRecordsR\vtaskRecords\x12)\n" +
+	"\x10publish_manifest\x18\a \x01(\bR\x0fpublishManifest\"\x87\x02\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
 	"\aoptions\x18\x03 \x01(\v2\x1b.commitbridge.v1.JobOptionsR\aoptions\x12 \n" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12)\n" +
-	"\x10protocol_version\x18\x05 \x01(\x05R\x0fprotocolVersion\"(\n" +
+	"\x10protocol_version\x18\x05 \x01(\x05R\x0fprotocolVersion\x12*\n" +
+	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\"(\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +

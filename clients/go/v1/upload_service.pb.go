@@ -44,8 +44,13 @@ type OpenFileRequest struct {
 	// memory, or whose file is very long: it can have Limits.max_parts parts. The
 	// daemon takes the nearest size that the store allows, and SignedPart says
 	// which. Without it parts begin with 8 MiB and grow, to 64 MiB in the fourth;
-	// where the store wants equal ones all have 64 MiB.
-	PartBytes     int64 `protobuf:"varint,6,opt,name=part_bytes,json=partBytes,proto3" json:"part_bytes,omitempty"`
+	// where the store wants equal ones all have 64 MiB. Those of a streamed file all
+	// have 8 MiB, and at most 64.
+	PartBytes int64 `protobuf:"varint,6,opt,name=part_bytes,json=partBytes,proto3" json:"part_bytes,omitempty"`
+	// OPTIONAL. The ways by which the client can send parts. The daemon takes
+	// DATA_PLANE_DIRECT where that is named and the root has it, otherwise
+	// DATA_PLANE_STREAM; PendingFile.streamed says which. Default: DATA_PLANE_DIRECT.
+	DataPlanes    []DataPlane `protobuf:"varint,7,rep,packed,name=data_planes,json=dataPlanes,proto3,enum=commitbridge.v1.DataPlane" json:"data_planes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -120,6 +125,13 @@ func (x *OpenFileRequest) GetPartBytes() int64 {
 		return x.PartBytes
 	}
 	return 0
+}
+
+func (x *OpenFileRequest) GetDataPlanes() []DataPlane {
+	if x != nil {
+		return x.DataPlanes
+	}
+	return nil
 }
 
 // The response of OpenFile.
@@ -305,6 +317,221 @@ func (x *SignPartsResponse) GetSignedParts() []*SignedPart {
 	return nil
 }
 
+// A message of the stream that UploadPart reads.
+type UploadPartRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// REQUIRED. The header first, once; then the bytes.
+	//
+	// Types that are valid to be assigned to Message:
+	//
+	//	*UploadPartRequest_Header
+	//	*UploadPartRequest_Data
+	Message       isUploadPartRequest_Message `protobuf_oneof:"message"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UploadPartRequest) Reset() {
+	*x = UploadPartRequest{}
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UploadPartRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UploadPartRequest) ProtoMessage() {}
+
+func (x *UploadPartRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UploadPartRequest.ProtoReflect.Descriptor instead.
+func (*UploadPartRequest) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *UploadPartRequest) GetMessage() isUploadPartRequest_Message {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *UploadPartRequest) GetHeader() *UploadPartHeader {
+	if x != nil {
+		if x, ok := x.Message.(*UploadPartRequest_Header); ok {
+			return x.Header
+		}
+	}
+	return nil
+}
+
+func (x *UploadPartRequest) GetData() []byte {
+	if x != nil {
+		if x, ok := x.Message.(*UploadPartRequest_Data); ok {
+			return x.Data
+		}
+	}
+	return nil
+}
+
+type isUploadPartRequest_Message interface {
+	isUploadPartRequest_Message()
+}
+
+type UploadPartRequest_Header struct {
+	// Which part.
+	Header *UploadPartHeader `protobuf:"bytes,1,opt,name=header,proto3,oneof"`
+}
+
+type UploadPartRequest_Data struct {
+	// The next of its bytes: 1 to Limits.max_batch_bytes, best 256 KiB.
+	Data []byte `protobuf:"bytes,2,opt,name=data,proto3,oneof"`
+}
+
+func (*UploadPartRequest_Header) isUploadPartRequest_Message() {}
+
+func (*UploadPartRequest_Data) isUploadPartRequest_Message() {}
+
+// The first message of UploadPart.
+type UploadPartHeader struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// REQUIRED. The job.
+	Job *JobRef `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// REQUIRED. The task attempt that writes the file.
+	Attempt *TaskAttemptRef `protobuf:"bytes,2,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	// REQUIRED. As OpenFile returned it.
+	File *PendingFile `protobuf:"bytes,3,opt,name=file,proto3" json:"file,omitempty"`
+	// REQUIRED. From 1.
+	PartNumber int32 `protobuf:"varint,4,opt,name=part_number,json=partNumber,proto3" json:"part_number,omitempty"`
+	// REQUIRED. How many bytes follow, at most 64 MiB.
+	SizeBytes     int64 `protobuf:"varint,5,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UploadPartHeader) Reset() {
+	*x = UploadPartHeader{}
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UploadPartHeader) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UploadPartHeader) ProtoMessage() {}
+
+func (x *UploadPartHeader) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UploadPartHeader.ProtoReflect.Descriptor instead.
+func (*UploadPartHeader) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *UploadPartHeader) GetJob() *JobRef {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
+func (x *UploadPartHeader) GetAttempt() *TaskAttemptRef {
+	if x != nil {
+		return x.Attempt
+	}
+	return nil
+}
+
+func (x *UploadPartHeader) GetFile() *PendingFile {
+	if x != nil {
+		return x.File
+	}
+	return nil
+}
+
+func (x *UploadPartHeader) GetPartNumber() int32 {
+	if x != nil {
+		return x.PartNumber
+	}
+	return 0
+}
+
+func (x *UploadPartHeader) GetSizeBytes() int64 {
+	if x != nil {
+		return x.SizeBytes
+	}
+	return 0
+}
+
+// The response of UploadPart.
+type UploadPartResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For ClosedFile.parts.
+	Part          *UploadedPart `protobuf:"bytes,1,opt,name=part,proto3" json:"part,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UploadPartResponse) Reset() {
+	*x = UploadPartResponse{}
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UploadPartResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UploadPartResponse) ProtoMessage() {}
+
+func (x *UploadPartResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UploadPartResponse.ProtoReflect.Descriptor instead.
+func (*UploadPartResponse) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *UploadPartResponse) GetPart() *UploadedPart {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
 // The request of CloseFile.
 type CloseFileRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -320,7 +547,7 @@ type CloseFileRequest struct {
 
 func (x *CloseFileRequest) Reset() {
 	*x = CloseFileRequest{}
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[4]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -332,7 +559,7 @@ func (x *CloseFileRequest) String() string {
 func (*CloseFileRequest) ProtoMessage() {}
 
 func (x *CloseFileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[4]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -345,7 +572,7 @@ func (x *CloseFileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseFileRequest.ProtoReflect.Descriptor instead.
 func (*CloseFileRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{4}
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *CloseFileRequest) GetJob() *JobRef {
@@ -378,7 +605,7 @@ type CloseFileResponse struct {
 
 func (x *CloseFileResponse) Reset() {
 	*x = CloseFileResponse{}
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -390,7 +617,7 @@ func (x *CloseFileResponse) String() string {
 func (*CloseFileResponse) ProtoMessage() {}
 
 func (x *CloseFileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -403,7 +630,7 @@ func (x *CloseFileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseFileResponse.ProtoReflect.Descriptor instead.
 func (*CloseFileResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{5}
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{8}
 }
 
 // The request of AbortFile.
@@ -421,7 +648,7 @@ type AbortFileRequest struct {
 
 func (x *AbortFileRequest) Reset() {
 	*x = AbortFileRequest{}
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -433,7 +660,7 @@ func (x *AbortFileRequest) String() string {
 func (*AbortFileRequest) ProtoMessage() {}
 
 func (x *AbortFileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -446,7 +673,7 @@ func (x *AbortFileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortFileRequest.ProtoReflect.Descriptor instead.
 func (*AbortFileRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{6}
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AbortFileRequest) GetJob() *JobRef {
@@ -479,7 +706,7 @@ type AbortFileResponse struct {
 
 func (x *AbortFileResponse) Reset() {
 	*x = AbortFileResponse{}
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[7]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -491,7 +718,7 @@ func (x *AbortFileResponse) String() string {
 func (*AbortFileResponse) ProtoMessage() {}
 
 func (x *AbortFileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[7]
+	mi := &file_commitbridge_v1_upload_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -504,14 +731,14 @@ func (x *AbortFileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortFileResponse.ProtoReflect.Descriptor instead.
 func (*AbortFileResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{7}
+	return file_commitbridge_v1_upload_service_proto_rawDescGZIP(), []int{10}
 }
 
 var File_commitbridge_v1_upload_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\n" +
-	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\"\xef\x01\n" +
+	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xac\x02\n" +
 	"\x0fOpenFileRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x12\x10\n" +
@@ -519,7 +746,9 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\rparts_to_sign\x18\x04 \x01(\x05R\vpartsToSign\x12!\n" +
 	"\fcontent_type\x18\x05 \x01(\tR\vcontentType\x12\x1d\n" +
 	"\n" +
-	"part_bytes\x18\x06 \x01(\x03R\tpartBytes\"\x84\x01\n" +
+	"part_bytes\x18\x06 \x01(\x03R\tpartBytes\x12;\n" +
+	"\vdata_planes\x18\a \x03(\x0e2\x1a.commitbridge.v1.DataPlaneR\n" +
+	"dataPlanes\"\x84\x01\n" +
 	"\x10OpenFileResponse\x120\n" +
 	"\x04file\x18\x01 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12>\n" +
 	"\fsigned_parts\x18\x02 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\"\xec\x01\n" +
@@ -530,7 +759,21 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\x11first_part_number\x18\x04 \x01(\x05R\x0ffirstPartNumber\x12\x14\n" +
 	"\x05count\x18\x05 \x01(\x05R\x05count\"S\n" +
 	"\x11SignPartsResponse\x12>\n" +
-	"\fsigned_parts\x18\x01 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\"\xa9\x01\n" +
+	"\fsigned_parts\x18\x01 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\"q\n" +
+	"\x11UploadPartRequest\x12;\n" +
+	"\x06header\x18\x01 \x01(\v2!.commitbridge.v1.UploadPartHeaderH\x00R\x06header\x12\x14\n" +
+	"\x04data\x18\x02 \x01(\fH\x00R\x04dataB\t\n" +
+	"\amessage\"\xea\x01\n" +
+	"\x10UploadPartHeader\x12)\n" +
+	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
+	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x120\n" +
+	"\x04file\x18\x03 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12\x1f\n" +
+	"\vpart_number\x18\x04 \x01(\x05R\n" +
+	"partNumber\x12\x1d\n" +
+	"\n" +
+	"size_bytes\x18\x05 \x01(\x03R\tsizeBytes\"G\n" +
+	"\x12UploadPartResponse\x121\n" +
+	"\x04part\x18\x01 \x01(\v2\x1d.commitbridge.v1.UploadedPartR\x04part\"\xa9\x01\n" +
 	"\x10CloseFileRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x12/\n" +
@@ -540,10 +783,12 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x120\n" +
 	"\x04file\x18\x03 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\"\x13\n" +
-	"\x11AbortFileResponse2\xdc\x02\n" +
+	"\x11AbortFileResponse2\xb5\x03\n" +
 	"\rUploadService\x12O\n" +
 	"\bOpenFile\x12 .commitbridge.v1.OpenFileRequest\x1a!.commitbridge.v1.OpenFileResponse\x12R\n" +
-	"\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12R\n" +
+	"\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12W\n" +
+	"\n" +
+	"UploadPart\x12\".commitbridge.v1.UploadPartRequest\x1a#.commitbridge.v1.UploadPartResponse(\x01\x12R\n" +
 	"\tCloseFile\x12!.commitbridge.v1.CloseFileRequest\x1a\".commitbridge.v1.CloseFileResponse\x12R\n" +
 	"\tAbortFile\x12!.commitbridge.v1.AbortFileRequest\x1a\".commitbridge.v1.AbortFileResponseBL\n" +
 	"\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3"
@@ -560,50 +805,63 @@ func file_commitbridge_v1_upload_service_proto_rawDescGZIP() []byte {
 	return file_commitbridge_v1_upload_service_proto_rawDescData
 }
 
-var file_commitbridge_v1_upload_service_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_commitbridge_v1_upload_service_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_commitbridge_v1_upload_service_proto_goTypes = []any{
-	(*OpenFileRequest)(nil),   // 0: commitbridge.v1.OpenFileRequest
-	(*OpenFileResponse)(nil),  // 1: commitbridge.v1.OpenFileResponse
-	(*SignPartsRequest)(nil),  // 2: commitbridge.v1.SignPartsRequest
-	(*SignPartsResponse)(nil), // 3: commitbridge.v1.SignPartsResponse
-	(*CloseFileRequest)(nil),  // 4: commitbridge.v1.CloseFileRequest
-	(*CloseFileResponse)(nil), // 5: commitbridge.v1.CloseFileResponse
-	(*AbortFileRequest)(nil),  // 6: commitbridge.v1.AbortFileRequest
-	(*AbortFileResponse)(nil), // 7: commitbridge.v1.AbortFileResponse
-	(*JobRef)(nil),            // 8: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),    // 9: commitbridge.v1.TaskAttemptRef
-	(*PendingFile)(nil),       // 10: commitbridge.v1.PendingFile
-	(*SignedPart)(nil),        // 11: commitbridge.v1.SignedPart
-	(*ClosedFile)(nil),        // 12: commitbridge.v1.ClosedFile
+	(*OpenFileRequest)(nil),    // 0: commitbridge.v1.OpenFileRequest
+	(*OpenFileResponse)(nil),   // 1: commitbridge.v1.OpenFileResponse
+	(*SignPartsRequest)(nil),   // 2: commitbridge.v1.SignPartsRequest
+	(*SignPartsResponse)(nil),  // 3: commitbridge.v1.SignPartsResponse
+	(*UploadPartRequest)(nil),  // 4: commitbridge.v1.UploadPartRequest
+	(*UploadPartHeader)(nil),   // 5: commitbridge.v1.UploadPartHeader
+	(*UploadPartResponse)(nil), // 6: commitbridge.v1.UploadPartResponse
+	(*CloseFileRequest)(nil),   // 7: commitbridge.v1.CloseFileRequest
+	(*CloseFileResponse)(nil),  // 8: commitbridge.v1.CloseFileResponse
+	(*AbortFileRequest)(nil),   // 9: commitbridge.v1.AbortFileRequest
+	(*AbortFileResponse)(nil),  // 10: commitbridge.v1.AbortFileResponse
+	(*JobRef)(nil),             // 11: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),     // 12: commitbridge.v1.TaskAttemptRef
+	(DataPlane)(0),             // 13: commitbridge.v1.DataPlane
+	(*PendingFile)(nil),        // 14: commitbridge.v1.PendingFile
+	(*SignedPart)(nil),         // 15: commitbridge.v1.SignedPart
+	(*UploadedPart)(nil),       // 16: commitbridge.v1.UploadedPart
+	(*ClosedFile)(nil),         // 17: commitbridge.v1.ClosedFile
 }
 var file_commitbridge_v1_upload_service_proto_depIdxs = []int32{
-	8,  // 0: commitbridge.v1.OpenFileRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 1: commitbridge.v1.OpenFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	10, // 2: commitbridge.v1.OpenFileResponse.file:type_name -> commitbridge.v1.PendingFile
-	11, // 3: commitbridge.v1.OpenFileResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	8,  // 4: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 5: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	10, // 6: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
-	11, // 7: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	8,  // 8: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 9: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	12, // 10: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
-	8,  // 11: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 12: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	10, // 13: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
-	0,  // 14: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
-	2,  // 15: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
-	4,  // 16: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
-	6,  // 17: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
-	1,  // 18: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
-	3,  // 19: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
-	5,  // 20: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
-	7,  // 21: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
-	18, // [18:22] is the sub-list for method output_type
-	14, // [14:18] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	11, // 0: commitbridge.v1.OpenFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 1: commitbridge.v1.OpenFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	13, // 2: commitbridge.v1.OpenFileRequest.data_planes:type_name -> commitbridge.v1.DataPlane
+	14, // 3: commitbridge.v1.OpenFileResponse.file:type_name -> commitbridge.v1.PendingFile
+	15, // 4: commitbridge.v1.OpenFileResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
+	11, // 5: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 6: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 7: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
+	15, // 8: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
+	5,  // 9: commitbridge.v1.UploadPartRequest.header:type_name -> commitbridge.v1.UploadPartHeader
+	11, // 10: commitbridge.v1.UploadPartHeader.job:type_name -> commitbridge.v1.JobRef
+	12, // 11: commitbridge.v1.UploadPartHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 12: commitbridge.v1.UploadPartHeader.file:type_name -> commitbridge.v1.PendingFile
+	16, // 13: commitbridge.v1.UploadPartResponse.part:type_name -> commitbridge.v1.UploadedPart
+	11, // 14: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 15: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	17, // 16: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
+	11, // 17: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 18: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 19: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
+	0,  // 20: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
+	2,  // 21: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
+	4,  // 22: commitbridge.v1.UploadService.UploadPart:input_type -> commitbridge.v1.UploadPartRequest
+	7,  // 23: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
+	9,  // 24: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
+	1,  // 25: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
+	3,  // 26: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
+	6,  // 27: commitbridge.v1.UploadService.UploadPart:output_type -> commitbridge.v1.UploadPartResponse
+	8,  // 28: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
+	10, // 29: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
+	25, // [25:30] is the sub-list for method output_type
+	20, // [20:25] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_upload_service_proto_init() }
@@ -611,14 +869,19 @@ func file_commitbridge_v1_upload_service_proto_init() {
 	if File_commitbridge_v1_upload_service_proto != nil {
 		return
 	}
+	file_commitbridge_v1_admin_service_proto_init()
 	file_commitbridge_v1_common_proto_init()
+	file_commitbridge_v1_upload_service_proto_msgTypes[4].OneofWrappers = []any{
+		(*UploadPartRequest_Header)(nil),
+		(*UploadPartRequest_Data)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_upload_service_proto_rawDesc), len(file_commitbridge_v1_upload_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

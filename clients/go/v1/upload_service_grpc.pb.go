@@ -21,20 +21,21 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	UploadService_OpenFile_FullMethodName  = "/commitbridge.v1.UploadService/OpenFile"
-	UploadService_SignParts_FullMethodName = "/commitbridge.v1.UploadService/SignParts"
-	UploadService_CloseFile_FullMethodName = "/commitbridge.v1.UploadService/CloseFile"
-	UploadService_AbortFile_FullMethodName = "/commitbridge.v1.UploadService/AbortFile"
+	UploadService_OpenFile_FullMethodName   = "/commitbridge.v1.UploadService/OpenFile"
+	UploadService_SignParts_FullMethodName  = "/commitbridge.v1.UploadService/SignParts"
+	UploadService_UploadPart_FullMethodName = "/commitbridge.v1.UploadService/UploadPart"
+	UploadService_CloseFile_FullMethodName  = "/commitbridge.v1.UploadService/CloseFile"
+	UploadService_AbortFile_FullMethodName  = "/commitbridge.v1.UploadService/AbortFile"
 )
 
 // UploadServiceClient is the client API for UploadService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// The data plane `direct`: the client opens a multipart upload at the final key
-// through the daemon, PUTs the parts to presigned URLs of the store, and hands
-// the closed file to JobService.CommitTask. Nothing here makes an object
-// visible.
+// The client opens a multipart upload at the final key through the daemon, PUTs
+// the parts to presigned URLs of the store (data plane `direct`) or sends them to
+// the daemon (`stream`), and hands the closed file to JobService.CommitTask.
+// Nothing here makes an object visible.
 type UploadServiceClient interface {
 	// Opens a multipart upload for one file of a task attempt, at its final key,
 	// and signs the first parts.
@@ -57,6 +58,7 @@ type UploadServiceClient interface {
 	//	  configuration.
 	//	FAILED_PRECONDITION JOB_ABORTED, JOB_COMMITTED, JOB_SUPERSEDED: the job
 	//	  has ended; the task MUST fail.
+	//	FAILED_PRECONDITION UNSUPPORTED: the root has none of `data_planes`.
 	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call.
 	OpenFile(ctx context.Context, in *OpenFileRequest, opts ...grpc.CallOption) (*OpenFileResponse, error)
 	// Signs further parts of an open upload, or the same ones again.
@@ -74,6 +76,27 @@ type UploadServiceClient interface {
 	//	NOT_FOUND JOB_NOT_FOUND: as in OpenFile.
 	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call.
 	SignParts(ctx context.Context, in *SignPartsRequest, opts ...grpc.CallOption) (*SignPartsResponse, error)
+	// Takes the bytes of one part to the store, through any daemon. The first
+	// message carries `header`, each further one `data`. A daemon that has no room
+	// for the part reads on when it has.
+	//
+	// Idempotency: the last call for a part number counts; a replay with the same
+	// bytes changes nothing.
+	//
+	// Visibility: none.
+	//
+	// Errors:
+	//
+	//	INVALID_ARGUMENT INVALID_FIELD, RESOURCE_EXHAUSTED LIMIT_EXCEEDED: the
+	//	  number or the size is out of range, or other bytes came than were
+	//	  announced; nothing was written.
+	//	PERMISSION_DENIED FORGED_HANDLE: the handle is not of this attempt.
+	//	NOT_FOUND JOB_NOT_FOUND: as in OpenFile.
+	//	FAILED_PRECONDITION ATTEMPT_ABORTED: the upload has ended; the attempt MUST
+	//	  fail.
+	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call; also where too
+	//	  many parts wait, or no message came for 30 seconds.
+	UploadPart(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[UploadPartRequest, UploadPartResponse], error)
 	// Records a file whose parts are all uploaded, so that another process than
 	// this one can commit it. Only in a job that was set up with
 	// TASK_RECORDS_STORE. CommitTask of the attempt, called after the OK, takes
@@ -103,8 +126,8 @@ type UploadServiceClient interface {
 	//
 	// Idempotency: a replay, and an upload that is gone, are OK. A file that the
 	// attempt has committed is refused; in a job with TASK_RECORDS_DRIVER only once
-	// the driver has handed its pendingset over: before that a client MUST NOT
-	// abort a file that it named in CommitTask.
+	// the driver has handed its pendingset over, and never where records are
+	// grouped: there a client MUST NOT abort a file that it named in CommitTask.
 	//
 	// Visibility: none.
 	//
@@ -145,6 +168,19 @@ func (c *uploadServiceClient) SignParts(ctx context.Context, in *SignPartsReques
 	return out, nil
 }
 
+func (c *uploadServiceClient) UploadPart(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[UploadPartRequest, UploadPartResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &UploadService_ServiceDesc.Streams[0], UploadService_UploadPart_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[UploadPartRequest, UploadPartResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type UploadService_UploadPartClient = grpc.ClientStreamingClient[UploadPartRequest, UploadPartResponse]
+
 func (c *uploadServiceClient) CloseFile(ctx context.Context, in *CloseFileRequest, opts ...grpc.CallOption) (*CloseFileResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CloseFileResponse)
@@ -169,10 +205,10 @@ func (c *uploadServiceClient) AbortFile(ctx context.Context, in *AbortFileReques
 // All implementations must embed UnimplementedUploadServiceServer
 // for forward compatibility.
 //
-// The data plane `direct`: the client opens a multipart upload at the final key
-// through the daemon, PUTs the parts to presigned URLs of the store, and hands
-// the closed file to JobService.CommitTask. Nothing here makes an object
-// visible.
+// The client opens a multipart upload at the final key through the daemon, PUTs
+// the parts to presigned URLs of the store (data plane `direct`) or sends them to
+// the daemon (`stream`), and hands the closed file to JobService.CommitTask.
+// Nothing here makes an object visible.
 type UploadServiceServer interface {
 	// Opens a multipart upload for one file of a task attempt, at its final key,
 	// and signs the first parts.
@@ -195,6 +231,7 @@ type UploadServiceServer interface {
 	//	  configuration.
 	//	FAILED_PRECONDITION JOB_ABORTED, JOB_COMMITTED, JOB_SUPERSEDED: the job
 	//	  has ended; the task MUST fail.
+	//	FAILED_PRECONDITION UNSUPPORTED: the root has none of `data_planes`.
 	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call.
 	OpenFile(context.Context, *OpenFileRequest) (*OpenFileResponse, error)
 	// Signs further parts of an open upload, or the same ones again.
@@ -212,6 +249,27 @@ type UploadServiceServer interface {
 	//	NOT_FOUND JOB_NOT_FOUND: as in OpenFile.
 	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call.
 	SignParts(context.Context, *SignPartsRequest) (*SignPartsResponse, error)
+	// Takes the bytes of one part to the store, through any daemon. The first
+	// message carries `header`, each further one `data`. A daemon that has no room
+	// for the part reads on when it has.
+	//
+	// Idempotency: the last call for a part number counts; a replay with the same
+	// bytes changes nothing.
+	//
+	// Visibility: none.
+	//
+	// Errors:
+	//
+	//	INVALID_ARGUMENT INVALID_FIELD, RESOURCE_EXHAUSTED LIMIT_EXCEEDED: the
+	//	  number or the size is out of range, or other bytes came than were
+	//	  announced; nothing was written.
+	//	PERMISSION_DENIED FORGED_HANDLE: the handle is not of this attempt.
+	//	NOT_FOUND JOB_NOT_FOUND: as in OpenFile.
+	//	FAILED_PRECONDITION ATTEMPT_ABORTED: the upload has ended; the attempt MUST
+	//	  fail.
+	//	UNAVAILABLE STORE_UNAVAILABLE, DRAINING: repeat the call; also where too
+	//	  many parts wait, or no message came for 30 seconds.
+	UploadPart(grpc.ClientStreamingServer[UploadPartRequest, UploadPartResponse]) error
 	// Records a file whose parts are all uploaded, so that another process than
 	// this one can commit it. Only in a job that was set up with
 	// TASK_RECORDS_STORE. CommitTask of the attempt, called after the OK, takes
@@ -241,8 +299,8 @@ type UploadServiceServer interface {
 	//
 	// Idempotency: a replay, and an upload that is gone, are OK. A file that the
 	// attempt has committed is refused; in a job with TASK_RECORDS_DRIVER only once
-	// the driver has handed its pendingset over: before that a client MUST NOT
-	// abort a file that it named in CommitTask.
+	// the driver has handed its pendingset over, and never where records are
+	// grouped: there a client MUST NOT abort a file that it named in CommitTask.
 	//
 	// Visibility: none.
 	//
@@ -268,6 +326,9 @@ func (UnimplementedUploadServiceServer) OpenFile(context.Context, *OpenFileReque
 }
 func (UnimplementedUploadServiceServer) SignParts(context.Context, *SignPartsRequest) (*SignPartsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SignParts not implemented")
+}
+func (UnimplementedUploadServiceServer) UploadPart(grpc.ClientStreamingServer[UploadPartRequest, UploadPartResponse]) error {
+	return status.Error(codes.Unimplemented, "method UploadPart not implemented")
 }
 func (UnimplementedUploadServiceServer) CloseFile(context.Context, *CloseFileRequest) (*CloseFileResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CloseFile not implemented")
@@ -332,6 +393,13 @@ func _UploadService_SignParts_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _UploadService_UploadPart_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(UploadServiceServer).UploadPart(&grpc.GenericServerStream[UploadPartRequest, UploadPartResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type UploadService_UploadPartServer = grpc.ClientStreamingServer[UploadPartRequest, UploadPartResponse]
+
 func _UploadService_CloseFile_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(CloseFileRequest)
 	if err := dec(in); err != nil {
@@ -392,6 +460,12 @@ var UploadService_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _UploadService_AbortFile_Handler,
 		},
 	},
-	Streams:  []grpc.StreamDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "UploadPart",
+			Handler:       _UploadService_UploadPart_Handler,
+			ClientStreams: true,
+		},
+	},
 	Metadata: "commitbridge/v1/upload_service.proto",
 }

@@ -39,6 +39,13 @@ def test_parts_go_through_the_daemon_where_the_root_says_so(lake: Lake) -> None:
     assert lake.read(destination) == {"large": content}
 
 
+def test_a_manifest_names_the_files(lake: Lake, destination: str) -> None:
+    with commitbridge.job(destination, publish_manifest=True) as job, job.open("a") as file:
+        file.write(b"rows")
+    manifest = lake.read(destination)["_symlink_format_manifest/manifest"]
+    assert manifest.decode() == f"{destination}/a\n"
+
+
 def test_an_exception_leaves_nothing(lake: Lake, destination: str) -> None:
     with pytest.raises(ZeroDivisionError), commitbridge.job(destination) as job:
         with job.open("whole") as file:

@@ -15,7 +15,8 @@ use crate::{
         AbortFileRequest, AbortFileResponse, AbortTaskRequest, AbortTaskResponse, ClosedFile, ClosedFiles,
         CommitTaskHeader, CommitTaskRequest, CommitTaskResponse, DataPlane, JobRef, OpenFileRequest, OpenFileResponse,
         PendingFile, SetupTaskRequest, SetupTaskResponse, SignPartsRequest, SignPartsResponse, SignedPart,
-        TaskAttemptRef, UploadPartHeader, UploadPartRequest, UploadPartResponse, UploadedPart, commit_task_request, upload_part_request,
+        TaskAttemptRef, UploadPartHeader, UploadPartRequest, UploadPartResponse, UploadedPart, commit_task_request,
+        upload_part_request,
     },
 };
 
@@ -165,7 +166,15 @@ impl AttemptClient {
         let (job, attempt) = self.names();
         let FileOptions { content_type, part_bytes } = options;
         let part_bytes = part_bytes as i64;
-        let request = OpenFileRequest { data_planes: vec![DataPlane::Direct.into(), DataPlane::Stream.into()], job, attempt, uri: uri.to_owned(), parts_to_sign: 1, content_type, part_bytes };
+        let request = OpenFileRequest {
+            data_planes: vec![DataPlane::Direct.into(), DataPlane::Stream.into()],
+            job,
+            attempt,
+            uri: uri.to_owned(),
+            parts_to_sign: 1,
+            content_type,
+            part_bytes,
+        };
         let opened: OpenFileResponse =
             self.connection.call("UploadService/OpenFile", &[request], Limits::default()).await?;
         let pending = opened.file.unwrap_or_default();
@@ -179,10 +188,13 @@ impl AttemptClient {
     pub async fn upload_part(&self, file: &PendingFile, part_number: i32, body: Bytes) -> Result<UploadedPart, Error> {
         use upload_part_request::Message::{Data, Header};
         let (job, attempt) = self.names();
-        let header = UploadPartHeader { job, attempt, file: Some(file.clone()), part_number, size_bytes: body.len() as i64 };
+        let header =
+            UploadPartHeader { job, attempt, file: Some(file.clone()), part_number, size_bytes: body.len() as i64 };
         let data = body.chunks(DATA_BYTES).map(|chunk| Data(body.slice_ref(chunk)));
-        let messages: Vec<_> = [Header(header)].into_iter().chain(data).map(|each| UploadPartRequest { message: Some(each) }).collect();
-        let answer: UploadPartResponse = self.connection.call("UploadService/UploadPart", &messages, Limits::default()).await?;
+        let messages: Vec<_> =
+            [Header(header)].into_iter().chain(data).map(|each| UploadPartRequest { message: Some(each) }).collect();
+        let answer: UploadPartResponse =
+            self.connection.call("UploadService/UploadPart", &messages, Limits::default()).await?;
         answer.part.ok_or_else(|| Error::new(format!("the daemon named no part {part_number} of {}", file.uri)))
     }
 

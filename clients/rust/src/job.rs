@@ -12,8 +12,8 @@ use crate::{
     backoff::random_id,
     connection::{Connection, Limits, TRY},
     v1::{
-        AbortJobRequest, AbortJobResponse, CommitJobRequest, CommitJobResponse, DataPlane, ExactWinners,
-        GetServerInfoRequest, GetServerInfoResponse, JobRef, SetupJobRequest, SetupJobResponse, TaskAttemptRef,
+        AbortJobRequest, AbortJobResponse, CommitJobRequest, CommitJobResponse, ExactWinners, GetServerInfoRequest,
+        GetServerInfoResponse, JobRef, SetupJobRequest, SetupJobResponse, TaskAttemptRef,
     },
 };
 
@@ -51,6 +51,8 @@ pub struct JobOptions {
     pub conflict_scope: ConflictScope,
     /// Leaves out the object `_SUCCESS`, which is written after the last file.
     pub no_success_marker: bool,
+    /// Has the commit replace manifests, by which readers see the old files or the new ones, never a mix.
+    pub publish_manifest: bool,
     /// For people who look at the running job.
     pub description: String,
     /// By default [`Daemon::from_env`].
@@ -90,6 +92,7 @@ impl Job {
                 conflict_mode: options.conflict_mode as i32,
                 conflict_scope: options.conflict_scope as i32,
                 skip_success_marker: options.no_success_marker,
+                publish_manifest: options.publish_manifest,
                 ..Default::default()
             }),
             description: options.description,
@@ -184,10 +187,6 @@ async fn check(connection: &Connection, destination: &str) -> Result<(), Error> 
             "the daemon {} speaks protocol versions {min} to {max}, this package {PROTOCOL_VERSION}: update the older one",
             info.version
         );
-        return Err(Error::with_reason("UNSUPPORTED", text));
-    }
-    if !info.data_planes.contains(&(DataPlane::Direct as i32)) {
-        let text = format!("the daemon's store for {destination} can't sign URLs, which this package writes to");
         return Err(Error::with_reason("UNSUPPORTED", text));
     }
     Ok(())

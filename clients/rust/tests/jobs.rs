@@ -168,3 +168,12 @@ async fn parts_go_through_the_daemon_where_the_root_says_so() {
     job.commit().await.unwrap();
     assert!(objects("streamed/rust") == one("large", &large()));
 }
+
+#[tokio::test]
+async fn a_manifest_names_the_files() {
+    let job =
+        Job::begin("s3://lake/listed", JobOptions { publish_manifest: true, ..Default::default() }).await.unwrap();
+    write(&job, "a", "rows", FileOptions::default()).await.unwrap();
+    job.commit().await.unwrap();
+    assert_eq!(objects("listed")["_symlink_format_manifest/manifest"], "s3://lake/listed/a\n");
+}

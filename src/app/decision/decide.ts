@@ -3,6 +3,7 @@ import type { JobState } from '../../core/job-state.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import type { Plan } from '../../core/records/plan.js';
 import { isoNow, type AppContext } from '../context.js';
+import { ensureManifests } from '../publication/manifests.js';
 import type { Known } from '../publication/publication.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
@@ -37,6 +38,7 @@ export async function decide(ctx: AppContext, job: Job, named: NamedWinners): Pr
   }
   // The plan of a large job is the most that it takes at once.
   keys.clear();
+  if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
   const hash = await job.writePlan(plan);
   const { status, value: decision } = await job.createDecision({
     decision: 'commit',
@@ -84,6 +86,12 @@ async function refuse(ctx: AppContext, job: Job, error: CommitterError): Promise
 
 /** Also where the conflict mode looks at no directory: at other locations, and at names that readers skip. */
 function refuseOverwrites({ record }: Job, [first]: readonly string[]): void {
+  if (first !== undefined && record.options.publishManifest === true) {
+    throw new CommitterError(
+      'DESTINATION_EXISTS',
+      `${first} is there already, and readers of the old manifest would find new rows in it: with options.publish_manifest the files of each job need names of their own (in Hadoop commitbridge.unique-filenames)`,
+    );
+  }
   if (first === undefined || record.options.conflictMode !== 'fail') return;
   throw new CommitterError(
     'DESTINATION_EXISTS',

@@ -47,6 +47,7 @@ export async function setupJob(
     isAppended ? headFile(root.store, address.destination) : undefined,
   );
   refuseUnfitStaging(root);
+  refuseUnsafeManifest(root, input.options);
   const destination = formatUri(address.destination);
   await refuseOthersJob(attempt, { principal, destination }, known);
   if (known.includes(jobAttempt)) refuseUsedToken(token, await attempt.readState());
@@ -133,6 +134,16 @@ function refuseUnfitStaging(root: Root): void {
       `the store of ${formatUri(root.uri)} cannot put conditionally, so it cannot hold staging: point roots[].staging at one that can`,
     );
   }
+}
+
+/** Appends may commit at the same time, and one would take the other's files out again. */
+function refuseUnsafeManifest({ uri, store }: Root, { publishManifest, conflictMode }: JobOptions): void {
+  if (publishManifest !== true || conflictMode === 'replace' || store.capabilities.conditionalOverwrite)
+    return;
+  throw new CommitterError(
+    'UNSUPPORTED',
+    `the store of ${formatUri(uri)} cannot replace a manifest only if it is unchanged: there options.publish_manifest (in Hadoop commitbridge.publish-manifest) goes with options.conflict_mode replace only`,
+  );
 }
 
 const maxConflictPaths = 1_000;

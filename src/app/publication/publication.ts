@@ -18,6 +18,7 @@ import { allDone } from '../support/map-limit.js';
 import type { SendPut } from '../support/sign-before-look.js';
 import { deleteReplaced } from './delete-replaced.js';
 import { makeVisible } from './make-visible.js';
+import { switchManifests } from './manifests.js';
 import { beginRollback, finishRollback, removeOutputs } from './rollback.js';
 import { signMarker, writeMarker } from './success-marker.js';
 
@@ -41,7 +42,7 @@ export interface Known {
  *
  * 1. every file becomes visible;
  * 2. the outcome says `published`: from here on there is no way back;
- * 3. `replace` deletes the old objects;
+ * 3. manifests are switched where the job asks for it, then `replace` deletes the old objects;
  * 4. the success marker is written, and the uploads of losers are aborted, which may begin as soon as all files are visible;
  * 5. the outcome says `done`, and records go in the background.
  *
@@ -141,10 +142,12 @@ export class Publication {
     if (planned === undefined) return this.#deciding.readState();
     const { plan, sets, records } = planned;
     const { decidedHere } = this.#known;
+    const record = await this.#readJob();
+    if (record?.options.publishManifest === true && !(await switchManifests(ctx, job, plan)))
+      return this.#deciding.readState();
     if (!(await deleteReplaced(ctx, this.#deciding, plan.deletions, decidedHere)))
       return this.#deciding.readState();
 
-    const record = await this.#readJob();
     const [seen, processed] = await allDone(
       record?.options.successMarker === true
         ? writeMarker(this.#deciding, record, decision, sets, this.#outcome)
@@ -176,6 +179,7 @@ export class Publication {
    * attempt that adopted looks for losers last, since nobody else clears what its reruns leave.
    */
   #endsSoon({ plan, records }: Planned): boolean {
+    if (this.job.record.options.publishManifest === true) return false;
     return plan.deletions.length === 0 && this.#isOwn && records !== undefined;
   }
 

@@ -2,6 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { verifyHandle } from '../../core/handle.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
+import { manifestFormats } from '../../core/records/manifest.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
 import { formatUri, isKeyWithin, isWithin, joinKey, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { utf8Length } from '../../core/utf8.js';
@@ -46,6 +47,7 @@ export function parseFileUri(roots: Roots, job: Job, text: string): FilePlace {
       `${quote(text)} is where the success marker goes, or below it: choose another name, or set up the job with options.skip_success_marker (in Hadoop mapreduce.fileoutputcommitter.marksuccessfuljobs=false)`,
     );
   }
+  if (record.options.publishManifest === true) refuseBesideManifests(destination, uri);
   const { store } = roots.resolve(uri, record.principal);
   const { maxKeyBytes } = store.capabilities;
   if (utf8Length(uri.key) > maxKeyBytes) {
@@ -55,6 +57,22 @@ export function parseFileUri(roots: Roots, job: Job, text: string): FilePlace {
     );
   }
   return { uri, store };
+}
+
+function refuseBesideManifests(destination: StoreUri, uri: StoreUri): void {
+  const [file, option] = [
+    quote(formatUri(uri)),
+    'options.publish_manifest (in Hadoop commitbridge.publish-manifest)',
+  ];
+  if (!isWithin(destination, uri)) {
+    const text = `${file} lies outside ${formatUri(destination)}, whose manifests would miss it: write without ${option}`;
+    throw new CommitterError('PATH_OUTSIDE_DESTINATION', text);
+  }
+  if (manifestFormats.some(({ name }) => isKeyWithin(joinKey(destination.key, name), uri.key)))
+    throw new CommitterError(
+      'INVALID_FIELD',
+      `${file} is where ${option} puts a manifest: choose another name`,
+    );
 }
 
 /** @throws CommitterError FORGED_HANDLE besides those of {@link parseFileUri} */

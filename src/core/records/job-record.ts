@@ -23,6 +23,8 @@ export interface JobOptions {
   readonly taskRecords?: (typeof taskRecordKeepers)[number] | undefined;
   /** With `driver`: commitTask writes the pendingset too, in one object with those that come at the same time. */
   readonly recordGroups?: true | undefined;
+  /** The commit replaces the manifests of the destination. */
+  readonly publishManifest?: true | undefined;
 }
 
 /** job.json: written once by SetupJob, after every lower job attempt is settled. */
@@ -62,6 +64,7 @@ const schema = z.object({
     allowOtherLocations: z.boolean(),
     successMarker: z.boolean(),
     taskRecords: z.enum(taskRecordKeepers).optional(),
+    publishManifest: z.literal(true).optional(),
     recordGroups: z.literal(true).optional(),
   }),
   hmacKey: z.string(),

@@ -153,6 +153,20 @@ export function overwrites(stage: () => Stage): void {
     await stage().command('gc', '--prefix', uri(directory), '--older-than', '0s', '--yes');
   });
 
+  it('a manifest names the files of the table after a dynamic overwrite, and hinders no reader', async () => {
+    const conf = { 'commitbridge.publish-manifest': 'true' };
+    const write = { do: 'save', format: 'parquet', path: uri('listed'), partition_by: 'p', conf } as const;
+    await stage().run({ ...write, query: thirty });
+    await stage().run({ ...write, query: six, ...dynamic });
+
+    const named = (await stage().text('listed', '_symlink_format_manifest/manifest')).trim().split('\n');
+    const files = (await stage().exactFiles('listed')).filter((file) => file.startsWith('p='));
+    expect(named.map((line) => line.replace(/^s3:.*\/listed\//, ''))).toEqual(
+      files,
+    );
+    expect(await stage().sql(`select id from ${parquet('listed')}`)).toHaveLength(replacedIds.length);
+  });
+
   it('overwriting the own input, and an overwrite that fails: old rows stay until the commit', async () => {
     const directory = 'protocol/self';
     const write = { do: 'save', format: 'parquet', path: uri(directory), mode: 'overwrite' } as const;

@@ -241,4 +241,19 @@ export const publicationMutations: readonly Mutation[] = [
     ],
     tryFirst: ['inline, abortJob right after the decision'],
   },
+  {
+    name: 'a manifest is replaced whatever it has become',
+    edits: [edit('app/publication/manifests.ts', '{ contentType, ifMatch: found.etag }', '{ contentType }')],
+    tryFirst: ['manifest, two appends'],
+  },
+  {
+    name: 'a manifest is first made when files are visible',
+    edits: [edit('app/decision/decide.ts', 'await ensureManifests(ctx, job);', 'void ensureManifests;')],
+    tryFirst: ['manifest, two appends'],
+  },
+  {
+    name: 'a manifest keeps what its job replaces',
+    edits: [edit('app/publication/manifests.ts', '!sameEtag(replaced.get(key), etag)', 'key !== etag')],
+    tryFirst: ['manifest, replace'],
+  },
 ];

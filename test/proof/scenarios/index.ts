@@ -5,6 +5,7 @@ import { carriedScenarios } from './carried.js';
 import { cleanupScenarios } from './cleanup.js';
 import { closedFileScenarios } from './closed-files.js';
 import { inlineScenarios } from './inline.js';
+import { manifestScenarios } from './manifests.js';
 import { masterScenarios } from './masters.js';
 import { oneJobScenarios } from './one-job.js';
 import { outsideScenarios } from './outside.js';
@@ -27,6 +28,7 @@ const ordinary: readonly Scenario[] = [
   ...restartScenarios,
   ...masterScenarios,
   ...byHandScenarios,
+  ...manifestScenarios,
   ...setupScenarios,
   ...cleanupScenarios,
   ...outsideScenarios,

@@ -24,6 +24,7 @@ import {
   encodeLedgerSegment,
   encodeRecordGroup,
 } from '../../../src/core/records/ledger-segment.js';
+import { jsonManifest } from '../../../src/core/records/manifest.js';
 import { decodeOutcome, encodeOutcome } from '../../../src/core/records/outcome.js';
 import {
   decodePlan,
@@ -222,6 +223,7 @@ const formats: Readonly<Record<string, Format>> = {
     encode: () => encodePlan(plan).body,
     reencode: (body) => encodePlan(decodePlan(body, encodePlan(plan).hash, 'golden')).body,
   },
+  'manifest.json': { encode: () => jsonManifest.encode([{ uri: 's3://lake/t/day=1/é', bytes: 10 }]) },
   'success-marker.json': {
     encode: () =>
       encodeSuccessMarker({

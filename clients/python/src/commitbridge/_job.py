@@ -17,7 +17,6 @@ from commitbridge._file import OutputFile
 from commitbridge._private import PrivateDaemon
 from commitbridge._receipt import Receipt
 from commitbridge._task import Task, task_name
-from commitbridge.v1.admin_service_pb2 import DATA_PLANE_DIRECT
 from commitbridge.v1.common_pb2 import TaskAttemptRef
 from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_APPEND,
@@ -59,6 +58,7 @@ def job(
     conflict_mode: Literal["append", "fail", "replace"] = "append",
     conflict_scope: Literal["destination", "partitions"] = "destination",
     success_marker: bool = True,
+    publish_manifest: bool = False,
     daemon: Daemon | str | None = None,
     description: str = "",
 ) -> Job:
@@ -71,6 +71,8 @@ def job(
         conflict_scope: where: in the whole destination, or only in the directories that the job
             writes files into.
         success_marker: whether `_SUCCESS` is written after the last file.
+        publish_manifest: whether the commit replaces `_manifest.json` and a symlink manifest, by
+            which readers see the old files or the new ones, never a mix.
         daemon: where it listens, as `127.0.0.1:7420`; by default what `COMMITBRIDGE_ENDPOINTS`
             says, and else a daemon of the job's own.
         description: for people who look at the running job.
@@ -84,6 +86,7 @@ def job(
         conflict_mode=_MODES[conflict_mode],
         conflict_scope=_SCOPES[conflict_scope],
         skip_success_marker=not success_marker,
+        publish_manifest=publish_manifest,
     )
     destination = destination.rstrip("/")
     known_daemon = daemon or Daemon.from_environment()
@@ -238,11 +241,5 @@ class Job:
                 f"the daemon {info.version} speaks protocol versions {info.min_protocol_version}"
                 f" to {info.max_protocol_version}, this package {PROTOCOL_VERSION}: update the"
                 " older one",
-                "UNSUPPORTED",
-            )
-        if DATA_PLANE_DIRECT not in info.data_planes:
-            raise CommitbridgeError(
-                f"the daemon's store for {self.destination} can't sign URLs, which this package"
-                " writes to",
                 "UNSUPPORTED",
             )

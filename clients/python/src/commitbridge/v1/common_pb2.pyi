@@ -27,18 +27,20 @@ class TaskAttemptRef(_message.Message):
     def __init__(self, task: _Optional[str] = ..., attempt_number: _Optional[int] = ..., attempt_id: _Optional[str] = ...) -> None: ...
 
 class PendingFile(_message.Message):
-    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes")
+    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes", "streamed")
     URI_FIELD_NUMBER: _ClassVar[int]
     UPLOAD_ID_FIELD_NUMBER: _ClassVar[int]
     COMMITBRIDGE_ID_FIELD_NUMBER: _ClassVar[int]
     HANDLE_FIELD_NUMBER: _ClassVar[int]
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
+    STREAMED_FIELD_NUMBER: _ClassVar[int]
     uri: str
     upload_id: str
     commitbridge_id: str
     handle: bytes
     part_bytes: int
-    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ...) -> None: ...
+    streamed: bool
+    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ..., streamed: bool = ...) -> None: ...
 
 class UploadedPart(_message.Message):
     __slots__ = ("part_number", "etag", "size_bytes")

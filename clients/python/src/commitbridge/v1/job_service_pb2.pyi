@@ -50,34 +50,38 @@ ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS: AbortScope
 ABORT_SCOPE_EARLIER_ATTEMPTS: AbortScope
 
 class JobOptions(_message.Message):
-    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records")
+    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest")
     CONFLICT_MODE_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_SCOPE_FIELD_NUMBER: _ClassVar[int]
     SKIP_SUCCESS_MARKER_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_PATHS_FIELD_NUMBER: _ClassVar[int]
     ALLOW_OTHER_LOCATIONS_FIELD_NUMBER: _ClassVar[int]
     TASK_RECORDS_FIELD_NUMBER: _ClassVar[int]
+    PUBLISH_MANIFEST_FIELD_NUMBER: _ClassVar[int]
     conflict_mode: ConflictMode
     conflict_scope: ConflictScope
     skip_success_marker: bool
     conflict_paths: _containers.RepeatedScalarFieldContainer[str]
     allow_other_locations: bool
     task_records: TaskRecords
-    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ...) -> None: ...
+    publish_manifest: bool
+    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ..., publish_manifest: bool = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
     DESCRIPTION_FIELD_NUMBER: _ClassVar[int]
     PROTOCOL_VERSION_FIELD_NUMBER: _ClassVar[int]
+    MAY_GROUP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
     options: JobOptions
     description: str
     protocol_version: int
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ...) -> None: ...
+    may_group_records: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
     __slots__ = ("token",)

@@ -12,10 +12,11 @@ from google.protobuf.internal import builder as _builder
 _sym_db = _symbol_database.Default()
 
 
+from commitbridge.v1 import admin_service_pb2 as commitbridge_dot_v1_dot_admin__service__pb2
 from commitbridge.v1 import common_pb2 as commitbridge_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$commitbridge/v1/upload_service.proto\x12\x0f\x63ommitbridge.v1\x1a\x1c\x63ommitbridge/v1/common.proto\"\xb7\x01\n\x0fOpenFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12\x0b\n\x03uri\x18\x03 \x01(\t\x12\x15\n\rparts_to_sign\x18\x04 \x01(\x05\x12\x14\n\x0c\x63ontent_type\x18\x05 \x01(\t\x12\x12\n\npart_bytes\x18\x06 \x01(\x03\"q\n\x10OpenFileResponse\x12*\n\x04\x66ile\x18\x01 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x31\n\x0csigned_parts\x18\x02 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"\xc0\x01\n\x10SignPartsRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x19\n\x11\x66irst_part_number\x18\x04 \x01(\x05\x12\r\n\x05\x63ount\x18\x05 \x01(\x05\"F\n\x11SignPartsResponse\x12\x31\n\x0csigned_parts\x18\x01 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"\x95\x01\n\x10\x43loseFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12)\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1b.commitbridge.v1.ClosedFile\"\x13\n\x11\x43loseFileResponse\"\x96\x01\n\x10\x41\x62ortFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\"\x13\n\x11\x41\x62ortFileResponse2\xdc\x02\n\rUploadService\x12O\n\x08OpenFile\x12 .commitbridge.v1.OpenFileRequest\x1a!.commitbridge.v1.OpenFileResponse\x12R\n\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12R\n\tCloseFile\x12!.commitbridge.v1.CloseFileRequest\x1a\".commitbridge.v1.CloseFileResponse\x12R\n\tAbortFile\x12!.commitbridge.v1.AbortFileRequest\x1a\".commitbridge.v1.AbortFileResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$commitbridge/v1/upload_service.proto\x12\x0f\x63ommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1c\x63ommitbridge/v1/common.proto\"\xe8\x01\n\x0fOpenFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12\x0b\n\x03uri\x18\x03 \x01(\t\x12\x15\n\rparts_to_sign\x18\x04 \x01(\x05\x12\x14\n\x0c\x63ontent_type\x18\x05 \x01(\t\x12\x12\n\npart_bytes\x18\x06 \x01(\x03\x12/\n\x0b\x64\x61ta_planes\x18\x07 \x03(\x0e\x32\x1a.commitbridge.v1.DataPlane\"q\n\x10OpenFileResponse\x12*\n\x04\x66ile\x18\x01 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x31\n\x0csigned_parts\x18\x02 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"\xc0\x01\n\x10SignPartsRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x19\n\x11\x66irst_part_number\x18\x04 \x01(\x05\x12\r\n\x05\x63ount\x18\x05 \x01(\x05\"F\n\x11SignPartsResponse\x12\x31\n\x0csigned_parts\x18\x01 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"c\n\x11UploadPartRequest\x12\x33\n\x06header\x18\x01 \x01(\x0b\x32!.commitbridge.v1.UploadPartHeaderH\x00\x12\x0e\n\x04\x64\x61ta\x18\x02 \x01(\x0cH\x00\x42\t\n\x07message\"\xbf\x01\n\x10UploadPartHeader\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x13\n\x0bpart_number\x18\x04 \x01(\x05\x12\x12\n\nsize_bytes\x18\x05 \x01(\x03\"A\n\x12UploadPartResponse\x12+\n\x04part\x18\x01 \x01(\x0b\x32\x1d.commitbridge.v1.UploadedPart\"\x95\x01\n\x10\x43loseFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12)\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1b.commitbridge.v1.ClosedFile\"\x13\n\x11\x43loseFileResponse\"\x96\x01\n\x10\x41\x62ortFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\"\x13\n\x11\x41\x62ortFileResponse2\xb5\x03\n\rUploadService\x12O\n\x08OpenFile\x12 .commitbridge.v1.OpenFileRequest\x1a!.commitbridge.v1.OpenFileResponse\x12R\n\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12W\n\nUploadPart\x12\".commitbridge.v1.UploadPartRequest\x1a#.commitbridge.v1.UploadPartResponse(\x01\x12R\n\tCloseFile\x12!.commitbridge.v1.CloseFileRequest\x1a\".commitbridge.v1.CloseFileResponse\x12R\n\tAbortFile\x12!.commitbridge.v1.AbortFileRequest\x1a\".commitbridge.v1.AbortFileResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -23,22 +24,28 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'commitbridge.v1.upload_serv
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\030io.commitbridge.proto.v1P\001Z.commitbridge.io/commitbridge/v1;commitbridgev1'
-  _globals['_OPENFILEREQUEST']._serialized_start=88
-  _globals['_OPENFILEREQUEST']._serialized_end=271
-  _globals['_OPENFILERESPONSE']._serialized_start=273
-  _globals['_OPENFILERESPONSE']._serialized_end=386
-  _globals['_SIGNPARTSREQUEST']._serialized_start=389
-  _globals['_SIGNPARTSREQUEST']._serialized_end=581
-  _globals['_SIGNPARTSRESPONSE']._serialized_start=583
-  _globals['_SIGNPARTSRESPONSE']._serialized_end=653
-  _globals['_CLOSEFILEREQUEST']._serialized_start=656
-  _globals['_CLOSEFILEREQUEST']._serialized_end=805
-  _globals['_CLOSEFILERESPONSE']._serialized_start=807
-  _globals['_CLOSEFILERESPONSE']._serialized_end=826
-  _globals['_ABORTFILEREQUEST']._serialized_start=829
-  _globals['_ABORTFILEREQUEST']._serialized_end=979
-  _globals['_ABORTFILERESPONSE']._serialized_start=981
-  _globals['_ABORTFILERESPONSE']._serialized_end=1000
-  _globals['_UPLOADSERVICE']._serialized_start=1003
-  _globals['_UPLOADSERVICE']._serialized_end=1351
+  _globals['_OPENFILEREQUEST']._serialized_start=125
+  _globals['_OPENFILEREQUEST']._serialized_end=357
+  _globals['_OPENFILERESPONSE']._serialized_start=359
+  _globals['_OPENFILERESPONSE']._serialized_end=472
+  _globals['_SIGNPARTSREQUEST']._serialized_start=475
+  _globals['_SIGNPARTSREQUEST']._serialized_end=667
+  _globals['_SIGNPARTSRESPONSE']._serialized_start=669
+  _globals['_SIGNPARTSRESPONSE']._serialized_end=739
+  _globals['_UPLOADPARTREQUEST']._serialized_start=741
+  _globals['_UPLOADPARTREQUEST']._serialized_end=840
+  _globals['_UPLOADPARTHEADER']._serialized_start=843
+  _globals['_UPLOADPARTHEADER']._serialized_end=1034
+  _globals['_UPLOADPARTRESPONSE']._serialized_start=1036
+  _globals['_UPLOADPARTRESPONSE']._serialized_end=1101
+  _globals['_CLOSEFILEREQUEST']._serialized_start=1104
+  _globals['_CLOSEFILEREQUEST']._serialized_end=1253
+  _globals['_CLOSEFILERESPONSE']._serialized_start=1255
+  _globals['_CLOSEFILERESPONSE']._serialized_end=1274
+  _globals['_ABORTFILEREQUEST']._serialized_start=1277
+  _globals['_ABORTFILEREQUEST']._serialized_end=1427
+  _globals['_ABORTFILERESPONSE']._serialized_start=1429
+  _globals['_ABORTFILERESPONSE']._serialized_end=1448
+  _globals['_UPLOADSERVICE']._serialized_start=1451
+  _globals['_UPLOADSERVICE']._serialized_end=1888
 # @@protoc_insertion_point(module_scope)

@@ -1,3 +1,4 @@
+from commitbridge.v1 import admin_service_pb2 as _admin_service_pb2
 from commitbridge.v1 import common_pb2 as _common_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf import descriptor as _descriptor
@@ -7,20 +8,22 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class OpenFileRequest(_message.Message):
-    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes")
+    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes")
     JOB_FIELD_NUMBER: _ClassVar[int]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     URI_FIELD_NUMBER: _ClassVar[int]
     PARTS_TO_SIGN_FIELD_NUMBER: _ClassVar[int]
     CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
+    DATA_PLANES_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     attempt: _common_pb2.TaskAttemptRef
     uri: str
     parts_to_sign: int
     content_type: str
     part_bytes: int
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ...) -> None: ...
+    data_planes: _containers.RepeatedScalarFieldContainer[_admin_service_pb2.DataPlane]
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ...) -> None: ...
 
 class OpenFileResponse(_message.Message):
     __slots__ = ("file", "signed_parts")
@@ -49,6 +52,34 @@ class SignPartsResponse(_message.Message):
     SIGNED_PARTS_FIELD_NUMBER: _ClassVar[int]
     signed_parts: _containers.RepeatedCompositeFieldContainer[_common_pb2.SignedPart]
     def __init__(self, signed_parts: _Optional[_Iterable[_Union[_common_pb2.SignedPart, _Mapping]]] = ...) -> None: ...
+
+class UploadPartRequest(_message.Message):
+    __slots__ = ("header", "data")
+    HEADER_FIELD_NUMBER: _ClassVar[int]
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    header: UploadPartHeader
+    data: bytes
+    def __init__(self, header: _Optional[_Union[UploadPartHeader, _Mapping]] = ..., data: _Optional[bytes] = ...) -> None: ...
+
+class UploadPartHeader(_message.Message):
+    __slots__ = ("job", "attempt", "file", "part_number", "size_bytes")
+    JOB_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPT_FIELD_NUMBER: _ClassVar[int]
+    FILE_FIELD_NUMBER: _ClassVar[int]
+    PART_NUMBER_FIELD_NUMBER: _ClassVar[int]
+    SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    job: _common_pb2.JobRef
+    attempt: _common_pb2.TaskAttemptRef
+    file: _common_pb2.PendingFile
+    part_number: int
+    size_bytes: int
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., part_number: _Optional[int] = ..., size_bytes: _Optional[int] = ...) -> None: ...
+
+class UploadPartResponse(_message.Message):
+    __slots__ = ("part",)
+    PART_FIELD_NUMBER: _ClassVar[int]
+    part: _common_pb2.UploadedPart
+    def __init__(self, part: _Optional[_Union[_common_pb2.UploadedPart, _Mapping]] = ...) -> None: ...
 
 class CloseFileRequest(_message.Message):
     __slots__ = ("job", "attempt", "file")

@@ -11,6 +11,7 @@ export interface JobOptions {
   'conflictPaths'?: (string)[];
   'allowOtherLocations'?: (boolean);
   'taskRecords'?: (_commitbridge_v1_TaskRecords);
+  'publishManifest'?: (boolean);
 }
 
 export interface JobOptions__Output {
@@ -20,4 +21,5 @@ export interface JobOptions__Output {
   'conflictPaths': (string)[];
   'allowOtherLocations': (boolean);
   'taskRecords': (_commitbridge_v1_TaskRecords__Output);
+  'publishManifest': (boolean);
 }

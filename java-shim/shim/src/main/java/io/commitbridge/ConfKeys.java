@@ -63,6 +63,12 @@ public final class ConfKeys {
   public static final String DATA_PLANE = "commitbridge.data-plane";
 
   /**
+   * Whether the commit replaces manifests of the destination's files, by which readers see the old
+   * ones or the new ones and never a mix. Default false.
+   */
+  public static final String PUBLISH_MANIFEST = "commitbridge.publish-manifest";
+
+  /**
    * What a commit does with objects that are at the destination already: {@code append},
    * {@code fail} or {@code replace}. Default append.
    */

@@ -88,7 +88,7 @@ public final class JobSetup {
         .setJob(Attempts.job(
             Collections.singletonList(name), Attempts.jobAttempt(conf), destination))
         .setSetupId(setupId)
-        .setOptions(options)
+        .setOptions(options.toBuilder().setPublishManifest(settings.publishManifest))
         .setDescription(description(context, settings.user))
         .setProtocolVersion(PROTOCOL_VERSION)
         .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"))

@@ -36,6 +36,7 @@ public final class Settings {
   /** Bytes of a file that travels with commitTask, as far as the daemon takes such; 0 for none. */
   public final long inlineLimitBytes;
   public final boolean uniqueFilenames;
+  public final boolean publishManifest;
   /** The ways that parts may take. */
   public final List<DataPlane> dataPlanes;
   public final int uploadParallelism;
@@ -68,6 +69,7 @@ public final class Settings {
         ms(conf, ConfKeys.COMMIT_JOB_TIMEOUT, ConfKeys.COMMIT_JOB_TIMEOUT_DEFAULT);
     inlineLimitBytes = Values.bytes(conf, ConfKeys.INLINE_LIMIT, ConfKeys.INLINE_LIMIT_DEFAULT);
     uniqueFilenames = Values.flag(conf, ConfKeys.UNIQUE_FILENAMES, false);
+    publishManifest = Values.flag(conf, ConfKeys.PUBLISH_MANIFEST, false);
     dataPlanes = dataPlanes(conf);
     uploadParallelism =
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
@@ -135,7 +137,7 @@ public final class Settings {
         providerPath());
   }
 
-  /** Hex digest of everything in here but the user, whom Hadoop's cache tells apart by itself. */
+  /** Hex digest of all that files depend on but the user, whom Hadoop's cache tells apart by itself. */
   public String hash() {
     return shortHash(String.join("\n", connection(), Long.toString(connectTimeoutMs),
         Long.toString(rpcTimeoutMs), Long.toString(rpcRetryTimeoutMs),

@@ -1,0 +1,132 @@
+import { isDataFile } from '../../core/data-objects.js';
+import { CommitterError } from '../../core/errors.js';
+import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
+import type { Plan } from '../../core/records/plan.js';
+import { formatUri, joinKey } from '../../core/uri.js';
+import {
+  isStoreError,
+  type ListedObject,
+  type ObjectRef,
+  type PutOptions,
+} from '../../ports/object-store.js';
+import { inTime, type AppContext } from '../context.js';
+import { outputsOf } from '../records/files-of.js';
+import type { Job } from '../records/job.js';
+import { eachWinner } from '../records/load-records.js';
+import { sameEtag } from '../records/record-set.js';
+import { listAll } from '../support/list-all.js';
+import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { isTooLate, signPut } from '../support/sign-before-look.js';
+
+/** The manifests of a destination (docs/manifests.md). Each is replaced only if it is still the one that was read. */
+
+interface Manifest {
+  readonly format: ManifestFormat;
+  readonly object: ObjectRef;
+  readonly found: { readonly etag: string; readonly keys: ReadonlySet<string> } | undefined;
+}
+
+/** Each try that fails was overtaken by another job's, so this many can commit at the same moment. */
+const maxTries = 20;
+
+/**
+ * Before the job's decision: a destination without manifests gets them, of the files that it has. Later a listing would
+ * hold a part of this job's files, which another job would take for old ones.
+ */
+export async function ensureManifests(ctx: AppContext, job: Job): Promise<void> {
+  const missing = (await readManifests(job)).filter(({ found }) => found === undefined);
+  const files = missing.length === 0 ? [] : await listDataFiles(ctx, job);
+  await eachLimit(missing, formats.length, async (manifest) => {
+    try {
+      await job.root.store.put(
+        manifest.object,
+        encode(job, manifest, files),
+        optionsOf(job, manifest),
+        inTime(ctx),
+      );
+    } catch (error) {
+      if (!isStoreError(error, 'precondition-failed')) throw error;
+    }
+  });
+}
+
+/**
+ * Once all files are visible, and before any old one is deleted: the job's files go in, and those that it replaces go out.
+ * Only what a listing has is named, so that a job which is finished long after its time brings nothing back that is gone.
+ *
+ * @returns false where the job is no longer `published`: somebody else has finished it.
+ */
+export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Promise<boolean> {
+  const own = new Set<string>();
+  const isWhole = await eachWinner(ctx, job, plan.winners, (set) => {
+    for (const { key } of outputsOf([set])) own.add(key);
+  });
+  if (!isWhole && !(await isPublished(job))) return false;
+  if (!isWhole) throw new CommitterError('RECORD_UNREADABLE', `a task record of job ${job.token} is gone`);
+  const replaced = new Map(Array.from(plan.deletions, ({ key, etag }) => [key, etag]));
+  for (let tries = 1; ; tries++) {
+    const manifests = await readManifests(job);
+    const files = (await listDataFiles(ctx, job)).filter(
+      ({ key, etag }) => !sameEtag(replaced.get(key), etag),
+    );
+    const puts = await mapLimit(manifests, formats.length, async (manifest) => ({
+      body: encode(
+        job,
+        manifest,
+        files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true)),
+      ),
+      send: await signPut(job.root.store, manifest.object, optionsOf(job, manifest)),
+    }));
+    if (!(await isPublished(job))) return false;
+    try {
+      // In one order: two jobs that each won one of them would both begin again.
+      for (const { send, body } of puts) await send(body);
+      return true;
+    } catch (cause) {
+      if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, tries)) throw cause;
+      if (tries < maxTries) continue;
+      const text = `other jobs keep changing the manifests of ${job.record.destination}: commit the job again`;
+      throw new CommitterError('CONCURRENT_OPERATION', text, { cause });
+    }
+  }
+}
+
+async function isPublished(job: Job): Promise<boolean> {
+  return (await job.decidedBy.readOutcome())?.value.outcome === 'published';
+}
+
+function readManifests({ root, destination }: Job): Promise<Manifest[]> {
+  return mapLimit(formats, formats.length, async (format) => {
+    const object = { bucket: destination.bucket, key: joinKey(destination.key, format.name) };
+    const read = await root.store.get(object);
+    const where = formatUri({ ...destination, ...object });
+    return { format, object, found: read && { etag: read.etag, keys: keysIn(format, read.body, where) } };
+  });
+}
+
+async function listDataFiles(
+  { roots }: AppContext,
+  { root, destination, record }: Job,
+): Promise<ListedObject[]> {
+  const { bucket, key: directory } = destination;
+  const files: ListedObject[] = [];
+  for await (const object of listAll(root.store, bucket, directory === '' ? '' : `${directory}/`)) {
+    const { key } = object;
+    if (isDataFile(directory, key) && roots.mayUse({ ...destination, key }, record.principal))
+      files.push(object);
+  }
+  return files;
+}
+
+function encode({ destination }: Job, { format }: Manifest, files: readonly ListedObject[]): Uint8Array {
+  return format.encode(
+    files.map(({ key, sizeBytes }) => ({ uri: formatUri({ ...destination, key }), bytes: sizeBytes })),
+  );
+}
+
+function optionsOf({ root }: Job, { format: { contentType }, found }: Manifest): PutOptions {
+  if (found === undefined) return { contentType, ifNoneMatch: '*' };
+  return root.store.capabilities.conditionalOverwrite
+    ? { contentType, ifMatch: found.etag }
+    : { contentType };
+}

@@ -1,0 +1,58 @@
+import * as z from 'zod';
+import { isCommitterError } from '../errors.js';
+import { textOf } from '../text-file.js';
+import { parseUri } from '../uri.js';
+import { utf8Bytes } from '../utf8.js';
+import { decodeJson, encodeJson, unreadable } from './codec.js';
+
+export interface ManifestEntry {
+  readonly uri: string;
+  readonly bytes: number;
+}
+
+/** A list of a directory's files, for readers that want them as of one instant. */
+export interface ManifestFormat {
+  /** Below the directory. */
+  readonly name: string;
+  readonly contentType: string;
+  encode(files: readonly ManifestEntry[]): Uint8Array;
+  uris(text: string, where: string): readonly string[];
+}
+
+const format = 'commitbridge/manifest/1';
+const schema = z.object({ format: z.literal(format), files: z.array(z.object({ uri: z.string() })) });
+
+export const jsonManifest: ManifestFormat = {
+  name: '_manifest.json',
+  contentType: 'application/json',
+  encode: (files) => encodeJson({ files: files.map(({ bytes, uri }) => ({ bytes, uri })), format }),
+  uris: (text, where) => decodeJson(schema, utf8Bytes(text), where).files.map(({ uri }) => uri),
+};
+
+/** What Hive's SymlinkTextInputFormat reads: a URI a line, in a directory of its own. */
+const symlinkManifest: ManifestFormat = {
+  name: '_symlink_format_manifest/manifest',
+  contentType: 'text/plain',
+  encode: (files) => utf8Bytes(files.map(({ uri }) => `${uri}\n`).join('')),
+  uris: (text) => text.split('\n').filter((line) => line.trim() !== ''),
+};
+
+export const manifestFormats = [jsonManifest, symlinkManifest];
+
+/**
+ * Another tool or a person may have written it.
+ *
+ * @throws CommitterError RECORD_UNREADABLE
+ */
+export function keysIn(manifest: ManifestFormat, body: Uint8Array, where: string): Set<string> {
+  try {
+    return new Set(manifest.uris(textOf(body), where).map((uri) => parseUri(uri, 'each entry').key));
+  } catch (cause) {
+    if (!isCommitterError(cause)) throw cause;
+    throw unreadable(
+      where,
+      'it is no manifest; remove it, and a commit makes one of the files that are there',
+      cause,
+    );
+  }
+}

@@ -1,0 +1,133 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import {
+  bucket,
+  closeAllDaemons,
+  expectError,
+  startMemoryDaemon,
+  TestJob,
+  type MemoryDaemon,
+} from '../support/memory-daemon/index.js';
+
+const replace = { conflictMode: 'CONFLICT_MODE_REPLACE' } as const;
+const symlink = '_symlink_format_manifest/manifest';
+const base = `s3://${bucket}/table/`;
+
+let daemon: MemoryDaemon;
+beforeEach(async () => {
+  daemon = await startMemoryDaemon();
+});
+afterEach(closeAllDaemons);
+
+async function prepare(names: string[], options = {}) {
+  const job = new TestJob(daemon.client, daemon.memory, { destination: `s3a://${bucket}/table` });
+  await job.setup({ publishManifest: true, ...options });
+  await job.runTask(0, Object.fromEntries(names.map((name) => [name, 'rows'])));
+  return job;
+}
+const commit = async (names: string[], options = {}) => (await prepare(names, options)).commit();
+const put = (name: string, body: Uint8Array = Buffer.from('old')) =>
+  daemon.memory.put({ bucket, key: `table/${name}` }, body, {});
+const peek = (name: string) => daemon.memory.peek({ bucket, key: `table/${name}` });
+const text = (name: string) => Buffer.from(peek(name)?.body ?? []).toString();
+
+/** What each of the two names, at this instant. */
+function views(): string[][] {
+  const { files } = JSON.parse(text('_manifest.json')) as { files: { uri: string }[] };
+  const lists = [files.map(({ uri }) => uri), text(symlink).split('\n').slice(0, -1)];
+  return lists.map((uris) => uris.map((uri) => uri.replace(base, '')));
+}
+
+function expectNamed(...names: string[]) {
+  expect(views()).toEqual([names, names]);
+}
+
+it('a reader in a loop sees no mix while 200 jobs overwrite the table', async () => {
+  const filesOf = (job: number) => [`p=0/${job}`, `p=1/${job}`];
+  await commit(filesOf(0), replace);
+  const seen = new Set<string>();
+  const read = () => {
+    for (const view of views())
+      seen.add(view.map((name) => (peek(name) === undefined ? 'missing' : name)).join());
+    return undefined;
+  };
+  // Before each request too, so that no state between two of them is passed over.
+  daemon.faults.watch(read);
+  const over = new AbortController();
+  const reader = (async () => {
+    for (; !over.signal.aborted; await turn()) read();
+  })();
+  try {
+    for (let job = 1; job <= 200; job++) await commit(filesOf(job), replace);
+  } finally {
+    over.abort();
+    await reader;
+  }
+  expect([...seen]).toEqual(Array.from({ length: 201 }, (_, job) => filesOf(job).join()));
+});
+
+it('the first names the data that was there, and a replace of partitions keeps the others', async () => {
+  for (const name of ['p=0/old', 'p=1/old', '_metadata', '.hidden', '_spark_metadata/0']) await put(name);
+  await commit(['p=1/new'], { ...replace, conflictScope: 'CONFLICT_SCOPE_PARTITIONS' });
+  expectNamed('p=0/old', 'p=1/new');
+  expect(JSON.parse(text('_manifest.json'))).toMatchObject({ files: [{ bytes: 3 }, { bytes: 4 }] });
+});
+
+it('appends that commit at the same time are all named', async () => {
+  const names = [...'abcdefgh'];
+  const jobs = await Promise.all(names.map((name) => prepare([name])));
+  await Promise.all(jobs.map((job) => job.commit()));
+  expectNamed(...names);
+});
+
+it('no file of a job that is half published is named', async () => {
+  const half = await prepare(['a', 'b']);
+  daemon.faults.watch(({ op, key }) =>
+    op === 'complete' && key === 'table/b' ? { fail: 'before' } : undefined,
+  );
+  await expectError(half.commit(), 'STORE_UNAVAILABLE');
+  await commit(['c']);
+  expect(peek('a')).toBeDefined();
+  expectNamed('c');
+});
+
+it('a job that is finished after a later one has replaced it brings nothing back', async () => {
+  const early = await prepare(['a'], replace);
+  daemon.faults.watch(({ op }) => (op === 'sendPut' ? { fail: 'before' } : undefined));
+  await expectError(early.commit(), 'STORE_UNAVAILABLE');
+  daemon.faults.watch();
+  await commit(['b'], replace);
+  await early.commit();
+  expectNamed('b');
+});
+
+it.each([
+  ['s3a and CRLF', Buffer.from(`s3a://${bucket}/table/é\r\n\r\n`)],
+  ['a BOM', Buffer.from(`\ufeff${base}é`)],
+  ['UTF-16', Buffer.from(`\ufeff${base}é\n`, 'utf16le')],
+])('a symlink manifest of somebody else’s with %s is carried on', async (_, body) => {
+  await put('é');
+  await put(symlink, body);
+  await commit(['a']);
+  expectNamed('a', 'é');
+});
+
+it('what would break the promise is refused before anything is visible', async () => {
+  await commit(['a']);
+  await expectError(commit(['a', 'b']), 'DESTINATION_EXISTS', /names of their own/);
+  const job = await prepare(['b'], { allowOtherLocations: true });
+  const open = (uri: string) => daemon.client.openFile({ job: job.ref, attempt: job.attempt(1).ref, uri });
+  await expectError(open(`s3://${bucket}/elsewhere/c`), 'PATH_OUTSIDE_DESTINATION', /publish_manifest/);
+  await expectError(open(`${base}_manifest.json`), 'INVALID_FIELD', /publish_manifest/);
+  await put('_manifest.json', Buffer.from('{"of":"another tool"}'));
+  await expectError(job.commit(), 'RECORD_UNREADABLE', /_manifest\.json.*remove it/);
+  expect(peek('b')).toBeUndefined();
+});
+
+it('a store without If-Match has them for overwrites only', async () => {
+  daemon = await startMemoryDaemon({ capabilities: { conditionalOverwrite: false } });
+  await expectError(prepare(['a']), 'UNSUPPORTED', /replace only/);
+  await commit(['a'], replace);
+  await commit(['b'], replace);
+  expectNamed('b');
+});
