@@ -80,6 +80,7 @@ const bannedModules = {
   grpc: { group: ['@grpc/*', 'grpc-health-check'], message: 'gRPC stays in src/rpc and src/cli.' },
   aws: { group: ['@aws-sdk/*', '@smithy/*'], message: 'The AWS SDK stays in src/adapters/s3.' },
   oss: { group: ['ali-oss', 'ali-oss/*'], message: 'ali-oss stays in src/adapters/oss.' },
+  google: { group: ['google-auth-library'], message: 'Google’s library stays in src/adapters/gcs.' },
   winston: {
     group: ['winston', 'winston/*', 'prom-client'],
     message: 'Logs and metrics go through their ports.',
@@ -164,6 +165,7 @@ export default tseslint.config(
     files: ['src/adapters/rest/rest-answers.ts'],
     rules: { 'no-restricted-imports': importBansWithout('aws') },
   },
+  { files: ['src/adapters/gcs/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('google') } },
   { files: ['src/adapters/oss/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('oss') } },
   {
     files: ['src/observability/**/*.ts'],

@@ -85,6 +85,7 @@ export default defineConfig({
       ),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),
+      project('gcs', ['test/gcs/**/*.test.ts']),
       project('oss', ['test/oss/**/*.test.ts']),
       // Only against a bucket that the environment names: `npm run test:oss-real`.
       ...(process.env['COMMITBRIDGE_TEST_OSS_REAL'] === '1'

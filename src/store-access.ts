@@ -23,7 +23,7 @@ export function transportOf(store: StoreConfig, { timeouts }: Config): Transport
   };
 }
 
-export function s3Credentials(credentials: CredentialsConfig): S3Credentials {
+export function revealed(credentials: CredentialsConfig): S3Credentials {
   if (credentials.kind !== 'static') return credentials;
   const { accessKeyId, secretAccessKey, sessionToken } = credentials;
   return {

@@ -17,6 +17,7 @@ import { listedRoots } from './cli/lists/listed-roots.js';
 import type {
   CapabilityOverrides,
   Config,
+  GcsStoreConfig,
   OssStoreConfig,
   S3StoreConfig,
   StoreConfig,
@@ -30,7 +31,7 @@ import type { Tracer } from './ports/tracer.js';
 import { createServices } from './rpc/services.js';
 import { countedStatusOf } from './rpc/status.js';
 import { traced } from './rpc/traced-service.js';
-import { assumed, ossCredentials, s3Credentials, transportOf } from './store-access.js';
+import { assumed, ossCredentials, revealed, transportOf } from './store-access.js';
 import { version } from './version.js';
 
 /** An open upload is in the ledger within a second: half of it until it is due, half until the next flush. */
@@ -119,10 +120,11 @@ async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): 
   });
 }
 
-/** What S3 and OSS themselves do is documented; and to try parts out leaves 10 MiB in a bucket with versions. */
+/** What S3, OSS and Cloud Storage themselves do is documented; and to try parts out leaves 10 MiB in a bucket with versions. */
 const documentedOfMakers = ['equalParts', 'listUploadsByPrefix'] as const;
 /** OSS has no such rule, and its signatures cover a Content-MD5 that is sent. */
 const documentedOfOss = ['partsNeedMd5', 'listUploadsByPrefix'] as const;
+const documentedOfGcs = ['partsNeedMd5', 'conditionalComplete'] as const;
 
 function buildProbe(
   store: ObjectStore,
@@ -139,6 +141,7 @@ function buildProbe(
   const documented = [
     ...(endpoint === undefined ? documentedOfMakers : []),
     ...(type === 'oss' ? documentedOfOss : []),
+    ...(type === 'gcs' ? documentedOfGcs : []),
   ];
   return new StoreProbe(store, { name, places, outputs, configured: capabilities, documented, ...deps });
 }
@@ -154,6 +157,8 @@ async function buildAdapter(store: StoreConfig, config: Config, clock: Clock): P
       return buildS3(store, config, clock);
     case 'oss':
       return buildOss(store, config, clock);
+    case 'gcs':
+      return buildGcs(store, config, clock);
     case 'memory':
       return buildMemory(store, config);
   }
@@ -163,7 +168,7 @@ async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Prom
   const { S3ObjectStore } = await import('./adapters/s3/s3-object-store.js');
   const options = {
     pathStyle: store.pathStyle,
-    credentials: s3Credentials(store.credentials),
+    credentials: revealed(store.credentials),
     ...(store.role !== undefined && { role: assumed(store.role) }),
     ...transportOf(store, config),
     capabilities: unprobed(store.capabilities),
@@ -197,6 +202,18 @@ async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Pr
     ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
   };
   return new OssObjectStore(options, clock);
+}
+
+async function buildGcs(store: GcsStoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
+  const { GcsObjectStore } = await import('./adapters/gcs/gcs-object-store.js');
+  const { endpoint, encryption, userProject, storageClass } = store;
+  const options = {
+    ...{ endpoint, ...encryption, userProject, storageClass },
+    capabilities: unprobed(store.capabilities),
+    credentials: revealed(store.credentials),
+    ...transportOf(store, config),
+  };
+  return new GcsObjectStore(options, clock);
 }
 
 /** Buckets of a memory store are those that the roots name. */

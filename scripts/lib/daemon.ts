@@ -30,11 +30,20 @@ export class Daemon {
     readonly endpoint: string,
   ) {}
 
-  static async start(options: DaemonOptions): Promise<Daemon> {
+  static start(options: DaemonOptions): Promise<Daemon> {
+    return Daemon.serve(config(options), options);
+  }
+
+  /** @param keys of the configuration, its stores and roots among them. */
+  static async serve(
+    keys: object,
+    options: Pick<DaemonOptions, 'installed' | 'nodeArgs'> = {},
+  ): Promise<Daemon> {
+    const whole = { listen: ['127.0.0.1:0'], drain: { notice: '0s', grace: '3s' }, ...keys };
     const home = await mkdtemp(join(tmpdir(), 'commitbridge-daemon-'));
     try {
       const configFile = join(home, 'commitbridge.yaml');
-      await writeFile(configFile, stringify(config(options)), { mode: 0o600 }); // it holds the secret
+      await writeFile(configFile, stringify(whole), { mode: 0o600 }); // it holds the secret
       const { installed, nodeArgs = [] } = options;
       const serve = ['serve', '--config', configFile];
       const child = await (installed === undefined
@@ -71,7 +80,6 @@ function config({
   config: { store: storeKeys, ...keys } = {},
 }: DaemonOptions): object {
   return {
-    listen: ['127.0.0.1:0'],
     stores: {
       main: {
         ...{ type, endpoint: store.endpoint, region: store.region, pathStyle: true },
@@ -80,7 +88,6 @@ function config({
       },
     },
     roots: [{ uri: `${type === 's3' ? 's3a' : type}://${bucket}/`, store: 'main' }],
-    drain: { notice: '0s', grace: '3s' },
     ...keys,
   };
 }

@@ -20,6 +20,7 @@ import {
   archiveSparkClasses,
   buildSparkJobs,
   defaultSpark,
+  installGcsConnector,
   installHadoopCloudJar,
   installOssJars,
   installParquetAvroJars,
@@ -40,6 +41,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     installVenv('python-package', 'clients/python/requirements.txt', 'the Python package'),
   pyspark: () => installVenv('pyspark', 'clients/python/requirements-pyspark.txt', 'PySpark'),
   aliyun: installOssJars,
+  'gcs-connector': installGcsConnector,
   jobs: () => buildSparkJobs(defaultSpark, bundleJar),
   classes: archiveSparkClasses,
   'bench-spark': async () => {

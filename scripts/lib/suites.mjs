@@ -51,6 +51,7 @@ export const preparations = {
   'python-package': { tools: ['python'], make: () => fetchPrograms(['python-package']) },
   pyspark: { tools: ['python'], make: () => fetchPrograms(['pyspark']) },
   aliyun: { tools: ['java', 'maven'], make: () => fetchPrograms(['aliyun']) },
+  'gcs-connector': { tools: ['java', 'maven'], make: () => fetchPrograms(['gcs-connector']) },
   'oss-clients': {
     tools: ['python', 'go', 'jdk', 'java', 'maven'],
     make: () => fetchPrograms(['oss-clients']),
@@ -139,6 +140,12 @@ export const suites = {
     'Aliyun OSS on a double of it: the adapter, the protocol, crash points, Spark on oss://, and clients that others wrote',
     ['daemon', 's3proxy', 'bundle', 'spark', 'aliyun', 'oss-clients'],
     { projects: ['oss', 'oss-protocol'], options: ['--maxWorkers=2'], takes: { clusters: 1 } },
+  ),
+  gcs: vitest(
+    'gcs',
+    'Google Cloud Storage on a double of it: the adapter, credentials, crash points, Spark on gs://',
+    ['daemon', 'bundle', 'spark', 'gcs-connector'],
+    { options: ['--maxWorkers=2'], takes: { clusters: 1 } },
   ),
   cost: vitest('cost', 'requests at the server for a Spark job', everything, {
     options: ['--maxWorkers=1'],

@@ -56,7 +56,7 @@ export interface PageConfig {
   readonly stuckAfterMs: number;
 }
 
-export type StoreConfig = S3StoreConfig | OssStoreConfig;
+export type StoreConfig = S3StoreConfig | OssStoreConfig | GcsStoreConfig;
 
 interface CommonStoreConfig {
   readonly name: string;
@@ -99,6 +99,13 @@ export interface OssStoreConfig extends CommonStoreConfig {
   readonly signature: 'v1' | 'v4';
   readonly credentials: OssCredentialsConfig;
   readonly encryption: OssEncryptionConfig | undefined;
+}
+
+export interface GcsStoreConfig extends CommonStoreConfig {
+  readonly type: 'gcs';
+  readonly credentials: CredentialsConfig;
+  readonly encryption: { readonly kmsKeyId: string | undefined };
+  readonly userProject: string | undefined;
 }
 
 type CapabilityValues = SchemaValues['stores'][string]['capabilities'];

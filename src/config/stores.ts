@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { ossHostOf } from '../core/bucket-name.js';
 import type {
   CapabilityOverrides,
+  GcsStoreConfig,
   OssStoreConfig,
   ProxyConfig,
   S3StoreConfig,
@@ -36,6 +37,8 @@ export function storeOf(
         : `${path}.endpoint must be an http or https URL without a path, not "${store.endpoint}".`,
     );
   }
+  if (store.type === 'gcs') return gcsStoreOf(name, store, problems);
+  if (store.userProject !== undefined) problems.push(`${path}.userProject is for stores of type gcs.`);
   return store.type === 'oss'
     ? ossStoreOf(name, withEndpointOf(uris, name, store, problems), env, problems)
     : s3StoreOf(name, store, store.type, env, problems);
@@ -85,6 +88,29 @@ function s3StoreOf(
     role: roleOf(store.credentials),
     acl: store.acl,
     encryption: s3EncryptionOf(`${path}.encryption`, store.encryption, problems),
+  };
+}
+
+function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsStoreConfig {
+  const path = `stores.${name}`;
+  const { credentials, encryption, userProject } = store;
+  const refuse = <T>(section: string, values: T, keys: readonly (keyof T & string)[]): void => {
+    for (const key of keys)
+      if (values[key] !== undefined)
+        problems.push(`${section}.${key} is not for stores of type gcs: remove it.`);
+  };
+  refuse(path, store, ['region', 'pathStyle', 'acl', ...ossKeys]);
+  refuse(`${path}.credentials`, credentials, ['sessionToken', 'profile', 'instanceRole']);
+  refuse(`${path}.credentials.sts`, credentials.sts, ['roleArn']);
+  refuse(`${path}.encryption`, encryption, ['mode', 'context']);
+  if (store.requesterPays && userProject === undefined)
+    problems.push(`${path}.requesterPays needs ${path}.userProject, the project that pays.`);
+  return {
+    ...commonOf(name, store, problems),
+    type: 'gcs',
+    credentials: credentialsOf(`${path}.credentials`, credentials, problems),
+    encryption: { kmsKeyId: encryption.kmsKeyId },
+    userProject,
   };
 }
 

@@ -148,8 +148,9 @@ function uriOf(
 ): StoreUri | undefined {
   try {
     const uri = parseUri(text, field);
-    if (store === undefined || store.type === 'memory' || uri.scheme === store.type) return uri;
-    const schemes = store.type === 's3' ? 's3, s3a or s3n' : 'oss';
+    const scheme = store?.type === 'gcs' ? 'gs' : store?.type;
+    if (store === undefined || scheme === 'memory' || uri.scheme === scheme) return uri;
+    const schemes = scheme === 's3' ? 's3, s3a or s3n' : scheme;
     problems.push(
       `${field} ("${text}") must have the scheme ${schemes}: stores.${store.name} is of type ${store.type}.`,
     );

@@ -2,10 +2,12 @@ import type { InitiateOptions, PutOptions } from '../../ports/object-store.js';
 import type { HttpAnswer } from '../http/lean-transport.js';
 import type { Headers } from './rest-connection.js';
 
-/** What S3 and OSS say in other words, or do otherwise. */
+/** What S3, OSS and Cloud Storage say in other words, or do otherwise. */
 export interface Dialect {
   /** What the names of its own headers begin with. */
-  readonly prefix: 'x-amz-' | 'x-oss-';
+  readonly prefix: 'x-amz-' | 'x-oss-' | 'x-goog-';
+  /** Where conditions name something else than the ETag: that is what the port calls one then. */
+  readonly versions?: Versions;
   /** The condition that there is no object of that key. */
   readonly ifAbsent: Headers;
   /** Of each request, by the configuration. */
@@ -14,6 +16,8 @@ export interface Dialect {
   readonly creation: Headers;
   /** Of each file of a job, besides. */
   readonly output: Headers;
+  /** Of every other object, besides. */
+  readonly state?: Headers;
   /** Each of its answers names the request. Of other stores that is known once one does. */
   readonly namesRequests: boolean;
   /** A signed URL may be sent with a Content-MD5 that its signature doesn't cover. */
@@ -24,6 +28,14 @@ export interface Dialect {
   readonly ignoredCondition?: (answer: HttpAnswer) => string | undefined;
 }
 
+export interface Versions {
+  /** Of answers about an object. */
+  readonly header: string;
+  /** Of an entry of a listing. */
+  readonly element: string;
+  readonly ifMatch: (version: string) => Headers;
+}
+
 /** What a new object gets, whether by one put or by an upload. */
 export function creationHeaders(
   dialect: Dialect,
@@ -31,7 +43,7 @@ export function creationHeaders(
 ): Headers {
   const headers: Record<string, string> = {
     ...dialect.creation,
-    ...(isOutput === true && dialect.output),
+    ...(isOutput === true ? dialect.output : dialect.state),
     ...conditionHeaders(dialect, conditions),
   };
   if (contentType !== undefined) headers['content-type'] = contentType;
@@ -40,11 +52,11 @@ export function creationHeaders(
 }
 
 export function conditionHeaders(
-  { ifAbsent }: Dialect,
+  { ifAbsent, versions }: Dialect,
   { ifNoneMatch, ifMatch }: Pick<PutOptions, 'ifNoneMatch' | 'ifMatch'>,
 ): Headers {
   return {
     ...(ifNoneMatch === undefined ? {} : ifAbsent),
-    ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
+    ...(ifMatch === undefined ? {} : (versions?.ifMatch(ifMatch) ?? { 'if-match': ifMatch })),
   };
 }

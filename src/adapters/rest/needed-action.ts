@@ -2,7 +2,9 @@ import type { Dialect } from './dialect.js';
 import type { RestRequest } from './rest-connection.js';
 
 /** What a policy must allow for a request: many stores say of a denied one only that it was. */
-export function neededAction({ prefix }: Dialect, request: RestRequest): string {
+export function neededAction({ prefix }: Dialect, request: RestRequest): string | undefined {
+  // It names the permission itself.
+  if (prefix === 'x-goog-') return undefined;
   return prefix === 'x-oss-' ? `oss:${actionOf(request, ofOss)}` : `s3:${actionOf(request, ofS3)}`;
 }
 

@@ -1,6 +1,8 @@
 import { parseXML } from '@aws-sdk/xml-builder';
 import { StoreError, type ObjectHead } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
+import { elementOf } from '../http/xml-text.js';
+import type { Dialect } from './dialect.js';
 
 /** What answers say, or an error where one doesn't say what the store's own would. */
 
@@ -44,11 +46,26 @@ export function header(answer: HttpAnswer, name: string): string {
   return known(headerOf(answer, name), name);
 }
 
+export function etagOf(answer: HttpAnswer, { versions }: Dialect): string {
+  return header(answer, versions?.header ?? 'etag');
+}
+
+/** Of the answer to a Complete, which may break off. */
+export function completedEtag(answer: HttpAnswer, { versions }: Dialect): string {
+  const text = answer.body.toString();
+  const isWhole = text.includes('</CompleteMultipartUploadResult>');
+  const etag = known(isWhole ? elementOf(text, 'ETag') : undefined, 'ETag');
+  return (versions && headerOf(answer, versions.header)) ?? etag;
+}
+
 /** `sizeBytes`: of the answer to a GET, which may come in chunks of no said length. */
-export function headOf(answer: HttpAnswer, metadataPrefix: string, sizeBytes?: number): ObjectHead {
+export function headOf(answer: HttpAnswer, dialect: Dialect, sizeBytes?: number): ObjectHead {
+  const metadataPrefix = `${dialect.prefix}meta-`;
+  // Cloud Storage says no length of what it would unpack for us.
+  const length = headerOf(answer, 'x-goog-stored-content-length') ?? headerOf(answer, 'content-length');
   return {
-    etag: header(answer, 'etag'),
-    sizeBytes: sizeBytes ?? asNumber(header(answer, 'content-length'), 'Content-Length'),
+    etag: etagOf(answer, dialect),
+    sizeBytes: sizeBytes ?? asNumber(known(length, 'content-length'), 'Content-Length'),
     lastModifiedMs: asDate(header(answer, 'last-modified'), 'Last-Modified'),
     metadata: Object.fromEntries(
       Object.keys(answer.headers)

@@ -22,7 +22,7 @@ export interface RestRequest {
   /** Its body may be large: digests of it would cost more than sending. */
   readonly isPart?: boolean;
   /** What a policy must allow for it, for the error where it is denied. */
-  readonly needs?: string;
+  readonly needs?: string | undefined;
 }
 
 interface Expiring {

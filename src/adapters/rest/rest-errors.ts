@@ -2,7 +2,7 @@ import { StoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer, type HttpRequest } from '../http/lean-transport.js';
 import { elementOf } from '../http/xml-text.js';
 
-/** Error codes of S3, of servers that speak its protocol, and of OSS. What isn't here is judged by its HTTP status. */
+/** Error codes of S3, of servers that speak its protocol, of OSS and of Cloud Storage. What isn't here is judged by its HTTP status. */
 const KIND_OF_CODE: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['NoSuchKey', 'not-found'],
   ['NoSuchUpload', 'no-such-upload'],
@@ -13,6 +13,8 @@ const KIND_OF_CODE: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['ConditionalRequestConflict', 'conflict'],
   ['OperationAborted', 'conflict'],
   ['FileImmutable', 'immutable'], // with a 409
+  ['RetentionPolicyNotMet', 'immutable'],
+  ['ObjectUnderActiveHold', 'immutable'],
   ['InvalidPart', 'invalid-parts'],
   ['InvalidPartOrder', 'invalid-parts'],
   ['InvalidPartNumber', 'invalid-parts'],
@@ -33,6 +35,7 @@ const KIND_OF_CODE: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['TokenRefreshRequired', 'expired-credentials'],
   ['SecurityTokenExpired', 'expired-credentials'],
   ['InvalidSecurityToken', 'expired-credentials'],
+  ['AuthenticationRequired', 'expired-credentials'], // Cloud Storage of a bearer token
   ['SlowDown', 'throttled'],
   ['SlowDownRead', 'throttled'],
   ['SlowDownWrite', 'throttled'],
@@ -91,12 +94,15 @@ export function failureOf(
     ...(requestId === undefined ? [] : [`request_id=${requestId}`]),
     ...(needs === undefined || !isDeniedByPolicy(code, status) ? [] : [`needs=${needs}`]),
   ];
-  const said = elementOf(text, 'Message') ?? `the store answered ${status}`;
+  const said = elementOf(text, 'Details') ?? elementOf(text, 'Message') ?? `the store answered ${status}`;
   const isStrangers = code === undefined && requestId === undefined && method !== 'HEAD' && status < 500;
   const advice =
     mayHaveExpired && code === undefined ? unexplainedHead : isStrangers ? strangersAnswer : adviceOn(code);
+  // Cloud Storage says so of a signed URL whose time is over, and of no credentials.
+  const isLate = code === 'ExpiredToken' && headerOf(answer, 'x-guploader-uploadid') !== undefined;
+  const kind = isLate ? 'access-denied' : (kindOfCode(code) ?? kindOfStatus(status));
   return new StoreError(
-    mayHaveExpired ? 'expired-credentials' : (kindOfCode(code) ?? kindOfStatus(status)),
+    mayHaveExpired ? 'expired-credentials' : kind,
     [`${said}${advice}`, ...facts].join(' '),
     { status, ...(code !== undefined && { code }), ...(retryAfterMs !== undefined && { retryAfterMs }) },
   );
@@ -119,12 +125,19 @@ export function isErrorXml(body: Buffer): boolean {
 
 /** Stores name each request in its answer; what answers in their place doesn't. */
 export function requestIdOf(answer: HttpAnswer): string | undefined {
-  return headerOf(answer, 'x-amz-request-id') ?? headerOf(answer, 'x-oss-request-id');
+  return (
+    headerOf(answer, 'x-amz-request-id') ??
+    headerOf(answer, 'x-oss-request-id') ??
+    headerOf(answer, 'x-guploader-uploadid')
+  );
 }
 
-/** A key id that has ended is one that the store no longer knows, and S3 answers a HEAD with an expired token by a bare 400. */
+/** A key id that has ended is one that the store no longer knows, and S3 answers a HEAD with an expired token by a bare 400, Cloud Storage by a 401. */
 function mayMeanExpired(code: string | undefined, status: number, method: HttpRequest['method']): boolean {
-  return code === 'InvalidAccessKeyId' || (method === 'HEAD' && status === 400 && code === undefined);
+  return (
+    code === 'InvalidAccessKeyId' ||
+    (method === 'HEAD' && (status === 400 || status === 401) && code === undefined)
+  );
 }
 
 /** Of a lasting key: the store doesn't know it, or another secret of it, as after a rotation; and it refuses a HEAD without a word. */
@@ -154,6 +167,8 @@ function adviceOn(code: string | undefined): string {
       return ' (set stores.NAME.storageClass to one that the store has)';
     case 'AccessControlListNotSupported':
       return ' (remove stores.NAME.acl: the bucket has no ACLs)';
+    case 'UserProjectMissing':
+      return ' (set stores.NAME.userProject to the project that pays)';
     case 'RequestTimeTooSkewed':
       return " (set this machine's clock)";
     // OSS, on all but a few endpoints.

@@ -28,6 +28,7 @@ export async function listObjects(
   bucket: string,
   prefix: string,
   { continuation, startAfter, maxKeys, delimiter }: ListPageOptions,
+  etagElement = 'ETag',
 ): Promise<ObjectPage> {
   const from = continuation === undefined ? { 'start-after': startAfter } : {};
   const query = given({
@@ -37,7 +38,7 @@ export async function listObjects(
   const answer = await ask({ method: 'GET', bucket, query: { ...query, ...ENCODED } });
   const objects = children(answer, 'Contents').map((object) => ({
     key: keyOf(answer, object, 'Key'),
-    etag: textOf(object, 'ETag'),
+    etag: textOf(object, etagElement),
     sizeBytes: numberOf(object, 'Size'),
     lastModifiedMs: dateOf(object, 'LastModified'),
   }));

@@ -41,7 +41,7 @@ import {
 import { requireCapability } from '../requests/require-capability.js';
 import { completeXml } from './complete-xml.js';
 import { conditionHeaders, creationHeaders, type Dialect } from './dialect.js';
-import { header, headOf, known, xmlOf } from './rest-answers.js';
+import { completedEtag, etagOf, header, headOf, known, xmlOf } from './rest-answers.js';
 import type { Headers, RestConnection, RestRequest } from './rest-connection.js';
 import { deleteObjects } from './rest-deletions.js';
 import { isNoSuchKey, requestIdOf } from './rest-errors.js';
@@ -50,7 +50,7 @@ import { lifecycleOf, listObjects, listParts, listUploads, type Ask } from './re
 
 const MAX_PART_URL_SECONDS = 900;
 
-/** A store by the REST API that S3 has, and OSS nearly. One request a call, no retries. */
+/** A store by the REST API that S3 has, and OSS and Cloud Storage nearly. One request a call, no retries. */
 export abstract class RestObjectStore implements ObjectStore {
   constructor(
     readonly capabilities: StoreCapabilities,
@@ -93,9 +93,7 @@ export abstract class RestObjectStore implements ObjectStore {
       // s3proxy answers NoSuchKey to a Complete that a concurrent abort or Complete has overtaken.
       throw isStoreError(error, 'not-found') ? as('no-such-upload', error) : error;
     });
-    const text = answer.body.toString();
-    const isWhole = text.includes('</CompleteMultipartUploadResult>');
-    return { etag: known(isWhole ? elementOf(text, 'ETag') : undefined, 'ETag') };
+    return { etag: completedEtag(answer, this.dialect) };
   }
 
   async abort({ bucket, key, uploadId }: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
@@ -132,12 +130,12 @@ export abstract class RestObjectStore implements ObjectStore {
     const answer = await this.send({ method: 'GET', ...object }, call, isNoSuchKey);
     if (isNoSuchKey(answer)) return undefined;
     const { body } = answer;
-    return { ...headOf(answer, this.metadataPrefix, body.byteLength), body };
+    return { ...headOf(answer, this.dialect, body.byteLength), body };
   }
 
   async head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
     const answer = await this.send({ method: 'HEAD', ...object }, call, ({ status }) => status === 404);
-    if (answer.status !== 404) return headOf(answer, this.metadataPrefix);
+    if (answer.status !== 404) return headOf(answer, this.dialect);
     // It has no body to say more: a missing bucket looks alike, and so does a proxy's word but for this.
     const isNamed = this.dialect.namesRequests || this.connection.namesRequests;
     if (!isNamed || requestIdOf(answer) !== undefined) return undefined;
@@ -161,7 +159,7 @@ export abstract class RestObjectStore implements ObjectStore {
   }
 
   list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<ObjectPage> {
-    return listObjects(this.ask(call), bucket, prefix, page);
+    return listObjects(this.ask(call), bucket, prefix, page, this.dialect.versions?.element);
   }
 
   async presignPart(upload: UploadRef, partNumber: number, expiresInSeconds: number): Promise<SignedRequest> {
@@ -244,12 +242,8 @@ export abstract class RestObjectStore implements ObjectStore {
     return { ...request, headers: { ...this.dialect.always, ...request.headers } };
   }
 
-  private ask(call: CallOptions | undefined): Ask {
+  protected ask(call: CallOptions | undefined): Ask {
     return async (request) => xmlOf(await this.send(request, call));
-  }
-
-  private get metadataPrefix(): string {
-    return `${this.dialect.prefix}meta-`;
   }
 
   private async putResult(
@@ -265,7 +259,7 @@ export abstract class RestObjectStore implements ObjectStore {
     });
     const why = oneShot === true ? this.dialect.ignoredCondition?.(answer) : undefined;
     if (why !== undefined) throw new StoreError('unsupported', `bucket ${bucket} ${why}`);
-    return { etag: header(answer, 'etag') };
+    return { etag: etagOf(answer, this.dialect) };
   }
 }
 

@@ -3,7 +3,7 @@ import { StoreError } from '../../ports/object-store.js';
 import { LeanTransport, type TransportOptions } from '../http/lean-transport.js';
 import { elementOf } from '../http/xml-text.js';
 import type { AwsCredentials } from './file-credentials.js';
-import { HeaderSigner } from './header-signer.js';
+import { HeaderSigner } from '../rest/header-signer.js';
 
 export interface S3Role {
   readonly roleArn: string;

@@ -12,7 +12,7 @@ import { BucketAddresses } from './bucket-addresses.js';
 import { regionSaid, sharedRegion } from './bucket-regions.js';
 import { defaultChain } from './default-chain.js';
 import { parseCredentials, type AwsCredentials } from './file-credentials.js';
-import { HeaderSigner } from './header-signer.js';
+import { HeaderSigner } from '../rest/header-signer.js';
 import { toStoreError } from './s3-errors.js';
 import type { S3StoreOptions } from './s3-options.js';
 

@@ -1,6 +1,7 @@
 import type { RequestKind } from '../../../src/adapters/decorators/intercepted-store.js';
 import { OssObjectStore } from '../../../src/adapters/oss/oss-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
+import { RealTime } from '../../proof/real-time.js';
 import type {
   MakeWorldStore,
   RawObject,
@@ -21,13 +22,12 @@ const metadataPrefix = 'x-oss-meta-';
  * needn't repeat.
  */
 export class DoubleSite {
+  static readonly store = 'oss';
   private settings: WorldStoreSettings | undefined;
   private readonly adapters: OssObjectStore[] = [];
   /** Ids of keys that daemons got. */
   private readonly issued: string[] = [];
-  private waiting = 0;
-  /** Held in virtual time, though under way in real time. */
-  private held = 0;
+  private readonly time = new RealTime();
 
   private constructor(private double: OssDouble | undefined) {}
 
@@ -65,9 +65,7 @@ export class DoubleSite {
     this.adapters.push(adapter, ofDaemons);
     const slowParts: DoubleIntervention = {
       during: async ({ uploadId }) => {
-        this.held++;
-        await settings.partPause(uploadId ?? '');
-        this.held--;
+        await this.time.held(settings.partPause(uploadId ?? ''));
         return undefined;
       },
     };
@@ -75,8 +73,8 @@ export class DoubleSite {
     return {
       raw: this.watched(adapter),
       ofDaemons: this.watched(ofDaemons),
-      underWay: () => this.waiting - this.held,
-      turn: () => this.counted(new Promise<void>((resolve) => setImmediate(resolve))),
+      underWay: this.time.underWay,
+      turn: this.time.turn,
       fail: (mode, kind, send) => this.failing(mode, kind, send),
     };
   };
@@ -91,16 +89,6 @@ export class DoubleSite {
     return this.double;
   }
 
-  private async counted<T>(work: Promise<T>): Promise<T> {
-    this.waiting++;
-    try {
-      return await work;
-    } finally {
-      this.waiting--;
-    }
-  }
-
-  /** The adapter, of which each call counts while it is under way, and the double's own view of its state. */
   private watched(adapter: OssObjectStore): RawStore {
     const looks = {
       entries: (bucket: string) => this.entries(bucket),
@@ -110,15 +98,7 @@ export class DoubleSite {
       },
       uploads: (bucket: string) => this.uploads(bucket),
     };
-    return new Proxy(adapter, {
-      get: (target, name): unknown => {
-        if (name in looks) return looks[name as keyof typeof looks];
-        const value: unknown = Reflect.get(target, name, target);
-        if (typeof value !== 'function') return value;
-        const call = value.bind(target) as (...args: unknown[]) => Promise<unknown>;
-        return (...args: unknown[]) => this.counted(call(...args));
-      },
-    }) as unknown as RawStore;
+    return this.time.watched(adapter, looks);
   }
 
   private *entries(bucket: string): Generator<readonly [string, RawObject]> {

@@ -1,11 +1,13 @@
+import { crashPoints } from '../../proof/crash-points.js';
 import { cleanupScenarios } from '../../proof/scenarios/cleanup.js';
 import { masterScenarios } from '../../proof/scenarios/masters.js';
 import { raceScenarios } from '../../proof/scenarios/races.js';
 import { restartScenarios } from '../../proof/scenarios/restarts.js';
 import { setupScenarios } from '../../proof/scenarios/setup.js';
-import { crashPoints } from './crash-points.js';
+import { DoubleSite } from './double-site.js';
 
 crashPoints(
+  DoubleSite,
   'aborts, restarts and what overlaps',
   [...raceScenarios, ...restartScenarios, ...masterScenarios, ...setupScenarios, ...cleanupScenarios],
   [

@@ -1,11 +1,13 @@
+import { crashPoints } from '../../proof/crash-points.js';
 import { closedFileScenarios } from '../../proof/scenarios/closed-files.js';
 import { inlineScenarios } from '../../proof/scenarios/inline.js';
 import { oneJobScenarios } from '../../proof/scenarios/one-job.js';
 import { outsideScenarios } from '../../proof/scenarios/outside.js';
 import { storeScenarios } from '../../proof/scenarios/stores.js';
-import { crashPoints } from './crash-points.js';
+import { DoubleSite } from './double-site.js';
 
 crashPoints(
+  DoubleSite,
   'what one job does',
   [...oneJobScenarios, ...inlineScenarios, ...closedFileScenarios, ...outsideScenarios, ...storeScenarios],
   [

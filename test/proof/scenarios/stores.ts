@@ -1,3 +1,4 @@
+import { GCS_CAPABILITIES } from '../../../src/adapters/gcs/gcs-options.js';
 import { OSS_CAPABILITIES } from '../../../src/adapters/oss/oss-options.js';
 import type { StoreCapabilities } from '../../../src/ports/object-store.js';
 import type { Scenario } from '../stage.js';
@@ -7,7 +8,10 @@ import { restartScenarios } from './restarts.js';
 import { setupScenarios } from './setup.js';
 
 /** Stores on which all scenarios can be run, by `--store NAME`: what they can do, without their sizes. */
-const stores: Readonly<Record<string, StoreCapabilities>> = { oss: { ...OSS_CAPABILITIES, minPartBytes: 1 } };
+const stores: Readonly<Record<string, StoreCapabilities>> = {
+  oss: { ...OSS_CAPABILITIES, minPartBytes: 1 },
+  gcs: { ...GCS_CAPABILITIES, minPartBytes: 1 },
+};
 export const storeNames = Object.keys(stores);
 
 /** The scenario with a store in its name, as `one job @oss`, on that store. */

@@ -90,7 +90,7 @@ export class S3Double implements S3Access {
   }
 }
 
-function checkMd5({ headers, body }: S3Call): void {
+export function checkMd5({ headers, body }: S3Call): void {
   const said = headers['content-md5'];
   if (said === undefined || said === hash('md5', body, 'base64')) return;
   throw new StoreError('invalid', 'The Content-MD5 you specified did not match what we received.', {
@@ -98,7 +98,7 @@ function checkMd5({ headers, body }: S3Call): void {
   });
 }
 
-function refusal(error: unknown): S3Answer {
+export function refusal(error: unknown): S3Answer {
   if (!isStoreError(error)) return { status: 500, body: String(error) };
   const { status = 400, code = 'InvalidRequest' } = error.details;
   const body = xmlDocument('Error', [

@@ -54,6 +54,11 @@ export async function installHadoopCloudJar({ spark, scala }: SparkVersion): Pro
   return installJar('org.apache.spark', `spark-hadoop-cloud_${scala}`, spark);
 }
 
+/** Fetches what Spark reads `gs://` by. */
+export async function installGcsConnector(): Promise<string> {
+  return installJar('com.google.cloud.bigdataoss', 'gcs-connector', '4.0.4', 'shaded');
+}
+
 /** Fetches the server of Spark Connect. Spark 4 has it among its own jars; Maven doesn't have it for every version of Spark 3. */
 export async function installConnectJar(scala: string, version: string): Promise<string> {
   return installJar('org.apache.spark', `spark-connect_${scala}`, version);
@@ -69,11 +74,16 @@ export async function installParquetAvroJars(version: SparkVersion): Promise<str
 }
 
 /** One jar, without what it depends on. */
-async function installJar(group: string, artifact: string, version: string): Promise<string> {
-  const name = `${artifact}-${version}`;
+async function installJar(
+  group: string,
+  artifact: string,
+  version: string,
+  classifier?: string,
+): Promise<string> {
+  const name = [artifact, version, classifier ?? []].flat().join('-');
   const home = await installOnce(join(cacheDir, name), '1', async (workDir) => {
     const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy';
-    const what = `-Dartifact=${group}:${artifact}:${version}`;
+    const what = `-Dartifact=${group}:${artifact}:${version}${classifier === undefined ? '' : `:jar:${classifier}`}`;
     const args = ['-B', '-q', goal, what, `-DoutputDirectory=${workDir}`];
     await runTool('mvn', args, { purpose: `${artifact} from Maven` });
   });

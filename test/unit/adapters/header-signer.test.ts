@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { describe, expect, it } from 'vitest';
-import { HeaderSigner, type RequestToSign } from '../../../src/adapters/s3/header-signer.js';
+import { HeaderSigner, type RequestToSign } from '../../../src/adapters/rest/header-signer.js';
 import { encodeKey } from '../../../src/adapters/http/url-encoding.js';
 
 /** What AWS's signer wants of a hash. */

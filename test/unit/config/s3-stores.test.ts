@@ -57,7 +57,7 @@ describe('region of S3', () => {
       'eu-west-3',
     ],
   ])('%s', (_, env, region) => {
-    expect(storeBy(env)?.region).toBe(region);
+    expect(storeBy(env)).toHaveProperty('region', region);
   });
 });
 

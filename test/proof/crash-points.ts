@@ -1,17 +1,23 @@
 import { writeSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { RequestKind } from '../../../src/adapters/decorators/intercepted-store.js';
-import { appliesTo, isRead, killingModes, livingModes, type Fault } from '../../proof/faults.js';
-import { formatReplay } from '../../proof/replay.js';
-import { onStore } from '../../proof/scenarios/stores.js';
-import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from '../../proof/stage.js';
-import { DoubleSite } from './double-site.js';
+import type { RequestKind } from '../../src/adapters/decorators/intercepted-store.js';
+import { appliesTo, isRead, killingModes, livingModes, type Fault } from './faults.js';
+import { formatReplay } from './replay.js';
+import { onStore } from './scenarios/stores.js';
+import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from './stage.js';
+import type { MakeWorldStore } from './world-store.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 
-/** A scenario of the proof on the adapter `oss`, over HTTP to a double of OSS. */
-export async function runOnDouble(scenario: Scenario, plan: RunPlan): Promise<RunResult> {
-  const site = await DoubleSite.start();
+/** An adapter as it is, over HTTP to a double of its store: a new one for each run. */
+export interface Sites {
+  /** As `--store` of the proof has it. */
+  readonly store: string;
+  start(): Promise<{ readonly makeStore: MakeWorldStore; stop(): Promise<void> }>;
+}
+
+async function runOnDouble(sites: Sites, scenario: Scenario, plan: RunPlan): Promise<RunResult> {
+  const site = await sites.start();
   try {
     return await Stage.run(scenario, plan, site.makeStore);
   } finally {
@@ -53,31 +59,37 @@ function isKilling(mode: Fault['mode']): boolean {
 
 /** A test a scenario: what fails at each of its requests, and that it holds when nothing does. */
 export function crashPoints(
+  sites: Sites,
   name: string,
   scenarios: readonly Scenario[],
   chosenNames: readonly string[],
 ): void {
   const isChosen = ({ name: of }: Scenario): boolean => chosenNames.includes(of);
   const tested = isAll ? scenarios : scenarios.filter(isChosen);
-  describe(`${name}, on the adapter oss and a double`, { timeout: 1_800_000 }, () => {
+  describe(`${name}, on the adapter ${sites.store} and a double`, { timeout: 1_800_000 }, () => {
     it('has the scenarios that are named', () => {
       expect(scenarios.filter(isChosen).map((each) => each.name)).toHaveLength(chosenNames.length);
     });
 
     it.each(tested.map((scenario) => [scenario.name, scenario] as const))('%s', async (_, scenario) => {
-      const onOss = onStore(scenario, 'oss');
-      const base = await runOnDouble(onOss, { seed: 1, faults: [], recovery: 'clients', retries: true });
+      const onIt = onStore(scenario, sites.store);
+      const base = await runOnDouble(sites, onIt, {
+        seed: 1,
+        faults: [],
+        recovery: 'clients',
+        retries: true,
+      });
       expect(base.violations).toEqual([]);
       const violated: string[] = [];
       let [runs, faults] = [0, 0];
       for (let request = 1; request <= base.requests; request++) {
         for (const plan of plansAt(request, base.asked[request - 1]?.kind, isChosen(scenario))) {
           if (!plan.faults.every(({ mode }) => appliesTo(mode, base.asked[request - 1]?.kind))) continue;
-          const { violations, triggered } = await runOnDouble(onOss, plan);
+          const { violations, triggered } = await runOnDouble(sites, onIt, plan);
           runs++;
           if (triggered.length > 0) faults++;
           for (const violation of violations)
-            violated.push(`${formatReplay(onOss.name, plan)}: ${triggered.join()}: ${violation}`);
+            violated.push(`${formatReplay(onIt.name, plan)}: ${triggered.join()}: ${violation}`);
         }
       }
       writeSync(2, `  ${scenario.name}: ${base.requests} requests, ${runs} runs, ${faults} of them failed\n`);

@@ -17,22 +17,32 @@ export interface RequestToSign {
   readonly body?: Uint8Array | undefined;
 }
 
-const algorithm = 'AWS4-HMAC-SHA256';
+/** Google has the same signature in other words. */
+const ofAws = { maker: 'AWS4', end: 'aws4_request', date: 'x-amz-date', digest: 'x-amz-content-sha256' };
+const ofGoogle = {
+  maker: 'GOOG4',
+  end: 'goog4_request',
+  date: 'x-goog-date',
+  digest: 'x-goog-content-sha256',
+};
 const hashOfNothing = hash('sha256', '');
 
 /**
- * Signature version 4 for S3, in headers
+ * Signature version 4 for S3 and Cloud Storage, in headers
  * (https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html). AWS's own signer is for any service and
- * any runtime, and takes three times as long; tests compare the two. Presigned URLs are left to that one.
+ * any runtime, and takes three times as long; tests compare the two. S3's presigned URLs are left to that one.
  */
 export class HeaderSigner {
+  private readonly words: typeof ofAws;
   private key: { readonly of: string; readonly bytes: Buffer } | undefined;
   private time: { readonly second: number; readonly text: string } | undefined;
 
   constructor(
     private readonly region: string,
-    private readonly service: 's3' | 'sts' = 's3',
-  ) {}
+    private readonly service: 's3' | 'sts' | 'storage' = 's3',
+  ) {
+    this.words = service === 'storage' ? ofGoogle : ofAws;
+  }
 
   /**
    * @param payload what stands for the hash of the body.
@@ -44,25 +54,28 @@ export class HeaderSigner {
     atMs: number,
     payload = request.body === undefined ? hashOfNothing : hash('sha256', request.body),
   ): Record<string, string> {
-    const time = this.timeText(atMs);
-    const scope = `${time.slice(0, 8)}/${this.region}/${this.service}/aws4_request`;
-    const headers: Record<string, string> = {
-      ...request.headers,
-      'x-amz-date': time,
-      'x-amz-content-sha256': payload,
-    };
+    const { time, scope } = this.scopeAt(atMs);
+    const { maker, date, digest } = this.words;
+    const algorithm = `${maker}-HMAC-SHA256`;
+    const headers: Record<string, string> = { ...request.headers };
+    headers[date] = time;
+    headers[digest] = payload;
     if (credentials.sessionToken !== undefined) headers['x-amz-security-token'] = credentials.sessionToken;
     const names = Object.keys(headers).sort();
-    let lines = '';
-    for (const name of names) lines += `${name}:${canonicalValue(headers[name] ?? '')}\n`;
-    const signed = names.join(';');
-    const query = canonicalQuery(request.query);
-    const canonical = `${request.method}\n${request.path}\n${query}\n${lines}\n${signed}\n${payload}`;
-    const toSign = `${algorithm}\n${time}\n${scope}\n${hash('sha256', canonical)}`;
-    const signature = createHmac('sha256', this.keyFor(credentials, scope)).update(toSign).digest('hex');
+    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ ...request, headers }, names, payload)}`;
+    const signature = this.signText(toSign, credentials, scope);
     headers['authorization'] =
-      `${algorithm} Credential=${credentials.accessKeyId}/${scope}, SignedHeaders=${signed}, Signature=${signature}`;
+      `${algorithm} Credential=${credentials.accessKeyId}/${scope}, SignedHeaders=${names.join(';')}, Signature=${signature}`;
     return headers;
+  }
+
+  scopeAt(atMs: number): { readonly time: string; readonly scope: string } {
+    const time = this.timeText(atMs);
+    return { time, scope: `${time.slice(0, 8)}/${this.region}/${this.service}/${this.words.end}` };
+  }
+
+  signText(text: string, credentials: SigningCredentials, scope: string): string {
+    return createHmac('sha256', this.keyFor(credentials, scope)).update(text).digest('hex');
   }
 
   /** Good for a day and one secret. */
@@ -73,7 +86,7 @@ export class HeaderSigner {
         .split('/')
         .reduce<Buffer>(
           (key, part) => createHmac('sha256', key).update(part).digest(),
-          Buffer.from(`AWS4${secretAccessKey}`),
+          Buffer.from(`${this.words.maker}${secretAccessKey}`),
         );
       this.key = { of, bytes };
     }
@@ -88,6 +101,20 @@ export class HeaderSigner {
     }
     return this.time.text;
   }
+}
+
+/** @param names of its headers, sorted. */
+export function canonicalHash(
+  { method, path, query, headers }: RequestToSign,
+  names: readonly string[],
+  payload: string,
+): string {
+  let lines = '';
+  for (const name of names) lines += `${name}:${canonicalValue(headers[name] ?? '')}\n`;
+  return hash(
+    'sha256',
+    `${method}\n${path}\n${canonicalQuery(query)}\n${lines}\n${names.join(';')}\n${payload}`,
+  );
 }
 
 /** Without spaces around it, and with one where there are several. */

@@ -1,0 +1,191 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Storage, TransferManager } from '@google-cloud/storage';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { GcsObjectStore } from '../../src/adapters/gcs/gcs-object-store.js';
+import { SystemClock } from '../../src/adapters/system/clock.js';
+import { GcsDouble } from '../support/gcs-double/gcs-double.js';
+
+const object = { bucket: 'lake', key: 'day=1/é a' };
+const rows = Buffer.from('rows');
+
+let double: GcsDouble;
+let home: string;
+/** A double of an instance's metadata server, which the library is told of in every test. */
+const metadata = createServer(({ url = '' }, response) => {
+  const { identity } = double;
+  const said = url.includes('/token')
+    ? JSON.stringify(identity.issue())
+    : url.includes('/email')
+      ? identity.email
+      : 'googleapis.com';
+  response.writeHead(200, { 'metadata-flavor': 'Google', connection: 'close' }).end(said);
+});
+beforeEach(async () => {
+  double = await GcsDouble.start();
+  home = await mkdtemp(join(tmpdir(), 'commitbridge-gcs-'));
+  await once(metadata.listen(0, '127.0.0.1'), 'listening');
+  vi.stubEnv('GCE_METADATA_HOST', `127.0.0.1:${(metadata.address() as AddressInfo).port}`);
+  vi.stubEnv('NO_PROXY', '127.0.0.1');
+  vi.stubEnv('HOME', home);
+  for (const name of ['GOOGLE_APPLICATION_CREDENTIALS', 'CLOUDSDK_CONFIG', 'GCE_METADATA_IP'])
+    vi.stubEnv(name, undefined);
+});
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await once(metadata.close(), 'close');
+  await double.stop();
+  await rm(home, { recursive: true });
+});
+
+const storeOf = (options = {}) =>
+  new GcsObjectStore({ ...double.options, ...options }, new SystemClock(), double.identity.fetch);
+
+async function storeByFile(content: string | Buffer) {
+  const path = join(home, 'key.json');
+  await writeFile(path, content);
+  return storeOf({ credentials: { kind: 'file', path } });
+}
+
+async function writeBySignedUrl(store: GcsObjectStore) {
+  const upload = { ...object, uploadId: await store.initiate(object, {}) };
+  const { etag } = await store.sendPart(await store.presignPart(upload, 1, 60), rows);
+  await store.complete(upload, [{ partNumber: 1, etag }], {});
+  return Buffer.from((await store.get(object))!.body).toString();
+}
+
+describe('credentials', () => {
+  it.each(['utf8', 'utf16le'] as const)(
+    'a key file in %s with a BOM and CRLF signs URLs by itself',
+    async (encoding) => {
+      double.identity.maySignBlobs = false;
+      const text = `\ufeff${JSON.stringify(double.identity.keyFile, null, 2).replaceAll('\n', '\r\n')}`;
+      expect(await writeBySignedUrl(await storeByFile(Buffer.from(text, encoding)))).toBe('rows');
+      expect(double.identity.tokens.size).toBe(1);
+    },
+  );
+
+  it('an instance without a key has IAM sign, or hears what it lacks', async () => {
+    const store = storeOf({ credentials: { kind: 'default-chain' } });
+    expect(await writeBySignedUrl(store)).toBe('rows');
+    double.identity.maySignBlobs = false;
+    await expect(writeBySignedUrl(store)).rejects.toMatchObject({
+      kind: 'access-denied',
+      message: expect.stringContaining('signBlob') as string,
+    });
+  });
+
+  it('a person’s own write, but sign nothing', async () => {
+    const store = await storeByFile(
+      '{"type":"authorized_user","client_id":"a","client_secret":"b","refresh_token":"c"}',
+    );
+    await store.put(object, rows, {});
+    await expect(writeBySignedUrl(store)).rejects.toThrow(/presign false.*of no service account/);
+  });
+
+  it.each(['get', 'head'] as const)('a token that %s finds revoked is replaced', async (call) => {
+    const store = await storeByFile(JSON.stringify(double.identity.keyFile));
+    await store.put(object, rows, {});
+    double.identity.tokens.clear();
+    await expect(store[call](object)).rejects.toMatchObject({ kind: 'expired-credentials' });
+    expect(await store[call](object)).toMatchObject({ sizeBytes: 4 });
+  });
+
+  it('a broken file is not quoted, and is read again', async () => {
+    const store = await storeByFile('secret');
+    await expect(store.get(object)).rejects.toThrow(
+      /^no access token could be had: the file of credentials is not JSON$/,
+    );
+    await storeByFile(JSON.stringify(double.identity.keyFile));
+    expect(await writeBySignedUrl(store)).toBe('rows');
+  });
+});
+
+it('the same bytes written again are another object to a condition', async () => {
+  const store = storeOf();
+  const { etag } = await store.put(object, rows, {});
+  await store.put(object, rows, {});
+  await expect(store.delete(object, { ifMatch: etag })).rejects.toMatchObject({
+    kind: 'precondition-failed',
+  });
+});
+
+it('files get the storage class, state is never cached, and both have key and payer', async () => {
+  const store = storeOf({ storageClass: 'NEARLINE', kmsKeyId: 'key', userProject: 'payer' });
+  const names = [
+    'x-goog-storage-class',
+    'cache-control',
+    'x-goog-encryption-kms-key-name',
+    'x-goog-user-project',
+  ];
+  const sent = () => names.map((name) => double.lastCall?.headers[name]);
+  await store.initiate(object, {});
+  expect(sent()).toEqual(['NEARLINE', undefined, 'key', 'payer']);
+  await store.put(object, rows, {});
+  expect(sent()).toEqual([undefined, 'no-store', 'key', 'payer']);
+});
+
+it('reads the rules that end uploads and live objects', async () => {
+  const rule = (action: string, condition: string) =>
+    `<Rule><Action><${action}/></Action><Condition><Age>3</Age>${condition}</Condition></Rule>`;
+  double.lifecycle = [
+    rule('AbortIncompleteMultipartUpload', ''),
+    rule('Delete', '<MatchesPrefix>a/</MatchesPrefix><MatchesPrefix>b/</MatchesPrefix>'),
+    rule('Delete', '<IsLive>false</IsLive>'),
+    rule('SetStorageClass', ''),
+  ].join('');
+  expect(await storeOf().lifecycle('lake')).toEqual([
+    { prefix: '', daysAfterInitiation: 3 },
+    { prefix: 'a/', expirationDays: 3 },
+    { prefix: 'b/', expirationDays: 3 },
+  ]);
+});
+
+describe('the double, to Google’s own client', () => {
+  const storage = () =>
+    new Storage({ projectId: 'p', apiEndpoint: double.endpoint, credentials: double.identity.keyFile });
+
+  it('takes the signature of its URLs', async () => {
+    const extensionHeaders = { 'x-goog-if-generation-match': '0' };
+    const [signed] = await storage()
+      .bucket('lake')
+      .file(object.key)
+      .getSignedUrl({ version: 'v4', action: 'write', expires: Date.now() + 60_000, extensionHeaders });
+    // It signs the host without its port.
+    const { hostname: host } = new URL(signed);
+    const head = {
+      method: 'PUT',
+      url: signed.slice(double.endpoint.length),
+      headers: { host, ...extensionHeaders },
+    };
+    double.identity.authenticate(head, Date.now());
+    expect(() => double.identity.authenticate({ ...head, method: 'DELETE' }, Date.now())).toThrow(
+      'SignatureDoesNotMatch',
+    );
+  });
+
+  it('takes an upload of its transfer manager', async () => {
+    const client = storage();
+    const authorization = `Bearer ${double.identity.issue().access_token}`;
+    // It knows https on port 443 only.
+    const request = async ({ url, headers, ...rest }: { url: string; headers?: object }) => {
+      const target = url.replace(/^https:\/\/[^/]+/, `${double.endpoint}/lake`);
+      const answer = await fetch(target, { ...rest, headers: { ...headers, authorization } });
+      return { data: await answer.text(), headers: Object.fromEntries(answer.headers) };
+    };
+    Object.assign(client.authClient, { request });
+    const content = randomBytes(6 * 1024 * 1024);
+    await writeFile(join(home, 'large'), content);
+    await new TransferManager(client.bucket('lake')).uploadFileInChunks(join(home, 'large'), {
+      uploadName: 'large',
+      chunkSizeBytes: 5 * 1024 * 1024,
+      validation: 'md5',
+    });
+    expect(content.equals((await storeOf().get({ bucket: 'lake', key: 'large' }))!.body)).toBe(true);
+  });
+});

@@ -1,0 +1,78 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { GCS_CAPABILITIES } from '../../../src/adapters/gcs/gcs-options.js';
+import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import type { S3Answer, S3Call } from '../s3-double/calls.js';
+import { checkMd5, refusal } from '../s3-double/s3-double.js';
+import { GoogleIdentity, refused } from './google-identity.js';
+import { answerJson, jsonPath } from './json-api.js';
+import { answerXml } from './xml-api.js';
+
+/** A double of Google Cloud Storage with the bucket `lake`, over HTTP on 127.0.0.1. */
+export class GcsDouble {
+  readonly identity = new GoogleIdentity();
+  memory = new MemoryObjectStore({ buckets: ['lake'], capabilities: GCS_CAPABILITIES });
+  nowMs = () => Date.now();
+  /** The bucket's rules, as XML. */
+  lifecycle = '';
+  /** An object is replaced once a second at most, as Google says, who lets bursts pass. */
+  limitsRewrites = false;
+  lastCall: S3Call | undefined;
+  private queue: Promise<unknown> = Promise.resolve();
+  private readonly server = createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
+    void this.reply(request)
+      .catch(refusal)
+      .then(({ status = 200, headers, body = '' }) => {
+        const length = status === 204 ? {} : { 'content-length': Buffer.byteLength(body) };
+        const date = new Date(this.nowMs()).toUTCString();
+        response
+          .writeHead(status, { 'x-guploader-uploadid': randomUUID(), date, ...length, ...headers })
+          .end(body);
+      });
+  });
+
+  static async start(): Promise<GcsDouble> {
+    const double = new GcsDouble();
+    await once(double.server.listen(0, '127.0.0.1'), 'listening');
+    return double;
+  }
+
+  get endpoint(): string {
+    return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+  }
+
+  /** Of the adapter. */
+  get options() {
+    return { endpoint: this.endpoint, credentials: { kind: 'static', ...this.identity.hmac } } as const;
+  }
+
+  async stop(): Promise<void> {
+    this.server.close().closeAllConnections();
+    await once(this.server, 'close');
+  }
+
+  private async reply(incoming: IncomingMessage): Promise<S3Answer> {
+    const { method = '', url = '' } = incoming;
+    const headers = incoming.headers as Record<string, string>;
+    const body = await buffer(incoming);
+    const [path = '', search] = url.split('?');
+    if (method === 'GET' && jsonPath.test(path))
+      return answerJson(this.memory, new URL(url, this.endpoint), headers['range']);
+    this.identity.authenticate({ method, url, headers }, this.nowMs());
+    const [, bucket = '', ...key] = decodeURIComponent(path).split('/');
+    const call = { method, bucket, key: key.join('/'), query: new URLSearchParams(search), headers, body };
+    checkMd5(call);
+    this.lastCall = call;
+    const act = () => answerXml(this.memory, call, this.lifecycle);
+    if (call.query.has('partNumber')) return act();
+    const writtenMs =
+      this.limitsRewrites && method === 'PUT' ? this.memory.peek(call)?.lastModifiedMs : undefined;
+    if (writtenMs !== undefined && this.nowMs() < writtenMs + 1_000) throw refused(429, 'SlowDown');
+    const answered = this.queue.then(act);
+    this.queue = answered.catch(() => undefined);
+    return answered;
+  }
+}
