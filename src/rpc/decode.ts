@@ -96,8 +96,8 @@ function conflictScope(value: string | number): JobOptions['conflictScope'] {
   }
 }
 
-/** Of the planes that a client offers, those that this daemon doesn't know count for nothing. */
 export function streaming(planes: readonly (string | number)[]): 'always' | 'where needed' | undefined {
+  for (const plane of planes) if (typeof plane === 'number') throw unknownEnum('data_planes', plane);
   if (!planes.includes('DATA_PLANE_STREAM')) return undefined;
   return planes.includes('DATA_PLANE_DIRECT') ? 'where needed' : 'always';
 }
