@@ -88,7 +88,7 @@ export function unary<Request, Response>(
 
 export function clientStream<Request, Response>(
   ctx: CallReports,
-  work: (messages: AsyncIterable<Request>, context: CallContext) => Promise<Response>,
+  work: (messages: AsyncIterable<Request, undefined>, context: CallContext) => Promise<Response>,
 ): handleClientStreamingCall<Request, Response> {
   return (call: ServerReadableStream<Request, Response>, callback) => {
     readOneAhead(call);

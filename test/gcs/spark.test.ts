@@ -40,6 +40,8 @@ it('stock Spark writes a table, overwrites it while an executor dies, and reads 
       'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
       'spark.hadoop.commitbridge.schemes': 'gs',
       'spark.hadoop.fs.gs.impl': 'com.google.cloud.hadoop.fs.gcs.GoogleHadoopFileSystem',
+      // Hadoop 3.5 has defaults for a connector of its own, in a spelling that Google's doesn't read.
+      'spark.hadoop.fs.gs.block.size': '67108864',
       'spark.hadoop.fs.gs.auth.type': 'UNAUTHENTICATED',
       'spark.hadoop.fs.gs.client.type': 'HTTP_API_CLIENT',
       'spark.hadoop.fs.gs.storage.root.url': `${double.endpoint}/`,

@@ -46,7 +46,14 @@ async function check(staging: string): Promise<Map<string, Finding>> {
     new SystemClock(),
   );
   const root: RootConfig = {
-    ...{ index: 0, uri: `oss://${tables}/`, store: 'main', principals: [], dataPlane: 'direct', listing: 'never' },
+    ...{
+      index: 0,
+      uri: `oss://${tables}/`,
+      store: 'main',
+      principals: [],
+      dataPlane: 'direct',
+      listing: 'never',
+    },
     location: { scheme: 'oss', bucket: tables, key: '' },
     staging: { scheme: 'oss', bucket: staging, key: 'jobs' },
   };

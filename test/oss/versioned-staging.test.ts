@@ -11,7 +11,14 @@ import { silent } from '../support/silent.js';
 
 const bucket = 'lake';
 const root: RootConfig = {
-  ...{ index: 0, uri: `oss://${bucket}/`, store: 'main', principals: [], dataPlane: 'direct', listing: 'never' },
+  ...{
+    index: 0,
+    uri: `oss://${bucket}/`,
+    store: 'main',
+    principals: [],
+    dataPlane: 'direct',
+    listing: 'never',
+  },
   location: { scheme: 'oss', bucket, key: '' },
   staging: { scheme: 'oss', bucket, key: '.commitbridge/jobs' },
 };

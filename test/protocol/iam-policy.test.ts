@@ -121,7 +121,8 @@ it('the documented IAM policy allows what jobs and `check` ask of S3, and nothin
   stops.push(() => store.close());
   const root: RootConfig = {
     ...{ index: 0, uri, store: 'main', principals: [] },
-    dataPlane: 'direct', listing: 'never',
+    dataPlane: 'direct',
+    listing: 'never',
     location: { scheme: 's3', bucket, key: 'tables' },
     staging: { scheme: 's3', bucket, key: '.commitbridge/jobs' },
   };

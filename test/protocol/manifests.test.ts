@@ -55,7 +55,7 @@ it('a reader in a loop sees no mix while 200 jobs overwrite the table', async ()
   daemon.faults.watch(read);
   const over = new AbortController();
   const reader = (async () => {
-    for (; !over.signal.aborted; await turn()) read();
+    while (!over.signal.aborted) await turn().then(read);
   })();
   try {
     for (let job = 1; job <= 200; job++) await commit(filesOf(job), replace);
@@ -74,7 +74,7 @@ it('the first names the data that was there, and a replace of partitions keeps t
 });
 
 it('appends that commit at the same time are all named', async () => {
-  const names = [...'abcdefgh'];
+  const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
   const jobs = await Promise.all(names.map((name) => prepare([name])));
   await Promise.all(jobs.map((job) => job.commit()));
   expectNamed(...names);
@@ -119,6 +119,7 @@ it('what would break the promise is refused before anything is visible', async (
   const open = (uri: string) => daemon.client.openFile({ job: job.ref, attempt: job.attempt(1).ref, uri });
   await expectError(open(`s3://${bucket}/elsewhere/c`), 'PATH_OUTSIDE_DESTINATION', /publish_manifest/);
   await expectError(open(`${base}_manifest.json`), 'INVALID_FIELD', /publish_manifest/);
+  await expectError(open(`${base}_symlink_format_manifest/z`), 'INVALID_FIELD', /publish_manifest/);
   await put('_manifest.json', Buffer.from('{"of":"another tool"}'));
   await expectError(job.commit(), 'RECORD_UNREADABLE', /_manifest\.json.*remove it/);
   expect(peek('b')).toBeUndefined();
@@ -130,4 +131,11 @@ it('a store without If-Match has them for overwrites only', async () => {
   await commit(['a'], replace);
   await commit(['b'], replace);
   expectNamed('b');
+});
+
+it('odd keys of other writers hinder no job, and neither does a summary file that each writes anew', async () => {
+  for (const name of ['/double', 'tab\tbed', 'two\nlines']) await put(name);
+  await commit(['a', '_metadata']);
+  await commit(['b', '_metadata']);
+  expectNamed('/double', 'a', 'b', 'tab\tbed');
 });

@@ -90,3 +90,9 @@ it('a later job attempt writes records that the next can recover', async () => {
   expect(await runTask(0, { a: '1' })).toHaveLength(0);
   expect(job.staged()).toContain('1/tasks/m-000000/0');
 });
+
+it('an operator hears of a task whose number another attempt was aborted under', async () => {
+  await job.runTask(0, { a: '1' });
+  await job.attempt(0, 0, 'other').abort();
+  await expect(daemon.app.admin.commit(job.token)).rejects.toThrow('its number was used by other');
+});

@@ -64,6 +64,7 @@ export class GoogleAccount {
       clientOptions: {
         transporterOptions: { timeout: timeoutMs, ...(fetchImplementation && { fetchImplementation }) },
       },
+      // eslint-disable-next-line @typescript-eslint/no-deprecated -- it warns of strangers' files; this is the operator's own
       ...(file !== undefined && { credentials: JSON.parse(textOf(await readFile(file))) as JWTInput }),
     });
   }

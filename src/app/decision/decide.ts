@@ -1,7 +1,9 @@
+import { isDataFile } from '../../core/data-objects.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job-state.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import type { Plan } from '../../core/records/plan.js';
+import { parseUri } from '../../core/uri.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
 import type { Known } from '../publication/publication.js';
@@ -85,13 +87,16 @@ async function refuse(ctx: AppContext, job: Job, error: CommitterError): Promise
 }
 
 /** Also where the conflict mode looks at no directory: at other locations, and at names that readers skip. */
-function refuseOverwrites({ record }: Job, [first]: readonly string[]): void {
-  if (first !== undefined && record.options.publishManifest === true) {
+function refuseOverwrites({ record, destination }: Job, overwrites: readonly string[]): void {
+  const isNamed = (uri: string): boolean => isDataFile(destination.key, parseUri(uri, 'uri').key);
+  const named = record.options.publishManifest === true ? overwrites.find(isNamed) : undefined;
+  if (named !== undefined) {
     throw new CommitterError(
       'DESTINATION_EXISTS',
-      `${first} is there already, and readers of the old manifest would find new rows in it: with options.publish_manifest the files of each job need names of their own (in Hadoop commitbridge.unique-filenames)`,
+      `${named} is there already, and readers of the old manifest would find new rows in it: with options.publish_manifest the files of each job need names of their own (in Hadoop commitbridge.unique-filenames)`,
     );
   }
+  const [first] = overwrites;
   if (first === undefined || record.options.conflictMode !== 'fail') return;
   throw new CommitterError(
     'DESTINATION_EXISTS',

@@ -12,7 +12,7 @@ import { notCommitted, refuseTwoOfOneTask } from '../../core/winners.js';
 import type { AppContext } from '../context.js';
 import type { DriverPendingset } from '../records/claims.js';
 import type { JobAttempt } from '../records/job-attempt.js';
-import { nameOfAttempt } from '../records/load-records.js';
+import { loadRecords, nameOfAttempt } from '../records/load-records.js';
 import { listState } from '../records/staged-objects.js';
 import { eachLimit } from '../support/map-limit.js';
 
@@ -38,7 +38,8 @@ export async function readGroupedWinners(
   refuseTwoOfOneTask(exact ?? [], 'exact_winners names');
   const named = exact === undefined ? undefined : new Set(Array.from(exact, nameOfAttempt));
   const staged = (await listState(job)).find(({ jobAttempt }) => jobAttempt === job.number);
-  const buried = new Set(staged?.records.map(({ key }) => key));
+  const tombstones = await loadRecords(ctx, job, staged?.records ?? []);
+  const buried = new Set(tombstones.map(({ record }) => nameOfAttempt(record.attempt)));
   const winners = new Map<TaskName, DriverPendingset>();
   const keys = [
     ...(staged?.ledgerSegments.filter((key) => recordsInGroup(key) > 0) ?? []),
@@ -48,7 +49,7 @@ export async function readGroupedWinners(
     const claim = job.layout.parseClaimKey(key);
     for (const each of await (claim === undefined ? inGroup(job, key) : inClaim(job, claim))) {
       const { task, number } = each.attempt;
-      if (buried.has(job.layout.record(task, number))) continue;
+      if (buried.has(nameOfAttempt(each.attempt))) continue;
       if (named?.has(nameOfAttempt(each.attempt)) === false) continue;
       if (number > (winners.get(task)?.attempt.number ?? -1)) winners.set(task, each);
     }

@@ -112,6 +112,8 @@ async function listDataFiles(
   const files: ListedObject[] = [];
   for await (const object of listAll(root.store, bucket, directory === '' ? '' : `${directory}/`)) {
     const { key } = object;
+    // No line can name it, and no job has written it.
+    if (/[\r\n]/.test(key)) continue;
     if (isDataFile(directory, key) && roots.mayUse({ ...destination, key }, record.principal))
       files.push(object);
   }

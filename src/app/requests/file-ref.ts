@@ -68,7 +68,9 @@ function refuseBesideManifests(destination: StoreUri, uri: StoreUri): void {
     const text = `${file} lies outside ${formatUri(destination)}, whose manifests would miss it: write without ${option}`;
     throw new CommitterError('PATH_OUTSIDE_DESTINATION', text);
   }
-  if (manifestFormats.some(({ name }) => isKeyWithin(joinKey(destination.key, name), uri.key)))
+  // Readers take everything in the directory of a symlink manifest for one.
+  const taken = manifestFormats.map(({ name }) => joinKey(destination.key, name.replace(/\/.*/, '')));
+  if (taken.some((key) => isKeyWithin(key, uri.key)))
     throw new CommitterError(
       'INVALID_FIELD',
       `${file} is where ${option} puts a manifest: choose another name`,

@@ -40,7 +40,7 @@ export function explain(error: unknown, root: RootConfig): Outcome {
       }
       return {
         status: 'failed',
-        message: `the store refuses the credentials (${said}): change ${store}.credentials, or what they may do at ${formatUri(root.location)} and ${formatUri(root.staging)}; a policy of the bucket may also ask for ${store}.acl, encryption or requesterPays.`,
+        message: `the store refuses the credentials (${said}): change ${store}.credentials, or what they may do at ${formatUri(root.location)} and ${formatUri(root.staging)}; a policy of the bucket may also ask for ${store}.${root.location.scheme === 'gs' ? 'encryption or userProject' : 'acl, encryption or requesterPays'}.`,
       };
     case 'unavailable':
     case 'timeout':

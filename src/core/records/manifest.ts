@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { isCommitterError } from '../errors.js';
 import { textOf } from '../text-file.js';
-import { parseUri } from '../uri.js';
 import { utf8Bytes } from '../utf8.js';
 import { decodeJson, encodeJson, unreadable } from './codec.js';
 
@@ -46,13 +45,20 @@ export const manifestFormats = [jsonManifest, symlinkManifest];
  */
 export function keysIn(manifest: ManifestFormat, body: Uint8Array, where: string): Set<string> {
   try {
-    return new Set(manifest.uris(textOf(body), where).map((uri) => parseUri(uri, 'each entry').key));
+    return new Set(manifest.uris(textOf(body), where).map((uri) => keyOf(uri, where)));
   } catch (cause) {
     if (!isCommitterError(cause)) throw cause;
     throw unreadable(
       where,
-      'it is no manifest; remove it, and a commit makes one of the files that are there',
+      'it is no manifest; remove it with the other manifest, and a commit makes both of the files that are there',
       cause,
     );
   }
+}
+
+/** Whatever key: other writers aren't bound to those that a job may have. */
+function keyOf(uri: string, where: string): string {
+  const key = /^[a-z][a-z0-9+.-]*:\/\/[^/]+\/(.+)$/is.exec(uri)?.[1];
+  if (key === undefined) throw unreadable(where, 'an entry is no URI');
+  return key;
 }

@@ -167,7 +167,7 @@ export const carriedMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/decision/grouped-winners.ts',
-        'if (buried.has(job.layout.record(task, number))) continue;',
+        'if (buried.has(nameOfAttempt(each.attempt))) continue;',
         'void buried;',
       ),
     ],

@@ -142,13 +142,7 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'a record that was written here is taken for what is there',
-    edits: [
-      edit(
-        'app/records/written-records.ts',
-        'sameEtag(written?.etag, etag) ?',
-        "etag !== '' ?",
-      ),
-    ],
+    edits: [edit('app/records/written-records.ts', 'sameEtag(written?.etag, etag) ?', "etag !== '' ?")],
     tryFirst: ['abort of the later of two committed attempts'],
   },
   {

@@ -40,7 +40,11 @@ async function closeFiles(count: number) {
     uploads.push(upload);
     await job.createClosedFile({ token, attempt, file: { ...upload, lengthBytes: 1, etags: ['e'] } });
   }
-  const ctx = { roots: new Roots([root]), written: new WrittenRecords(0), options: { recordConcurrency: 16 } } as unknown as AppContext;
+  const ctx = {
+    roots: new Roots([root]),
+    written: new WrittenRecords(0),
+    options: { recordConcurrency: 16 },
+  } as unknown as AppContext;
   return { ctx, job, store, uploads };
 }
 

@@ -14,7 +14,8 @@ const root: RootConfig = {
   store: 'main',
   staging: { scheme: 's3', bucket: 'bucket', key: '.commitbridge/jobs' },
   principals: [],
-  dataPlane: 'direct', listing: 'never',
+  dataPlane: 'direct',
+  listing: 'never',
 };
 
 let over: AbortController;

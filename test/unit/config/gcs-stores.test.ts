@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { loadConfig } from '../../../src/config/load.js';
 
 function storeBy(keys: Record<string, string>, uri = 'gs://lake/') {
-  const own = Object.entries({ TYPE: 'gcs', ...keys }).map(([name, text]) => [`COMMITBRIDGE_STORES_MAIN_${name}`, text] as const);
+  const own = Object.entries({ TYPE: 'gcs', ...keys }).map(
+    ([name, text]) => [`COMMITBRIDGE_STORES_MAIN_${name}`, text] as const,
+  );
   const env = { ...Object.fromEntries(own), COMMITBRIDGE_ROOTS: JSON.stringify([{ uri, store: 'main' }]) };
   return loadConfig({ env }).config.stores.get('main');
 }
@@ -17,5 +19,7 @@ it('refuses what it would have to ignore', () => {
   expect(() => storeBy({ CREDENTIALS_PROFILE: 'p' })).toThrow('stores.main.credentials.profile is not for');
   expect(() => storeBy({ REQUESTER_PAYS: 'true' })).toThrow('needs stores.main.userProject');
   expect(() => storeBy({}, 's3a://lake/')).toThrow('must have the scheme gs');
-  expect(() => storeBy({ TYPE: 's3', USER_PROJECT: 'p' }, 's3a://lake/')).toThrow('is for stores of type gcs');
+  expect(() => storeBy({ TYPE: 's3', USER_PROJECT: 'p' }, 's3a://lake/')).toThrow(
+    'is for stores of type gcs',
+  );
 });

@@ -7,6 +7,7 @@ import io.commitbridge.internal.committer.JobSetup;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,9 +20,8 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
 
 /** Spark's commit protocol without Spark: what its class needs of the daemon. */
 public final class ProtocolCalls {
-  // The last byte of a task's message says what it is: the daemon that set the job up has chosen.
-  private static final byte NAME = 0;
-  private static final byte PENDINGSET = 1;
+  /** Begins a task's message that is a pendingset, and no protobuf: the daemon has chosen which. */
+  private static final byte PENDINGSET = 0;
 
   private final DaemonCommitter committer;
   /** Of the one attempt that a task's calls are for; made of the whole configuration. */
@@ -90,11 +90,10 @@ public final class ProtocolCalls {
     List<byte[]> pendingsets = new ArrayList<>();
     List<TaskAttemptRef> winners = new ArrayList<>();
     for (byte[] commit : commits) {
-      byte[] content = Arrays.copyOf(commit, commit.length - 1);
-      if (commit[content.length] == PENDINGSET) {
-        pendingsets.add(content);
+      if (commit[0] == PENDINGSET) {
+        pendingsets.add(Arrays.copyOfRange(commit, 1, commit.length));
       } else {
-        winners.add(parseName(content));
+        winners.add(parseName(commit));
       }
     }
     if (pendingsets.isEmpty() && !JobSetup.isWithDriver(context.getConfiguration())) {
@@ -165,14 +164,10 @@ public final class ProtocolCalls {
    */
   public byte[] attempt(TaskAttemptContext context) {
     byte[] pendingset = committer.pendingset();
-    return pendingset.length > 0 ? marked(pendingset, PENDINGSET)
-        : marked(DaemonCommitter.attempt(context).toByteArray(), NAME);
-  }
-
-  private static byte[] marked(byte[] content, byte kind) {
-    byte[] message = Arrays.copyOf(content, content.length + 1);
-    message[content.length] = kind;
-    return message;
+    if (pendingset.length == 0) {
+      return DaemonCommitter.attempt(context).toByteArray();
+    }
+    return ByteBuffer.allocate(1 + pendingset.length).put(PENDINGSET).put(pendingset).array();
   }
 
   /** The same calls as a committer, for Spark's code that asks the driver before it commits. */

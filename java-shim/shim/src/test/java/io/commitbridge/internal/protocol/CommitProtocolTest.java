@@ -181,8 +181,7 @@ class CommitProtocolTest extends ProtocolFixture {
     task.setupTask(task(5, 1));
     Object payload = task.commitTask(task(5, 1)).obj();
     assertEquals(byte[].class, payload.getClass());
-    byte[] name = DaemonCommitter.attempt(task(5, 1)).toByteArray();
-    assertArrayEquals(Arrays.copyOf(name, name.length + 1), (byte[]) payload);
+    assertArrayEquals(DaemonCommitter.attempt(task(5, 1)).toByteArray(), (byte[]) payload);
   }
 
   @Test
