@@ -8,6 +8,15 @@ import { GcsDouble } from '../support/gcs-double/gcs-double.js';
 import { repoRoot } from '../support/servers/index.js';
 import { installGcsConnector, SparkRun, type SparkStep } from '../support/spark/index.js';
 
+/** Hadoop 3.5 has defaults for a connector of its own, as `64m`, which Google's doesn't read. */
+const sizes = [
+  'block.size',
+  'rewrite.max.chunk.size',
+  'outputstream.buffer.size',
+  'inputstream.inplace.seek.limit',
+  'inputstream.min.range.request.size',
+];
+
 let double: GcsDouble;
 let daemon: Daemon;
 beforeAll(async () => {
@@ -40,8 +49,7 @@ it('stock Spark writes a table, overwrites it while an executor dies, and reads 
       'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
       'spark.hadoop.commitbridge.schemes': 'gs',
       'spark.hadoop.fs.gs.impl': 'com.google.cloud.hadoop.fs.gcs.GoogleHadoopFileSystem',
-      // Hadoop 3.5 has defaults for a connector of its own, in a spelling that Google's doesn't read.
-      'spark.hadoop.fs.gs.block.size': '67108864',
+      ...Object.fromEntries(sizes.map((name) => [`spark.hadoop.fs.gs.${name}`, String(8 * 1024 * 1024)])),
       'spark.hadoop.fs.gs.auth.type': 'UNAUTHENTICATED',
       'spark.hadoop.fs.gs.client.type': 'HTTP_API_CLIENT',
       'spark.hadoop.fs.gs.storage.root.url': `${double.endpoint}/`,

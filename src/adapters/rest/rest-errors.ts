@@ -85,7 +85,10 @@ export function failureOf(
   const code = elementOf(text, 'Code');
   const ec = headerOf(answer, 'x-oss-ec') ?? elementOf(text, 'EC');
   const requestId = requestIdOf(answer);
-  const retryAfterMs = parseRetryAfter(headerOf(answer, 'retry-after'));
+  const isGoogle = headerOf(answer, 'x-guploader-uploadid') !== undefined;
+  // Cloud Storage takes one write a second to an object, and doesn't say when to come again.
+  const retryAfterMs =
+    parseRetryAfter(headerOf(answer, 'retry-after')) ?? (isGoogle && status === 429 ? 1_000 : undefined);
   const mayHaveExpired = isTemporary && mayMeanExpired(code, status, method);
   const facts = [
     ...(code === undefined ? [] : [`code=${code}`]),
@@ -99,7 +102,7 @@ export function failureOf(
   const advice =
     mayHaveExpired && code === undefined ? unexplainedHead : isStrangers ? strangersAnswer : adviceOn(code);
   // Cloud Storage says so of a signed URL whose time is over, and of no credentials.
-  const isLate = code === 'ExpiredToken' && headerOf(answer, 'x-guploader-uploadid') !== undefined;
+  const isLate = code === 'ExpiredToken' && isGoogle;
   const kind = isLate ? 'access-denied' : (kindOfCode(code) ?? kindOfStatus(status));
   return new StoreError(
     mayHaveExpired ? 'expired-credentials' : kind,
