@@ -1,9 +1,10 @@
-import type { ObservedRequest, Rule } from '../../support/observer/index.js';
+import { taskRecordKey, type ObservedRequest, type Rule } from '../../support/observer/index.js';
 import type { Stage } from './stage.js';
 
 /** What a request is for, by its kind and by what its key says. */
 function stepOf({ kind, key }: ObservedRequest): string {
-  const fact = /\/(job|decision|plan|outcome|tasks|opened)\b[^/]*/.exec(key)?.[1];
+  if (taskRecordKey.test(key)) return `${kind} tasks`;
+  const fact = /\/(job|decision|plan|outcome|opened)\b[^/]*/.exec(key)?.[1];
   return fact !== undefined && key.startsWith('.commitbridge/') ? `${kind} ${fact}` : kind;
 }
 
