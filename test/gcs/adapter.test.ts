@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -5,11 +6,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { Storage, TransferManager } from '@google-cloud/storage';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { GcsObjectStore } from '../../src/adapters/gcs/gcs-object-store.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
 import { GcsDouble } from '../support/gcs-double/gcs-double.js';
+import { repoRoot } from '../support/servers/index.js';
 
 const object = { bucket: 'lake', key: 'day=1/é a' };
 const rows = Buffer.from('rows');
@@ -78,6 +81,24 @@ describe('credentials', () => {
       kind: 'access-denied',
       message: expect.stringContaining('signBlob') as string,
     });
+  });
+
+  it('the daemon as it is built finds those of an instance', async () => {
+    const env = {
+      ...{ GCE_METADATA_HOST: process.env['GCE_METADATA_HOST'], HOME: home },
+      COMMITBRIDGE_STORES_MAIN_TYPE: 'gcs',
+      COMMITBRIDGE_STORES_MAIN_ENDPOINT: double.endpoint,
+      // IAM has no address that could be a double's.
+      COMMITBRIDGE_STORES_MAIN_CAPABILITIES_PRESIGN: 'false',
+      COMMITBRIDGE_ROOTS: '[{"uri":"gs://lake/","store":"main"}]',
+    };
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      [join(repoRoot, 'dist/main.js'), 'check'],
+      { env },
+    );
+    expect(stdout).toMatch(/^ok .* file of a job/m);
+    expect(double.identity.tokens.size).toBe(1);
   });
 
   it('a person’s own write, but sign nothing', async () => {

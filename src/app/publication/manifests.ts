@@ -64,7 +64,7 @@ export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Pr
   if (!isWhole && !(await isPublished(job))) return false;
   if (!isWhole) throw new CommitterError('RECORD_UNREADABLE', `a task record of job ${job.token} is gone`);
   const replaced = new Map(Array.from(plan.deletions, ({ key, etag }) => [key, etag]));
-  for (let tries = 1; ; tries++) {
+  for (let tries = 1, refusals = 0; ; tries++) {
     const manifests = await readManifests(job);
     const files = (await listDataFiles(ctx, job)).filter(
       ({ key, etag }) => !sameEtag(replaced.get(key), etag),
@@ -83,7 +83,8 @@ export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Pr
       for (const { send, body } of puts) await send(body);
       return true;
     } catch (cause) {
-      if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, tries)) throw cause;
+      if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, ++refusals))
+        throw cause;
       if (tries < maxTries) continue;
       const text = `other jobs keep changing the manifests of ${job.record.destination}: commit the job again`;
       throw new CommitterError('CONCURRENT_OPERATION', text, { cause });

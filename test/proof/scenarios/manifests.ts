@@ -33,10 +33,11 @@ export const manifestScenarios: readonly Scenario[] = [
     about: 'at each instant it names the old files or the new ones, and those are there',
     prepare: (stage) => stage.checks.addForeignObject('out/old', true),
     async run(stage) {
-      watch(stage, 'out/old', 'out/a,out/b');
       const job = stage.driver({ token: 'job', options: { publishManifest: true, conflictMode: 'replace' } });
       await job.setup();
       await job.runTask(0, ['a', 'b']);
+      // Not before: an operator's commit of no tasks rightly empties the table.
+      watch(stage, 'out/old', 'out/a,out/b');
       await job.commit();
     },
     check(stage) {
