@@ -36,6 +36,8 @@ const constantBounds = {
 } satisfies Record<string, RequestCounts>;
 /** With the task records at the driver: PUT and GET of their claim, and what the ledger asks when the job has ended. */
 const claimRequests = { put: 1, get: 3 } as const;
+/** Looks at groups that find the job decided, and remove those groups: one that waits at that moment, one under way. */
+const lateLooks = 2;
 /** Uploads that stay open over half a second are written down: a PUT each half a second at most, a GET of it at the end. */
 const ledgerRequestsASecond = 4;
 /** Inline files that are put behind one look at the outcome. */
@@ -71,9 +73,10 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
       inlineLooks,
       { ...protocol, 'commitbridge.task-records': 'client' },
     ],
-    ['3 a file, at most 1 a task in groups', uploads, 0, { ...protocol, [inline]: '0' }],
     ['3 a file, 0 a task with the driver', uploads, 0, { ...carried, [inline]: '0' }],
     ['1 a file inline, 0 a task with the driver', { put: files }, inlineLooks, carried],
+    // Last: its daemon's look at the last groups may come after the job, and would count for the next.
+    ['3 a file, at most 1 a task in groups', uploads, 0, { ...protocol, [inline]: '0' }],
   ])('Commitbridge: %s and a constant', async (name, perFile, looks, conf) => {
     const isGrouped = name.includes('in groups');
     const isCarried = isGrouped || name.includes('with the driver');
@@ -121,7 +124,10 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
     const claims = isCarried ? claimRequests : { put: 0, get: 0 };
     const get = constantBounds.staging.get + Math.ceil(flushes) + Math.ceil(looks) + claims.get;
     const put = constantBounds.staging.put + claims.put;
-    expect(exceeding(constant.staging, { ...constantBounds.staging, get, put })).toEqual({});
+    const deletions = constantBounds.staging.delete_many + (isGrouped ? lateLooks : 0);
+    expect(
+      exceeding(constant.staging, { ...constantBounds.staging, get, put, delete_many: deletions }),
+    ).toEqual({});
     expect(ledger.length - groups.length).toBeLessThanOrEqual(ledgerRequestsASecond * (seconds + 2));
     expect(await stack.records()).toEqual([]);
     expect(await stack.reader.listUploads()).toEqual([]);
