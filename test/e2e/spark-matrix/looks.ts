@@ -32,9 +32,9 @@ export class Looks {
     });
   }
 
-  /** Inline files are put. */
+  /** Inline files are put; and before its first job a daemon completes an upload in the staging root. */
   private isPublished({ kind, key }: ObservedRequest): boolean {
-    return kind === 'complete' || (kind === 'put' && key.startsWith(`${this.directory}/`));
+    return (kind === 'complete' || kind === 'put') && key.startsWith(`${this.directory}/`);
   }
 
   end(): void {
