@@ -176,7 +176,7 @@ export const carriedMutations: readonly Mutation[] = [
   {
     name: 'nobody looks at groups that came late',
     edits: [edit('app/app.ts', 'lateGroups.add(job, group);', 'void lateGroups;')],
-    tryFirst: ['grouped, zombie after the end'],
+    tryFirst: ['grouped, a task right after the end'],
   },
   {
     name: 'the look at late groups aborts winners',

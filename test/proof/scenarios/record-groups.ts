@@ -37,4 +37,17 @@ export const recordGroupScenarios: readonly Scenario[] = [
       mustHave(stage, 'part-0-a,part-1');
     },
   },
+  {
+    name: 'grouped, a task right after the end',
+    about: 'nobody has told its daemon yet: the look that follows the group clears it, and no gc is needed',
+    recordGroups: true,
+    async run(stage) {
+      const job = stage.driver({ token: 'job', options });
+      await job.setup();
+      const late = job.attempt(0);
+      await late.write('part-0');
+      await job.abort();
+      await late.commit();
+    },
+  },
 ];
