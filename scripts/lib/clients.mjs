@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { countedChecks } from './checks.mjs';
 import { closingLineCounts, judged, sumOf } from './counts.mjs';
 import { requireUpToDate } from './generated.mjs';
-import { passThroughKeepingLastLine, run } from './run.mjs';
+import { passThroughKeepingTail, run } from './run.mjs';
 import { bin, quietSdk, root } from './setup.mjs';
 
 const lake = join(root, 'test/clients/lake.ts');
@@ -44,8 +44,8 @@ const rustEnv = {
 async function runTests(home, command, env = {}) {
   const args = ['--import', 'tsx', lake, ...command];
   const options = { cwd: home, env: { ...quietSdk, ...env } };
-  const { exitCode, lastLine } = await passThroughKeepingLastLine(process.execPath, args, options);
-  return judged(closingLineCounts(lastLine), exitCode);
+  const { exitCode, tail } = await passThroughKeepingTail(process.execPath, args, options);
+  return judged(closingLineCounts(tail), exitCode);
 }
 
 async function checkGoFormat() {

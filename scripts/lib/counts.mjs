@@ -39,15 +39,20 @@ export function withFailure(counts, line) {
 }
 
 /**
- * Of a command that ends with a line as `12 passed, 0 failed`.
- * @param {string} line
+ * Of a command that ends with a line as `12 passed, 0 failed`. Lines before it that begin with FAIL are told again in
+ * the summary, which may be all that is kept of a run.
+ * @param {string} output
  * @returns {Counts}
  */
-export function closingLineCounts(line) {
-  const match = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/.exec(line.trim());
+export function closingLineCounts(output) {
+  const lines = output.trimEnd().split('\n');
+  const match = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/.exec(lines.at(-1).trim());
   if (match === null) return withFailure(noCounts(), 'it did not say how many passed');
   const [, passed, failed, skipped = 0] = match.map(Number);
-  const failures = failed > 0 ? [`${failed} failed; see the output above`] : [];
+  const failures =
+    failed > 0
+      ? [`${failed} failed; see the output above`, ...lines.filter((line) => line.startsWith('FAIL'))]
+      : [];
   return { passed, failed, skipped: skipped || 0, failures };
 }
 

@@ -147,8 +147,7 @@ export function run(command, args, options = {}) {
  * @returns {Promise<number>} its exit code; 1 when a signal ended it
  */
 export async function passThrough(command, args, options = {}) {
-  if (sinks.getStore() !== undefined)
-    return (await passThroughKeepingLastLine(command, args, options)).exitCode;
+  if (sinks.getStore() !== undefined) return (await passThroughKeepingTail(command, args, options)).exitCode;
   return new Promise((resolve, reject) => {
     const child = start(command, args, options, ['ignore', 'inherit', 'inherit']);
     child.on('error', reject);
@@ -157,13 +156,13 @@ export async function passThrough(command, args, options = {}) {
 }
 
 /**
- * Runs a command to its end with its output shown as it comes, and keeps the last line that it wrote to stdout.
+ * Runs a command to its end with its output shown as it comes, and keeps the last of what it wrote to stdout.
  * @param {string} command
  * @param {string[]} args
  * @param {{ cwd?: string, env?: Record<string, string> }} [options]
- * @returns {Promise<{ exitCode: number, lastLine: string }>}
+ * @returns {Promise<{ exitCode: number, tail: string }>}
  */
-export function passThroughKeepingLastLine(command, args, options = {}) {
+export function passThroughKeepingTail(command, args, options = {}) {
   const sink = sinks.getStore();
   return new Promise((resolve, reject) => {
     const child = start(command, args, options, ['ignore', 'pipe', sink === undefined ? 'inherit' : 'pipe']);
@@ -174,9 +173,7 @@ export function passThroughKeepingLastLine(command, args, options = {}) {
     });
     child.stderr?.setEncoding('utf8').on('data', (text) => sink?.write(text));
     child.on('error', reject);
-    child.on('close', (code) =>
-      resolve({ exitCode: code ?? 1, lastLine: tail.trimEnd().split('\n').at(-1) ?? '' }),
-    );
+    child.on('close', (code) => resolve({ exitCode: code ?? 1, tail }));
   });
 }
 

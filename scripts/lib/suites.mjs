@@ -9,7 +9,7 @@ import { closingLineCounts, judged, removeSurefireReports, surefireCounts, vites
 import { isAll } from './extent.mjs';
 import { proofProgram } from './proof.mjs';
 import { testPythonPackage } from './python-package.mjs';
-import { passThrough, passThroughKeepingLastLine, run, step } from './run.mjs';
+import { passThrough, passThroughKeepingTail, run, step } from './run.mjs';
 import {
   bin,
   buildBundle,
@@ -302,11 +302,11 @@ async function runProof(args) {
  * @param {Record<string, string>} env
  */
 async function runProgram(nodeArgs, env = {}) {
-  const { exitCode, lastLine } = await passThroughKeepingLastLine(process.execPath, nodeArgs, {
+  const { exitCode, tail } = await passThroughKeepingTail(process.execPath, nodeArgs, {
     cwd: root,
     env: { ...quietSdk, ...env },
   });
-  return judged(closingLineCounts(lastLine), exitCode);
+  return judged(closingLineCounts(tail), exitCode);
 }
 
 async function runJava() {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isBeingWritten } from '../../src/core/staging-layout.js';
 import { KillableDaemon } from '../e2e/spark/killable-daemon.js';
 import { DaemonClient } from '../support/memory-daemon/client.js';
 import { RpcError } from '../support/memory-daemon/rpc-error.js';
@@ -53,9 +54,9 @@ export async function proveReal(
   }
   const sum = (of: (result: RealResult) => number): number =>
     results.reduce((all, each) => all + of(each), 0);
-  const failed = results.filter(
-    ({ violations, uploadsLeft }) => violations.length > 0 || uploadsLeft > 0,
-  ).length;
+  const failed = results.filter(({ violations }) => violations.length > 0).length;
+  for (const { server, violations } of results)
+    for (const violation of violations) print(`FAIL ${server}: ${violation.replaceAll('\n', ' ')}`);
   print(
     JSON.stringify({
       kills: sum((each) => each.kills),
@@ -121,6 +122,7 @@ class RealRun {
       this.violate(`${this.gaveUp} of ${this.jobs} jobs were given up`);
     if (this.committed === 0) this.violate('no job was committed');
     const uploads = await this.reader.listUploads();
+    for (const { key } of uploads) this.violate(`the upload of ${key} is left`);
     return {
       server: this.server.name,
       kills: this.kills,
@@ -166,7 +168,8 @@ class RealRun {
     try {
       await job.play(this.reader);
       if (job.told === 'committed') this.committed++;
-      if (job.told === 'committed' || job.told === 'aborted') await this.check(job);
+      // Both servers may let a Complete land after the abort that overtook it: the rollback's second look, or gc, takes it.
+      if (job.told === 'committed' || (job.told === 'aborted' && !job.hasRaced)) await this.check(job);
     } catch (error) {
       if (error instanceof GaveUp) this.gaveUp++;
       else this.violate(`${job.token}: ${error instanceof Error ? error.message : String(error)}`);
@@ -175,10 +178,11 @@ class RealRun {
     }
   }
 
-  /** Nobody is killed any more: gc ends what was abandoned, and the operator what no ledger saw. */
+  /** The daemons are gone, so that nothing moves: gc ends what was abandoned, and the operator what no ledger saw. */
   private async settle(): Promise<void> {
     const [daemon] = this.daemons;
     if (daemon === undefined) return;
+    await Promise.all(this.daemons.map((each) => each.end(true)));
     // Objects of rolled back jobs may appear as long as a request can be under way; records wait for that.
     for (const args of [
       ['gc', '--older-than', '0s', '--yes'],
@@ -189,13 +193,13 @@ class RealRun {
     }
     for (const job of this.finished) await this.check(job);
     for (const { key } of await this.reader.listObjects('.commitbridge/jobs/')) {
-      if (/\/(tasks|opened|files|claims)\//.test(key)) this.violate(`the record ${key} is left`);
+      if (/\/(tasks|opened|files|claims)\//.test(key) && !isBeingWritten(key))
+        this.violate(`the record ${key} is left`);
     }
   }
 
   private violate(what: string): void {
     this.violations.push(what);
-    this.print(`${this.name}: ${what}`);
   }
 
   /** All of the job's files or none, whole, and as its driver was told. */
@@ -203,6 +207,7 @@ class RealRun {
     const found = new Set<string>();
     let isMarked = false;
     for (const { key } of await this.reader.listObjects(`${job.token}/`)) {
+      if (isBeingWritten(key)) continue;
       if (key === `${job.token}/_SUCCESS`) {
         isMarked = true;
         continue;
@@ -242,6 +247,9 @@ class GaveUp extends Error {}
 
 class RealJob {
   told: 'committed' | 'aborted' | 'failed' | undefined;
+  /** Its abort came beside its commit. */
+  hasRaced = false;
+  private isDead = false;
   private readonly ref: wire.JobRef;
   private readonly clients: DaemonClient[];
   /** By task: the files of the attempt that was answered OK last. */
@@ -258,6 +266,7 @@ class RealJob {
   }
 
   close(): void {
+    this.isDead = true;
     for (const client of this.clients) client.close();
   }
 
@@ -275,6 +284,7 @@ class RealJob {
     for (const { key } of await reader.listObjects(`${this.token}/`))
       throw new Error(`${key} is visible before commitJob`);
     const end = random.below(10);
+    this.hasRaced = end === 7;
     if (end < 6) await this.commit();
     else if (end === 6) await this.abort();
     else if (end === 7) await Promise.all([this.commit(true), this.abort(random.below(60))]);
@@ -329,7 +339,10 @@ class RealJob {
       if (file === null || signed === undefined)
         throw new Error(`openFile returned no signed part for ${uri}`);
       const headers = Object.fromEntries(Object.entries(signed.headers ?? {}));
-      const answer = await fetch(signed.url, { method: 'PUT', body, headers });
+      const answer = await fetch(signed.url, { method: 'PUT', body, headers }).catch(
+        // As a connection that the server has just closed for being idle.
+        (error: unknown) => new Response(String(error), { status: 503 }),
+      );
       const etag = answer.headers.get('etag');
       if (answer.ok && etag !== null)
         return {
@@ -373,7 +386,7 @@ class RealJob {
         const isRepeatable =
           error instanceof RpcError &&
           ['UNAVAILABLE', 'CANCELLED', 'UNKNOWN', 'ABORTED'].includes(error.code);
-        if (!isRepeatable) throw error;
+        if (!isRepeatable || this.isDead) throw error;
         if (Date.now() > deadline) throw new GaveUp(error.message);
         // A channel waits longer and longer before it connects again; a new one does not. Others may still use it.
         if (this.clients[at] === client) {

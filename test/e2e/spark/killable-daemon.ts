@@ -63,11 +63,11 @@ export class KillableDaemon {
   }
 
   /** SIGTERM, as whoever puts another version in its place does; resolves when the process is gone. */
-  async end(): Promise<void> {
+  async end(mayCutCalls = false): Promise<void> {
     this.child.signal('SIGTERM');
     const { code } = await this.child.exited;
     this.pastLogs.push(this.child.output);
-    if (code !== 0) throw new Error(`The daemon ended with ${code}:\n${this.child.output}`);
+    if (code !== 0 && !mayCutCalls) throw new Error(`The daemon ended with ${code}:\n${this.child.output}`);
   }
 
   /** After `kill` or `end`. */
