@@ -28,6 +28,7 @@ const zones = Object.entries(layers).map(([folder, allowed]) => ({
       .map((other) => `./src/${other}`),
     './src/wiring.ts',
     './src/store-access.ts',
+    './src/store-adapters.ts',
     './src/command-line.ts',
     './src/main.ts',
   ],
@@ -81,6 +82,7 @@ const bannedModules = {
   aws: { group: ['@aws-sdk/*', '@smithy/*'], message: 'The AWS SDK stays in src/adapters/s3.' },
   oss: { group: ['ali-oss', 'ali-oss/*'], message: 'ali-oss stays in src/adapters/oss.' },
   google: { group: ['google-auth-library'], message: 'Google’s library stays in src/adapters/gcs.' },
+  azure: { group: ['@azure/*'], message: 'Microsoft’s library stays in src/adapters/azure.' },
   winston: {
     group: ['winston', 'winston/*', 'prom-client'],
     message: 'Logs and metrics go through their ports.',
@@ -165,6 +167,7 @@ export default tseslint.config(
     files: ['src/adapters/rest/rest-answers.ts'],
     rules: { 'no-restricted-imports': importBansWithout('aws') },
   },
+  { files: ['src/adapters/azure/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('azure') } },
   { files: ['src/adapters/gcs/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('google') } },
   { files: ['src/adapters/oss/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('oss') } },
   {

@@ -85,6 +85,8 @@ export default defineConfig({
       ),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),
+      project('azure', ['test/azure/**/*.test.ts']),
+      project('file', ['test/file/**/*.test.ts']),
       project('gcs', ['test/gcs/**/*.test.ts']),
       project('oss', ['test/oss/**/*.test.ts']),
       // Only against a bucket that the environment names: `npm run test:oss-real`.

@@ -1,6 +1,5 @@
 import { decorate } from './adapters/decorators/decorate.js';
 import { MAX_REQUEST_MS } from './adapters/decorators/timeout-store.js';
-import { capabilityProbes } from './adapters/probe/capability-probes.js';
 import { OutputTrial } from './adapters/probe/output-trial.js';
 import { ProbedStore } from './adapters/probe/probed-store.js';
 import { StoreProbe } from './adapters/probe/store-probe.js';
@@ -14,14 +13,7 @@ import type { Root } from './app/records/roots.js';
 import { abortOpenUploads, listOpenUploads } from './app/uploads/open-uploads.js';
 import type { App, BuildApp, CleanupAdmin, JobsAdmin, JobView } from './cli/app.js';
 import { listedRoots } from './cli/lists/listed-roots.js';
-import type {
-  CapabilityOverrides,
-  Config,
-  GcsStoreConfig,
-  OssStoreConfig,
-  S3StoreConfig,
-  StoreConfig,
-} from './config/config.js';
+import type { Config, StoreConfig } from './config/config.js';
 import { formatUri, type StoreUri } from './core/uri.js';
 import type { Clock, Random } from './ports/clock.js';
 import type { Logger } from './ports/logger.js';
@@ -31,7 +23,7 @@ import type { Tracer } from './ports/tracer.js';
 import { createServices } from './rpc/services.js';
 import { countedStatusOf } from './rpc/status.js';
 import { traced } from './rpc/traced-service.js';
-import { assumed, ossCredentials, revealed, transportOf } from './store-access.js';
+import { buildAdapter } from './store-adapters.js';
 import { version } from './version.js';
 
 /** An open upload is in the ledger within a second: half of it until it is due, half until the next flush. */
@@ -42,7 +34,7 @@ const maxInlineBytesPerAttempt = 1024 * 1024;
 /** 10,000 files of sixteen parts each: larger jobs cost one more GET a record, and no more memory. */
 const heldBytes = 20 * 1024 * 1024;
 
-/** The composition root: from a configuration to components. No other file knows every adapter. */
+/** The composition root: from a configuration to components. Only it and its store-*.ts know adapters. */
 export const buildApp: BuildApp = async ({ config, logger, metrics, tracer, isReadOnly }): Promise<App> => {
   const clock = new SystemClock();
   const random = new SystemRandom();
@@ -111,7 +103,7 @@ interface StoreDeps {
 }
 
 async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): Promise<ObjectStore> {
-  return decorate(await buildAdapter(store, config, deps.clock), {
+  return decorate(await buildAdapter(store, config, deps), {
     ...deps,
     name: store.name,
     retry: config.retry,
@@ -120,7 +112,7 @@ async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): 
   });
 }
 
-/** What S3, OSS and Cloud Storage themselves do is documented; and to try parts out leaves 10 MiB in a bucket with versions. */
+/** What the makers' own stores do is documented; and to try parts out leaves 10 MiB in a bucket with versions. */
 const documentedOfMakers = ['equalParts', 'listUploadsByPrefix'] as const;
 /** OSS has no such rule, and its signatures cover a Content-MD5 that is sent. */
 const documentedOfOss = ['partsNeedMd5', 'listUploadsByPrefix'] as const;
@@ -141,6 +133,7 @@ function buildProbe(
   const documented = [
     ...(endpoint === undefined ? documentedOfMakers : []),
     ...(type === 'oss' ? documentedOfOss : []),
+    ...(type === 'azure' ? documentedOfMakers : []),
     ...(type === 'gcs' ? documentedOfGcs : []),
   ];
   return new StoreProbe(store, { name, places, outputs, configured: capabilities, documented, ...deps });
@@ -148,80 +141,6 @@ function buildProbe(
 
 function oneOfEachBucket(uris: readonly StoreUri[]): StoreUri[] {
   return [...new Map(uris.map((uri) => [uri.bucket, uri])).values()];
-}
-
-/** An adapter is loaded where a store asks for it: its client library costs memory and start-up time. */
-async function buildAdapter(store: StoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  switch (store.type) {
-    case 's3':
-      return buildS3(store, config, clock);
-    case 'oss':
-      return buildOss(store, config, clock);
-    case 'gcs':
-      return buildGcs(store, config, clock);
-    case 'memory':
-      return buildMemory(store, config);
-  }
-}
-
-async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { S3ObjectStore } = await import('./adapters/s3/s3-object-store.js');
-  const options = {
-    pathStyle: store.pathStyle,
-    credentials: revealed(store.credentials),
-    ...(store.role !== undefined && { role: assumed(store.role) }),
-    ...transportOf(store, config),
-    capabilities: unprobed(store.capabilities),
-    ...(store.region === undefined ? {} : { region: store.region }),
-    ...(store.endpoint === undefined ? {} : { endpoint: store.endpoint }),
-    requesterPays: store.requesterPays,
-    encryption: store.encryption,
-    acl: store.acl,
-    ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
-  };
-  return new S3ObjectStore(options, clock);
-}
-
-/** An adapter sends whatever its kind of store may know, so that the store can show whether it does. */
-function unprobed(capabilities: CapabilityOverrides): CapabilityOverrides {
-  const entries = Object.entries(capabilities).filter(([name]) => !(name in capabilityProbes));
-  return Object.fromEntries(entries);
-}
-
-async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { OssObjectStore } = await import('./adapters/oss/oss-object-store.js');
-  const { region, internal, addressing, signature } = store;
-  const options = {
-    ...{ region, internal, addressing, signature },
-    capabilities: unprobed(store.capabilities),
-    credentials: ossCredentials(store.credentials),
-    ...transportOf(store, config),
-    ...(store.endpoint === undefined ? {} : { endpoint: store.endpoint }),
-    requesterPays: store.requesterPays,
-    encryption: store.encryption,
-    ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
-  };
-  return new OssObjectStore(options, clock);
-}
-
-async function buildGcs(store: GcsStoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { GcsObjectStore } = await import('./adapters/gcs/gcs-object-store.js');
-  const { endpoint, encryption, userProject, storageClass } = store;
-  const options = {
-    ...{ endpoint, ...encryption, userProject, storageClass },
-    capabilities: unprobed(store.capabilities),
-    credentials: revealed(store.credentials),
-    ...transportOf(store, config),
-  };
-  return new GcsObjectStore(options, clock);
-}
-
-/** Buckets of a memory store are those that the roots name. */
-async function buildMemory(store: S3StoreConfig, config: Config): Promise<ObjectStore> {
-  const { MemoryObjectStore } = await import('./adapters/memory/memory-object-store.js');
-  const roots = config.roots.filter((root) => root.store === store.name);
-  const buckets = [...new Set(roots.flatMap((root) => [root.location.bucket, root.staging.bucket]))];
-  return new MemoryObjectStore({ buckets, capabilities: store.capabilities });
 }
 
 function buildRoots(config: Config, stores: ReadonlyMap<string, ObjectStore>): Root[] {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundleJar } from '../../scripts/lib/bundle-jar.js';
@@ -35,17 +35,23 @@ export class Application {
     readonly sink: Sink,
     private readonly daemon: Daemon,
     private readonly spark: SparkRun,
+    private readonly isOnDisk: boolean,
   ) {}
 
-  static async start(cores: number, nodeArgs: readonly string[]): Promise<Application> {
+  static async start(store: string, cores: number, nodeArgs: readonly string[]): Promise<Application> {
     const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-spark-'));
     const sink = await Sink.start();
+    const isOnDisk = store !== 'sink';
+    const disk = {
+      stores: { main: { type: 'file', fsync: store === 'disk' } },
+      roots: [{ uri: `file://${home}`, store: 'main' }],
+    };
     const daemon = await Daemon.start({
       store: sink.access,
       bucket,
       nodeArgs,
       // It asks the store nothing of its own accord while others are measured.
-      config: { health: { interval: '1h' }, upload: { inlineLimit: '1MiB' } },
+      config: { health: { interval: '1h' }, upload: { inlineLimit: '1MiB' }, ...(isOnDisk && disk) },
     });
     const hadoop = { ...s3aSettings, 'fs.s3a.committer.staging.tmp.path': `file://${home}/staging` };
     const spark = await SparkRun.start({
@@ -59,7 +65,7 @@ export class Application {
         Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
       ),
     });
-    return new Application(home, sink, daemon, spark);
+    return new Application(home, sink, daemon, spark, isOnDisk);
   }
 
   /** Runs one job and waits until the store has had the last request of it. */
@@ -69,10 +75,11 @@ export class Application {
     await this.sink.forgetCounts();
     const cpu = this.cpu();
     const result = await this.spark.step({
-      ...writeOf(job, `s3a://${bucket}/${directory}`),
+      ...writeOf(job, `${this.isOnDisk ? `file://${this.home}` : `s3a://${bucket}`}/${directory}`),
       conf: {
         ...committer.settings,
         ...(committer.ours ? { 'commitbridge.endpoints': this.daemon.endpoint } : {}),
+        ...(this.isOnDisk && { 'commitbridge.schemes': 'file' }),
       },
     });
     if (!result.ok) throw new Error(`Spark's job failed: ${result.error ?? ''}`);
@@ -91,6 +98,11 @@ export class Application {
     await rm(this.home, { recursive: true, force: true });
   }
 
+  private async objects(prefix: string): Promise<readonly { key: string }[]> {
+    if (!this.isOnDisk) return this.sink.objects(bucket, prefix);
+    return (await readdir(join(this.home, prefix), { recursive: true })).map((key) => ({ key }));
+  }
+
   private cpu(): number {
     return cpuSeconds(this.spark.pid) + cpuSeconds(this.daemon.pid);
   }
@@ -99,14 +111,14 @@ export class Application {
     const deadline = Date.now() + cleanupTimeoutMs;
     while (Date.now() < deadline) {
       await this.sink.quiet(quietMs);
-      const left = await this.sink.objects(bucket, '.commitbridge/');
+      const left = await this.objects('.commitbridge/');
       if (!left.some(({ key }) => removedAtTheEnd.test(key))) return;
     }
     throw new Error('The daemon has not removed the records of a job that ended.');
   }
 
   private async requireFiles(directory: string, files: number): Promise<void> {
-    const objects = await this.sink.objects(bucket, `${directory}/`);
+    const objects = await this.objects(`${directory}/`);
     const parts = objects.filter(({ key }) => key.endsWith('.parquet'));
     if (parts.length !== files || objects.some(({ key }) => /__magic|_temporary\/./.test(key)))
       throw new Error(

@@ -16,10 +16,13 @@ const chosen = options({
   'file-mib': 0,
   partitions: 0,
   cores: 8,
+  store: 'sink',
   'cpu-prof': '',
 });
 const { files, rounds, cores, partitions } = chosen;
-const latencyMs = chosen['latency-ms'];
+const stores = ['sink', 'disk', 'disk-unflushed'];
+if (!stores.includes(chosen.store)) throw new Error(`--store takes ${stores.join(', ')}.`);
+const latencyMs = chosen.store === 'sink' ? chosen['latency-ms'] : 0;
 const job = { files, partitions, fileMib: chosen['file-mib'] };
 const tasks = tasksOf(job);
 const named = chosen.committers.split(',').map((name) => name.trim());
@@ -30,7 +33,7 @@ const warmUp = job.fileMib === 0 ? job : { files: 64, partitions: 0, fileMib: 0 
 /** A share of the sink's ceiling above which the sink is what is measured. */
 const ceilingShare = 0.8;
 
-const application = await Application.start(cores, cpuProfile(chosen['cpu-prof']));
+const application = await Application.start(chosen.store, cores, cpuProfile(chosen['cpu-prof']));
 try {
   const ceiling = await application.sink.ceiling(64);
   say(
@@ -110,7 +113,7 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>, ceiling: number): v
     ],
     {
       ...{ files, tasks, file_mib: job.fileMib, partitions, latency_ms: latencyMs, cores, rounds },
-      ...{ spark: benchSpark.spark, hadoop: benchSpark.hadoop, prices: priceSource },
+      ...{ store: chosen.store, spark: benchSpark.spark, hadoop: benchSpark.hadoop, prices: priceSource },
       committers: Object.fromEntries(
         results.map(({ name, ours, settings, why, ...figures }) => [
           name,

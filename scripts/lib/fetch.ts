@@ -2,6 +2,7 @@
 import { benchSpark } from '../../bench/lib/bench-spark.js';
 import { installOssClients } from '../../test/oss/clients/install.js';
 import { versions as hadoopVersions } from '../../test/e2e/mapreduce/versions.js';
+import { installAzurite } from '../../test/support/azure/azurite.js';
 import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
 import {
   installMinio,
@@ -20,6 +21,7 @@ import {
   archiveSparkClasses,
   buildSparkJobs,
   defaultSpark,
+  installAzureConnector,
   installGcsConnector,
   installHadoopCloudJar,
   installOssJars,
@@ -41,6 +43,8 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     installVenv('python-package', 'clients/python/requirements.txt', 'the Python package'),
   pyspark: () => installVenv('pyspark', 'clients/python/requirements-pyspark.txt', 'PySpark'),
   aliyun: installOssJars,
+  'azure-connector': installAzureConnector,
+  azurite: installAzurite,
   'gcs-connector': installGcsConnector,
   jobs: () => buildSparkJobs(defaultSpark, bundleJar),
   classes: archiveSparkClasses,

@@ -103,6 +103,8 @@ const fetched = {
   'python-package': 'Getting what the Python package is built and tested with (pip)',
   pyspark: 'Getting PySpark (pip; about 450 MB)',
   aliyun: 'Getting hadoop-aliyun (Maven)',
+  'azure-connector': 'Getting hadoop-azure (Maven)',
+  azurite: 'Getting Azurite, the emulator of Azure Storage (npm)',
   'gcs-connector': 'Getting the Cloud Storage connector for Hadoop (Maven)',
   jobs: 'Compiling the Spark jobs (javac)',
   classes: 'Archiving the classes of Spark, for JVMs that start faster',

@@ -52,6 +52,8 @@ export const preparations = {
   pyspark: { tools: ['python'], make: () => fetchPrograms(['pyspark']) },
   aliyun: { tools: ['java', 'maven'], make: () => fetchPrograms(['aliyun']) },
   'gcs-connector': { tools: ['java', 'maven'], make: () => fetchPrograms(['gcs-connector']) },
+  'azure-connector': { tools: ['java', 'maven'], make: () => fetchPrograms(['azure-connector']) },
+  azurite: { tools: [], make: () => fetchPrograms(['azurite']) },
   'oss-clients': {
     tools: ['python', 'go', 'jdk', 'java', 'maven'],
     make: () => fetchPrograms(['oss-clients']),
@@ -145,6 +147,18 @@ export const suites = {
     'gcs',
     'Google Cloud Storage on a double of it: the adapter, credentials, crash points, Spark on gs://',
     ['daemon', 'bundle', 'spark', 'gcs-connector'],
+    { options: ['--maxWorkers=2'], takes: { clusters: 1 } },
+  ),
+  azure: vitest(
+    'azure',
+    'Azure Blob Storage on its emulator and a double: the adapter, identities, crash points, Spark on abfs://',
+    ['daemon', 'bundle', 'spark', 'azure-connector', 'azurite'],
+    { options: ['--maxWorkers=2'], takes: { clusters: 1 } },
+  ),
+  file: vitest(
+    'file',
+    'a disk: the adapter, crash points, Spark on file:// beside FileOutputCommitter',
+    ['daemon', 'bundle', 'spark'],
     { options: ['--maxWorkers=2'], takes: { clusters: 1 } },
   ),
   cost: vitest('cost', 'requests at the server for a Spark job', everything, {

@@ -56,9 +56,10 @@ export interface PageConfig {
   readonly stuckAfterMs: number;
 }
 
-export type StoreConfig = S3StoreConfig | OssStoreConfig | GcsStoreConfig;
+export type StoreConfig =
+  S3StoreConfig | OssStoreConfig | GcsStoreConfig | AzureStoreConfig | FileStoreConfig;
 
-interface CommonStoreConfig {
+export interface CommonStoreConfig {
   readonly name: string;
   readonly endpoint: string | undefined;
   readonly maxConnections: number;
@@ -106,6 +107,19 @@ export interface GcsStoreConfig extends CommonStoreConfig {
   readonly credentials: CredentialsConfig;
   readonly encryption: { readonly kmsKeyId: string | undefined };
   readonly userProject: string | undefined;
+}
+
+export interface AzureStoreConfig extends CommonStoreConfig {
+  readonly type: 'azure';
+  readonly account: string;
+  readonly endpoint: string;
+  readonly pathStyle: boolean;
+  readonly accountKey: Secret | undefined;
+}
+
+export interface FileStoreConfig extends CommonStoreConfig {
+  readonly type: 'file';
+  readonly fsync: boolean;
 }
 
 type CapabilityValues = SchemaValues['stores'][string]['capabilities'];

@@ -4,12 +4,13 @@ import { duration, flag, integer, oneOf, path, section, size, text } from './val
 
 const root = section('A URI prefix that jobs may write below. Of nested roots the longest counts.', {
   uri: text(
-    '`s3a://bucket/prefix`, `oss://bucket/prefix` or `gs://bucket/prefix`; `s3`, `s3a` and `s3n` are one scheme.',
+    '`s3a://bucket/prefix`, `oss://bucket/prefix`, `gs://bucket/prefix`, `abfss://container@account.dfs.core.windows.net/prefix` ' +
+      'or `file:///directory`; `s3`, `s3a` and `s3n` are one scheme, and so are `abfs`, `abfss`, `wasb` and `wasbs`.',
   ),
   store: text('Name of an entry of `stores`.'),
   staging: text(
     'URI prefix for the state of jobs, on a bucket of the same store that puts conditionally. Default: ' +
-      '`.commitbridge/jobs/` at the top of the bucket of `uri`.',
+      '`.commitbridge/jobs/` at the top of the bucket of `uri`, on a disk in `uri` itself.',
   ).optional(),
   principals: z
     .array(text('A principal.'))

@@ -33,12 +33,12 @@ export const storeName = z
 
 export const store = section('One store: an endpoint with one set of credentials.', {
   type: oneOf(
-    ['s3', 'oss', 'gcs', 'memory'],
-    'The kind of store. `memory` is the process itself, for trying things out: it takes inline files only (`upload.inlineLimit`), no other command sees its jobs, and at exit all is gone.',
+    ['s3', 'oss', 'gcs', 'azure', 'file', 'memory'],
+    'The kind of store. `azure` is one storage account, `file` the disks of the daemon’s machine. `memory` is the process itself, for trying things out: it takes inline files only (`upload.inlineLimit`), no other command sees its jobs, and at exit all is gone.',
   ),
   endpoint: text(
     'URL of an S3-compatible store, as `https://minio.example.com:9000`, or of OSS, as ' +
-      "`https://oss-cn-hangzhou.aliyuncs.com`. Without it: AWS's or OSS's own in `region`, or Google's.",
+      "`https://oss-cn-hangzhou.aliyuncs.com`. Without it: AWS's or OSS's own in `region`, Google's, or that of the account on Azure.",
   ).optional(),
   region: text(
     'Region that requests are signed for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile in the shared ' +
@@ -47,7 +47,7 @@ export const store = section('One store: an endpoint with one set of credentials
   ).optional(),
   pathStyle: flag(
     'Address buckets as `endpoint/bucket`. Default: true for `s3` where `endpoint` is set, otherwise false. OSS itself ' +
-      'refuses it.',
+      'refuses it. `azure`: as `endpoint/account/container`, for the emulator.',
   ).optional(),
   internal: flag("`oss`: the region's endpoint within Aliyun's network. Default: false.").optional(),
   cname: flag('`oss`: `endpoint` is a domain that is bound to the bucket. Default: false.').optional(),
@@ -74,12 +74,15 @@ export const store = section('One store: an endpoint with one set of credentials
     "Either `accessKeyId` with `secretAccessKey`, or `file`, or none of these: then the SDK's own chain (environment, " +
       'shared files, container or instance role); for `oss` the variables OSS_ACCESS_KEY_ID, OSS_ACCESS_KEY_SECRET and ' +
       'OSS_SESSION_TOKEN, or ALIBABA_CLOUD_ACCESS_KEY_ID, ALIBABA_CLOUD_ACCESS_KEY_SECRET and ' +
-      'ALIBABA_CLOUD_SECURITY_TOKEN, then what ACK sets in pods with a RAM role (RRSA); for `gcs`, whose keys are HMAC keys, Application Default Credentials.',
+      'ALIBABA_CLOUD_SECURITY_TOKEN, then what ACK sets in pods with a RAM role (RRSA); for `gcs`, whose keys are HMAC keys, Application Default Credentials. ' +
+      '`azure`: `accountKey`, or nothing for an identity of Microsoft Entra ID.',
     {
       accessKeyId: text('Access key id.').optional(),
       // What a `…File` holds takes the place of its secret before the schema sees either.
       secretAccessKey: secret('Secret access key.').optional(),
       secretAccessKeyFile: path('File that holds `secretAccessKey`.').optional(),
+      accountKey: secret('`azure`: key of the storage account.').optional(),
+      accountKeyFile: path('File that holds `accountKey`.').optional(),
       sessionToken: secret('Session token of temporary credentials.').optional(),
       sessionTokenFile: path('File that holds `sessionToken`.').optional(),
       file: path(
@@ -130,7 +133,7 @@ export const store = section('One store: an endpoint with one set of credentials
     ).optional(),
   }),
   storageClass: text(
-    "Storage class of the files of jobs; their state and `_SUCCESS` have the store's own, so that they can be read. " +
+    "Storage class of the files of jobs, on Azure their access tier; their state and `_SUCCESS` have the store's own, so that they can be read. " +
       "Default: the store's own.",
   ).optional(),
   acl: oneOf(
@@ -142,5 +145,6 @@ export const store = section('One store: an endpoint with one set of credentials
   ).optional(),
   requesterPays: flag('Agree to pay for requests, in buckets whose owner has others pay.').prefault(false),
   userProject: text('`gcs`: the project that pays for requests, in place of `requesterPays`.').optional(),
+  fsync: flag('`file`: flush files and directories before a call is answered. Default: true.').optional(),
   capabilities,
 });

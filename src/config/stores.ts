@@ -1,7 +1,9 @@
 import { isIP } from 'node:net';
 import { ossHostOf } from '../core/bucket-name.js';
+import { azureStoreOf } from './azure-store.js';
 import type {
   CapabilityOverrides,
+  CommonStoreConfig,
   GcsStoreConfig,
   OssStoreConfig,
   ProxyConfig,
@@ -10,6 +12,7 @@ import type {
 } from './config.js';
 import { credentialsOf, ossCredentialsOf, roleOf, type Environment } from './credentials.js';
 import { ossEncryptionOf, s3EncryptionOf } from './encryption.js';
+import { refuseOtherKeys } from './other-keys.js';
 import type { SchemaValues } from './schema.js';
 
 export type StoreValues = SchemaValues['stores'][string];
@@ -37,6 +40,14 @@ export function storeOf(
         : `${path}.endpoint must be an http or https URL without a path, not "${store.endpoint}".`,
     );
   }
+  if (store.type === 'azure') return azureStoreOf(commonOf(name, store, problems), store, uris, problems);
+  if (store.type === 'file') {
+    refuseOtherKeys(path, store, ['fsync'], problems);
+    return { ...commonOf(name, store, problems), type: 'file', fsync: store.fsync ?? true };
+  }
+  if (store.fsync !== undefined) problems.push(`${path}.fsync is for stores of type file.`);
+  if (store.credentials.accountKey !== undefined)
+    problems.push(`${path}.credentials.accountKey is for stores of type azure.`);
   if (store.type === 'gcs') return gcsStoreOf(name, store, problems);
   if (store.userProject !== undefined) problems.push(`${path}.userProject is for stores of type gcs.`);
   return store.type === 'oss'
@@ -44,11 +55,7 @@ export function storeOf(
     : s3StoreOf(name, store, store.type, env, problems);
 }
 
-function commonOf(
-  name: string,
-  store: StoreValues,
-  problems: string[],
-): Omit<S3StoreConfig, 'type' | 'region' | 'pathStyle' | 'credentials' | 'role' | 'encryption' | 'acl'> {
+function commonOf(name: string, store: StoreValues, problems: string[]): CommonStoreConfig {
   return {
     name,
     endpoint: store.endpoint,

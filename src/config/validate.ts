@@ -1,5 +1,5 @@
 import { isCommitterError } from '../core/errors.js';
-import { formatUri, isWithin, parseUri, type StoreUri } from '../core/uri.js';
+import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../core/uri.js';
 import { formatListen, isLoopback, parseListen, parseTcp } from './addresses.js';
 import type { Config, ListenAddress, RootConfig, StoreConfig, TcpAddress, TlsConfig } from './config.js';
 import { pageOf } from './page.js';
@@ -7,6 +7,15 @@ import type { SchemaValues } from './schema.js';
 import { storeOf } from './stores.js';
 
 const defaultStagingKey = '.commitbridge/jobs';
+
+/** By the type of a store: its canonical scheme, and all that mean it. */
+const schemesOf = {
+  s3: ['s3', 's3, s3a or s3n'],
+  oss: ['oss', 'oss'],
+  gcs: ['gs', 'gs'],
+  azure: ['abfss', 'abfs, abfss, wasb or wasbs'],
+  file: ['file', 'file'],
+} as const;
 
 /** The rules that look at more than one key. `values` has parsed without problems. */
 export function validate(
@@ -117,7 +126,7 @@ function rootsOf(
     if (location === undefined) continue;
     const staging =
       root.staging === undefined
-        ? { ...location, key: defaultStagingKey }
+        ? { ...location, key: joinKey(location.scheme === 'file' ? location.key : '', defaultStagingKey) }
         : uriOf(root.staging, `${path}.staging`, store, problems);
     if (staging === undefined) continue;
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
@@ -148,9 +157,9 @@ function uriOf(
 ): StoreUri | undefined {
   try {
     const uri = parseUri(text, field);
-    const scheme = store?.type === 'gcs' ? 'gs' : store?.type;
-    if (store === undefined || scheme === 'memory' || uri.scheme === scheme) return uri;
-    const schemes = scheme === 's3' ? 's3, s3a or s3n' : scheme;
+    if (store === undefined || store.type === 'memory') return uri;
+    const [scheme, schemes] = schemesOf[store.type];
+    if (uri.scheme === scheme) return uri;
     problems.push(
       `${field} ("${text}") must have the scheme ${schemes}: stores.${store.name} is of type ${store.type}.`,
     );

@@ -7,6 +7,12 @@ import { joinKey } from './uri.js';
  */
 export const probePrefix = '.commitbridge-';
 
+/** Beside the jobs: the uploads that are open, where a store has none of its own. */
+export const uploadsDirectory = '.uploads';
+
+/** Beside the jobs: the metadata of published files, where files carry none. */
+export const metadataDirectory = '.metadata';
+
 /** Where a job attempt's facts lie: `<staging>/<token>/<jobAttempt>/…`. Other software relies on these names. */
 export class JobLayout {
   readonly prefix: string;

@@ -1,10 +1,10 @@
-import { ossHostOf, unfitBucket } from './bucket-name.js';
+import { canonicalBucket, localBucket, unfitBucket } from './bucket-name.js';
 import { CommitterError } from './errors.js';
 import { utf8Length } from './utf8.js';
 
 /** A place in a store: `scheme://bucket/key`, nothing encoded. The key has no leading and no trailing slash. */
 export interface StoreUri {
-  /** `s3` for s3, s3a and s3n, which are one scheme. */
+  /** `s3` for s3, s3a and s3n, which are one scheme; `abfss` for abfs, wasb and wasbs too. */
   readonly scheme: string;
   readonly bucket: string;
   /** May be empty: the bucket itself. */
@@ -12,6 +12,8 @@ export interface StoreUri {
 }
 
 const pattern = /^([a-z][a-z0-9+.-]*):\/\/([^/]+)(?:\/(.*))?$/is;
+/** `file:///path`, and `file:/path` as Hadoop writes it. */
+const withoutHost = /^file:(?:\/\/\/|\/(?!\/))/i;
 const maxUriBytes = 2_048;
 
 /**
@@ -20,7 +22,7 @@ const maxUriBytes = 2_048;
  * @throws CommitterError INVALID_FIELD where it isn't one; `field` names it in the sentence.
  */
 export function parseUri(text: string, field: string): StoreUri {
-  const match = pattern.exec(text);
+  const match = pattern.exec(text.replace(withoutHost, `file://${localBucket}/`));
   if (match === null || utf8Length(text) > maxUriBytes) {
     throw new CommitterError(
       'INVALID_FIELD',
@@ -42,8 +44,7 @@ export function parseUri(text: string, field: string): StoreUri {
       `${field} has the path segment ${quote(bad)}, which no key may have: ${quote(text)}`,
     );
   }
-  const bucket = (scheme === 'oss' ? ossHostOf(authority)?.bucket : undefined) ?? authority;
-  return { scheme, bucket, key };
+  return { scheme, bucket: canonicalBucket(scheme, authority), key };
 }
 
 /**
@@ -57,6 +58,17 @@ function isPathSegment(segment: string): boolean {
   return segment !== '' && segment !== '.' && segment !== '..' && !hasControls && isUnicode(segment);
 }
 
+const maxFileNameBytes = 255;
+
+/** Why its store would refuse a file of this name, or give it another; `undefined` where nothing speaks against it. */
+export function unfitKey({ scheme, key }: StoreUri): string | undefined {
+  if (scheme === 'abfss' && /\\|\.(?:\/|$)/.test(key))
+    return 'Azure changes names that have a backslash or end with a dot';
+  if (scheme === 'file' && key.split('/').some((name) => utf8Length(name) > maxFileNameBytes))
+    return `a name on a disk has at most ${maxFileNameBytes} bytes`;
+  return undefined;
+}
+
 /** Without half a surrogate pair. */
 function isUnicode(text: string): boolean {
   return !/\p{Surrogate}/u.test(text);
@@ -64,10 +76,12 @@ function isUnicode(text: string): boolean {
 
 export function canonicalScheme(scheme: string): string {
   const lower = scheme.toLowerCase();
-  return lower === 's3a' || lower === 's3n' ? 's3' : lower;
+  if (lower === 's3a' || lower === 's3n') return 's3';
+  return lower === 'abfs' || lower === 'wasb' || lower === 'wasbs' ? 'abfss' : lower;
 }
 
 export function formatUri(uri: StoreUri): string {
+  if (uri.scheme === 'file') return `file:///${uri.key}`;
   return uri.key === '' ? `${uri.scheme}://${uri.bucket}` : `${uri.scheme}://${uri.bucket}/${uri.key}`;
 }
 

@@ -25,8 +25,9 @@ export * from './store-error.js';
  * reads and listings see every write that was answered before them; put-if-absent is linearizable; an upload
  * id that was completed or aborted never completes again (it may answer a repeated Complete alike).
  *
- * Adapters do one request a call (paging is the caller's), never retry, and throw {@link StoreError} and
- * nothing else. Decorators retry, limit, time out and count. A condition or a call that the capabilities exclude is
+ * Adapters do one request a call where the store has one for it (paging is the caller's), never retry, and throw
+ * {@link StoreError} and nothing else.
+ * Decorators retry, limit, time out and count. A condition or a call that the capabilities exclude is
  * `unsupported` and isn't sent: no store gets the chance to ignore it. Keys are plain text: nothing decodes them, an
  * adapter encodes them on the wire only. Every call takes a {@link CallOptions.signal}.
  */
@@ -94,7 +95,8 @@ export interface ObjectStore {
   deleteMany(bucket: string, keys: readonly string[], call?: CallOptions): Promise<DeleteManyResult>;
 
   /**
-   * One page of the objects under a prefix, ascending by the bytes of the key's UTF-8. With a delimiter, keys
+   * One page of the objects under a prefix, ascending by the bytes of the key's UTF-8; without
+   * {@link StoreCapabilities.seekableListing} in any order that keeps the keys of a directory together. With a delimiter, keys
    * that go on after it are folded into {@link ObjectPage.prefixes}.
    */
   list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<ObjectPage>;
@@ -161,6 +163,8 @@ export interface CallOptions {
 }
 
 export interface InitiateOptions {
+  /** What all parts but the last are going to have, where that is known: a disk puts each in its place at once. */
+  readonly partBytes?: number;
   readonly contentType?: string;
   /** User metadata, lower-case names; the finished object carries it. */
   readonly metadata?: Readonly<Record<string, string>>;

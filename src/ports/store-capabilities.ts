@@ -13,8 +13,16 @@ export interface StoreCapabilities {
   readonly conditionalDelete: boolean;
   /** `listUploads` lists by prefix, not by exact key only. */
   readonly listUploadsByPrefix: boolean;
-  /** `presignPart` works. */
+  /** Requests can be signed for a time: `preparePut`, `prepareDelete`, and with {@link partUrls} `presignPart`. */
   readonly presign: boolean;
+  /** There are URLs that allow one part and nothing else. */
+  readonly partUrls: boolean;
+  /** `list` goes by the bytes of keys, and begins after any key at no cost. */
+  readonly seekableListing: boolean;
+  /** An abort doesn't stop a Complete that has begun: that one is only refused once it is late, as a signed put. */
+  readonly lateCompletes: boolean;
+  /** Objects carry no metadata: the adapter keeps it in the staging root, until gc removes it. */
+  readonly metadataInStaging: boolean;
   /** A repeated Complete of a completed upload succeeds. */
   readonly idempotentComplete: boolean;
   /** All parts but the last must have one size. */
@@ -29,4 +37,17 @@ export interface StoreCapabilities {
   readonly maxObjectBytes: number;
   /** Longest key in bytes of UTF-8. */
   readonly maxKeyBytes: number;
+}
+
+/** What all stores have alike whose uploads and listings are S3's. */
+export const LIKE_S3 = {
+  partUrls: true,
+  seekableListing: true,
+  lateCompletes: false,
+  metadataInStaging: false,
+} as const satisfies Partial<StoreCapabilities>;
+
+/** Whether `presignPart` works. */
+export function signsParts({ presign, partUrls }: StoreCapabilities): boolean {
+  return presign && partUrls;
 }

@@ -1,5 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { describe, expect } from 'vitest';
+import { signsParts } from '../../src/ports/object-store.js';
 import { bare, bytes, expectKind, kindOf } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';
 
@@ -8,7 +9,7 @@ export function accessAndErrors(t: SuiteContext): void {
   const { capabilities, check, place, open, textOf } = t;
 
   describe('presignPart', () => {
-    if (!capabilities.presign) {
+    if (!signsParts(capabilities)) {
       check('presignPart: unsupported without the capability', async () => {
         await expectKind(t.store.presignPart(await open(place()('a')), 1, 60), 'unsupported');
       });

@@ -12,13 +12,14 @@ export function expiredRequests(t: SuiteContext): void {
     const together = (name: string, body: () => Promise<void>): void =>
       t.check(name, body, { concurrent: true });
 
-    together('presignPart: 403 when the time is over', async () => {
-      const upload = await open(place()('a'));
-      const { url, headers, expiresAtMs } = await t.store.presignPart(upload, 1, 1);
-      expect(expiresAtMs).toBeLessThanOrEqual(Date.now() + 1_000);
-      await delay(2_500);
-      expect((await t.running.putSigned(url, headers, bytes('x'))).status).toBe(403);
-    });
+    if (capabilities.partUrls)
+      together('presignPart: 403 when the time is over', async () => {
+        const upload = await open(place()('a'));
+        const { url, headers, expiresAtMs } = await t.store.presignPart(upload, 1, 1);
+        expect(expiresAtMs).toBeLessThanOrEqual(Date.now() + 1_000);
+        await delay(2_500);
+        expect((await t.running.putSigned(url, headers, bytes('x'))).status).toBe(403);
+      });
 
     together('sendPut: access-denied once it has expired, and nothing is written', async () => {
       const object = place()('a');

@@ -1,3 +1,4 @@
+import { compareUtf8 } from '../../src/core/utf8.js';
 import type {
   ListedUpload,
   ObjectRef,
@@ -84,7 +85,8 @@ export function suiteContext(capabilities: StoreCapabilities, check: Check, targ
       continuation = page.next;
       pages += 1;
     } while (continuation !== undefined && pages < 100);
-    return uploads;
+    // The port leaves their order to the store.
+    return uploads.sort((a, b) => compareUtf8(a.key, b.key));
   }
 
   return {

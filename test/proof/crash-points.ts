@@ -9,7 +9,7 @@ import type { MakeWorldStore } from './world-store.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 
-/** An adapter as it is, over HTTP to a double of its store: a new one for each run. */
+/** An adapter as it is, on a disk or over HTTP to a double of its store: a new one for each run. */
 export interface Sites {
   /** As `--store` of the proof has it. */
   readonly store: string;
@@ -66,7 +66,7 @@ export function crashPoints(
 ): void {
   const isChosen = ({ name: of }: Scenario): boolean => chosenNames.includes(of);
   const tested = isAll ? scenarios : scenarios.filter(isChosen);
-  describe(`${name}, on the adapter ${sites.store} and a double`, { timeout: 1_800_000 }, () => {
+  describe(`${name}, on the adapter ${sites.store}`, { timeout: 1_800_000 }, () => {
     it('has the scenarios that are named', () => {
       expect(scenarios.filter(isChosen).map((each) => each.name)).toHaveLength(chosenNames.length);
     });
@@ -92,7 +92,10 @@ export function crashPoints(
             violated.push(`${formatReplay(onIt.name, plan)}: ${triggered.join()}: ${violation}`);
         }
       }
-      writeSync(2, `  ${scenario.name}: ${base.requests} requests, ${runs} runs, ${faults} of them failed\n`);
+      writeSync(
+        2,
+        `  ${scenario.name}: ${base.requests} requests, ${runs} runs, ${faults} with their fault\n`,
+      );
       expect(violated).toEqual([]);
       // Where a fault before makes it ask for less, the last ones are missing.
       expect(faults).toBeGreaterThan(runs * 0.9);

@@ -262,7 +262,9 @@ export class TaskAttempt {
     const { driver } = this;
     const uri = `${driver.ref.destination}/${name}`;
     const input = { job: driver.ref, attempt: this.ref, uri, partsToSign: 1, contentType: '' };
-    return (await driver.call((ctx) => openFile(ctx, input, principal), this.daemon)).file;
+    return (
+      await driver.call((ctx) => openFile(ctx, { ...input, stream: 'where needed' }, principal), this.daemon)
+    ).file;
   }
 
   /**

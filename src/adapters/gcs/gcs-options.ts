@@ -1,4 +1,4 @@
-import type { StoreCapabilities } from '../../ports/object-store.js';
+import { LIKE_S3, type StoreCapabilities } from '../../ports/object-store.js';
 import type { TransportOptions } from '../http/lean-transport.js';
 
 export interface GcsStoreOptions extends TransportOptions {
@@ -24,6 +24,7 @@ export type GcsCredentials =
 const MIB = 1024 * 1024;
 
 export const GCS_CAPABILITIES: StoreCapabilities = {
+  ...LIKE_S3,
   ...{ overwrite: true, conditionalPut: true, conditionalOverwrite: true, conditionalDelete: true },
   // Multipart uploads take no preconditions.
   ...{ conditionalComplete: false, dearConditionalComplete: false, idempotentComplete: false },

@@ -1,4 +1,4 @@
-import type { StoreCapabilities } from '../../ports/object-store.js';
+import { LIKE_S3, type StoreCapabilities } from '../../ports/object-store.js';
 import type { TransportOptions } from '../http/lean-transport.js';
 
 export interface OssStoreOptions extends TransportOptions {
@@ -79,6 +79,7 @@ const GIB = 1024 * 1024 * KIB;
  * nothing may ask for an ETag. The header is limited to about a thousand requests a second.
  */
 export const OSS_CAPABILITIES: StoreCapabilities = {
+  ...LIKE_S3,
   overwrite: true,
   conditionalPut: true,
   conditionalOverwrite: false,

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import {
   asOneShotFact,
   isStoreError,
+  signsParts,
   type CallOptions,
   type CompleteOptions,
   type ObjectRef,
@@ -102,7 +103,7 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
   }),
 
   partsNeedMd5: (store, object, call) => {
-    if (!store.capabilities.presign)
+    if (!signsParts(store.capabilities))
       return Promise.resolve({ value: false, seen: 'gets no parts from others' });
     return withUpload(store, object, call, (upload) => sendSignedPart(store, upload, call));
   },

@@ -38,6 +38,8 @@ export interface Signer<Credentials> {
   areTemporary(credentials: Credentials): boolean;
   /** A refusal says that the bucket is in another place than the request was signed for. It is signed for that from now on. */
   hasMoved?(bucket: string, refused: HttpRequest, answer: HttpAnswer): boolean;
+  /** Where its errors aren't S3's. */
+  failureOf?(answer: HttpAnswer): StoreError;
   sign(request: RestRequest, credentials: Credentials, atMs: number): Promise<HttpRequest>;
   /** A URL that the store refuses after so many seconds, and the headers that have to go with it. */
   presign(
@@ -133,7 +135,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     const isSuccess = status >= 200 && status < 300 && !(method === 'POST' && isErrorXml(body));
     if (isSuccess || isExpected?.(answer) === true) return answer;
     const areTemporary = this.signer.areTemporary(credentials);
-    const error = failureOf(answer, method, areTemporary, needs);
+    const error = this.signer.failureOf?.(answer) ?? failureOf(answer, method, areTemporary, needs);
     if (error.kind === 'expired-credentials') {
       await this.signer.refused(credentials);
     } else if (!areTemporary && mayBeRotated(error, method) && (await this.hasOthers(credentials))) {

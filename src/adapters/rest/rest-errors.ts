@@ -131,6 +131,7 @@ export function requestIdOf(answer: HttpAnswer): string | undefined {
   return (
     headerOf(answer, 'x-amz-request-id') ??
     headerOf(answer, 'x-oss-request-id') ??
+    headerOf(answer, 'x-ms-request-id') ??
     headerOf(answer, 'x-guploader-uploadid')
   );
 }

@@ -1,4 +1,4 @@
-import type { StoreCapabilities } from '../../ports/object-store.js';
+import { LIKE_S3, type StoreCapabilities } from '../../ports/object-store.js';
 import type { S3Role } from './assume-role.js';
 import type { TransportOptions } from '../http/lean-transport.js';
 
@@ -47,6 +47,7 @@ const MIB = 1024 * 1024;
 
 /** AWS S3. Other servers are described by {@link S3StoreOptions.capabilities}. */
 export const S3_CAPABILITIES: StoreCapabilities = {
+  ...LIKE_S3,
   overwrite: true,
   conditionalPut: true,
   conditionalOverwrite: true,

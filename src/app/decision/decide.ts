@@ -10,7 +10,7 @@ import type { Known } from '../publication/publication.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { judgeConflicts } from './conflicts.js';
-import { existingKeys } from './existing-keys.js';
+import { existingKeys, existingKeysWithoutSeeking } from './existing-keys.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
 import type { OutputKeys } from './output-keys.js';
 
@@ -73,7 +73,7 @@ async function judge(
 ): Promise<Pick<Plan, 'deletions' | 'overwrites' | 'overwrittenEtags'>> {
   await keys.refuseClashes();
   const deletions = await judgeConflicts(ctx, job, keys);
-  const found = await findOverwrites(keys);
+  const found = await findOverwrites(ctx, keys);
   refuseOverwrites(job, found.overwrites);
   return { deletions, ...found };
 }
@@ -104,11 +104,16 @@ function refuseOverwrites({ record, destination }: Job, overwrites: readonly str
   );
 }
 
-async function findOverwrites(outputs: OutputKeys): Promise<Pick<Plan, 'overwrites' | 'overwrittenEtags'>> {
+async function findOverwrites(
+  ctx: AppContext,
+  outputs: OutputKeys,
+): Promise<Pick<Plan, 'overwrites' | 'overwrittenEtags'>> {
   const overwrittenEtags = new Map<string, string>();
   for (const { store, scheme, bucket, keys } of outputs.buckets) {
-    for (const [key, etag] of await existingKeys(store, bucket, keys))
-      overwrittenEtags.set(uriOf({ scheme, bucket, key }), etag);
+    const existing = store.capabilities.seekableListing
+      ? await existingKeys(store, bucket, keys)
+      : await existingKeysWithoutSeeking(store, bucket, keys, ctx.options.completeConcurrency);
+    for (const [key, etag] of existing) overwrittenEtags.set(uriOf({ scheme, bucket, key }), etag);
   }
   return { overwrites: [...overwrittenEtags.keys()].sort(), overwrittenEtags };
 }

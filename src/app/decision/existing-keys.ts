@@ -1,5 +1,6 @@
 import { compareUtf8 } from '../../core/utf8.js';
-import type { ObjectStore } from '../../ports/object-store.js';
+import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { eachLimit } from '../support/map-limit.js';
 import type { SortedKeys } from './sorted-keys.js';
 
 /** What a page of a listing tells. */
@@ -33,6 +34,30 @@ export async function existingKeys(
       if (etag !== undefined) existing.set(key, etag);
       left--;
     }
+  }
+  return existing;
+}
+
+/** The same where a listing can't skip: by its first page if that is all of it, and otherwise key by key. */
+export async function existingKeysWithoutSeeking(
+  store: ObjectStore,
+  bucket: string,
+  keys: Pick<SortedKeys, 'blocks' | 'commonPrefix'>,
+  concurrency: number,
+): Promise<ReadonlyMap<string, string>> {
+  const page = await store.list(bucket, keys.commonPrefix, {}).catch((error: unknown) => {
+    // What keys of several roots have in common lies in none of them.
+    if (!isStoreError(error, 'no-such-bucket', 'access-denied')) throw error;
+    return undefined;
+  });
+  const isAll = page !== undefined && page.next === undefined;
+  const listed = new Map(page?.objects.map((object) => [object.key, object]));
+  const existing = new Map<string, string>();
+  for await (const block of keys.blocks()) {
+    await eachLimit(block, concurrency, async (key) => {
+      const found = listed.get(key) ?? (isAll ? undefined : await store.head({ bucket, key }));
+      if (found !== undefined) existing.set(key, found.etag);
+    });
   }
   return existing;
 }

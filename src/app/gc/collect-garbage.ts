@@ -10,6 +10,7 @@ import { stagedJobs, type StagedJob } from '../records/staged-jobs.js';
 import { readStates, type DecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { forgetJob } from './forget-job.js';
+import { forgetMetadata } from './forget-metadata.js';
 import { eachLimit } from '../support/map-limit.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
@@ -70,8 +71,10 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
   const prefix = options.prefix === undefined ? undefined : parseUri(options.prefix, '--prefix');
   const jobs: GcJob[] = [];
   let seen = 0;
+  let publishingSinceMs = Infinity;
   for (const root of stagingRoots(ctx.roots.all)) {
     const nowMs = await storeNowMs(ctx, root);
+    publishingSinceMs = Math.min(publishingSinceMs, nowMs);
     const run = new StagingRun(ctx, root, nowMs, options, prefix);
     const probes: ListedObject[] = [];
     await eachLimit(
@@ -79,12 +82,14 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
       jobConcurrency,
       async (staged) => {
         seen++;
+        if (staged.hasRecords) publishingSinceMs = Math.min(publishingSinceMs, staged.oldestMs);
         const job = await run.tend(staged);
         if (job !== undefined) jobs.push(job);
       },
     );
     await run.removeProbes(probes);
   }
+  if (!options.dryRun) await forgetMetadata(ctx, publishingSinceMs);
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
   return { dryRun: options.dryRun, seen, jobs, ...(await abortOrphans(ctx, options)) };
 }

@@ -19,11 +19,12 @@ export async function refuseUnwritable(
 ): Promise<void> {
   const uri = formatUri(destination);
   const store = `stores.${root.storeName}`;
+  const advice = ['s3', 'oss', 'gs'].includes(destination.scheme)
+    ? `; see what the bucket asks for, and ${store}.encryption, ${store}.acl, requesterPays and credentials`
+    : '';
   await allDone(
     refusalOf(ctx.tryOutput?.(root, destination), ['access-denied', 'invalid'], (said) =>
-      denied(
-        `the store refuses files at ${uri}: ${said}; see what the bucket asks for, and ${store}.encryption, ${store}.acl, requesterPays and credentials`,
-      ),
+      denied(`the store refuses files at ${uri}: ${said}${advice}`),
     ),
     // The old files would stay beside the new ones.
     refusalOf(

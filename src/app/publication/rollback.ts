@@ -42,13 +42,14 @@ export async function finishRollback(
   if (stored?.value.outcome !== 'rollback') return;
   const limit = new Limit(ctx.options.recordConcurrency);
   const winners = await winnersOf(ctx, deciding, decision, limit);
-  let inlineFiles = 0;
+  let fencedFiles = 0;
   await winners(async (set) => {
-    inlineFiles += set.inline.length;
+    fencedFiles += set.inline.length;
+    fencedFiles += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
     await abortUploads(ctx, set.files, limit);
   });
-  // A publisher that looked before `rollback` was there has sent its inline puts by then, or the store refuses them.
-  if (inlineFiles > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);
+  // A publisher that looked before `rollback` was there has sent these by then, or the store refuses them.
+  if (fencedFiles > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);
   await removeOutputs(ctx, winners, limit, observe);
   // Nothing of the plan is published: every upload goes.
   const processed = await abortLosers(ctx, deciding);

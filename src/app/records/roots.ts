@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
-import type { ObjectStore } from '../../ports/object-store.js';
+import { signsParts, type ObjectStore } from '../../ports/object-store.js';
 
 /** A URI prefix that the configuration opens for output. */
 export interface Root {
@@ -19,7 +19,7 @@ export interface Root {
 
 /** Whether writers may send parts to the store themselves. Through the daemon they always may. */
 export function isDirect({ dataPlane, store }: Root): boolean {
-  return dataPlane !== 'stream' && store.capabilities.presign;
+  return dataPlane !== 'stream' && signsParts(store.capabilities);
 }
 
 /** Finds the root of a URI: the longest one that holds it. */

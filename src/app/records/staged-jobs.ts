@@ -11,6 +11,7 @@ export interface StagedJob {
   readonly jobAttempts: readonly number[];
   /** Date of the youngest object, by the store's clock. */
   readonly newestMs: number;
+  readonly oldestMs: number;
   /** There are task records or ledger segments. */
   readonly hasRecords: boolean;
   /** Of task attempts; until the commit a claim is the record of one. */
@@ -39,12 +40,13 @@ export async function* stagedJobs(
     if (current?.token !== token) {
       if (current !== undefined) yield stagedJob(current);
       current = {
-        ...{ token, jobAttempts: new Set(), newestMs: 0 },
+        ...{ token, jobAttempts: new Set(), newestMs: 0, oldestMs: Infinity },
         ...{ hasRecords: false, taskRecords: 0, facts: new Map() },
       };
     }
     current.jobAttempts.add(Number(number));
     current.newestMs = Math.max(current.newestMs, object.lastModifiedMs);
+    current.oldestMs = Math.min(current.oldestMs, object.lastModifiedMs);
     current.hasRecords ||= rest.length > 1;
     if (rest.length > 1 && (rest[0] === 'tasks' || rest[0] === 'claims')) current.taskRecords++;
     current.taskRecords += recordsInGroup(object.key);
@@ -65,6 +67,7 @@ export async function listStagedJob({ root, token }: JobAttempt): Promise<readon
 interface Gathered extends Omit<StagedJob, 'jobAttempts'> {
   readonly jobAttempts: Set<number>;
   newestMs: number;
+  oldestMs: number;
   hasRecords: boolean;
   taskRecords: number;
   readonly facts: Map<string, string>;

@@ -4,7 +4,16 @@ import type { TaskAttempt } from '../../core/ids.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { manifestFormats } from '../../core/records/manifest.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
-import { formatUri, isKeyWithin, isWithin, joinKey, parseUri, quote, type StoreUri } from '../../core/uri.js';
+import {
+  formatUri,
+  isKeyWithin,
+  isWithin,
+  joinKey,
+  parseUri,
+  quote,
+  unfitKey,
+  type StoreUri,
+} from '../../core/uri.js';
 import { utf8Length } from '../../core/utf8.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 import type { Job } from '../records/job.js';
@@ -48,6 +57,12 @@ export function parseFileUri(roots: Roots, job: Job, text: string): FilePlace {
     );
   }
   if (record.options.publishManifest === true) refuseBesideManifests(destination, uri);
+  const unfit = unfitKey(uri);
+  if (unfit !== undefined)
+    throw new CommitterError(
+      'INVALID_FIELD',
+      `${unfit}: change partition values or the name of ${quote(text)}`,
+    );
   const { store } = roots.resolve(uri, record.principal);
   const { maxKeyBytes } = store.capabilities;
   if (utf8Length(uri.key) > maxKeyBytes) {

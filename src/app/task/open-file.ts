@@ -46,6 +46,7 @@ export async function openFile(
   const commitbridgeId = randomHex(ctx.random, 16);
   const uploadId = await store.initiate(uri, {
     metadata: { [commitbridgeIdName]: commitbridgeId },
+    ...(streamed && { partBytes: plan.sizeOf(1) }),
     ...(input.contentType === '' ? {} : { contentType: input.contentType }),
   });
   const identity = { ...uri, uploadId, commitbridgeId };

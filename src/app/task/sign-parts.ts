@@ -103,8 +103,8 @@ export function signParts(
 
 export function requireDirect(root: Root): void {
   if (isDirect(root)) return;
-  const key =
-    root.dataPlane === 'stream' ? 'roots[].dataPlane' : `stores.${root.storeName}.capabilities.presign`;
+  const ofStore = root.store.capabilities.partUrls ? 'capabilities.presign' : 'type';
+  const key = root.dataPlane === 'stream' ? 'roots[].dataPlane' : `stores.${root.storeName}.${ofStore}`;
   throw new CommitterError(
     'UNSUPPORTED',
     `below ${formatUri(root.uri)} parts go through the daemon (${key}), and the client asks for signed URLs: use one of this release, and allow DATA_PLANE_STREAM (data_planes; in Hadoop commitbridge.data-plane=auto)`,

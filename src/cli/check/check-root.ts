@@ -154,7 +154,8 @@ class RootProbe {
       const { parts } = await this.store.listParts(upload, {});
       if (parts.length !== 1)
         return { status: 'unmet', message: `one part was uploaded, ${parts.length} are listed.` };
-      if ((await this.store.head(upload)) !== undefined) {
+      const { objects } = await this.store.list(bucket, upload.key, {});
+      if (objects.length > 0 || (await this.store.head(upload)) !== undefined) {
         return { status: 'unmet', message: 'an upload that was not completed is visible as an object.' };
       }
       await this.store.abort(upload);
@@ -163,6 +164,7 @@ class RootProbe {
   }
 
   private async presignedPart(): Promise<Outcome> {
+    if (!this.store.capabilities.partUrls) return ok('parts go through the daemon on this type of store');
     if (!this.store.capabilities.presign) {
       return {
         status: 'skipped',

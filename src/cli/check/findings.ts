@@ -18,7 +18,14 @@ export function explain(error: unknown, root: RootConfig): Outcome {
     return { status: 'failed', message: error instanceof Error ? error.message : String(error) };
   }
   const store = `stores.${root.store}`;
+  const hasRegion = ['s3', 'oss'].includes(root.location.scheme);
+  const address = `${store}.endpoint${hasRegion ? ` and ${store}.region` : ''}`;
   const said = saidBy(error, root);
+  // The messages of a disk name path and cure, and it has no endpoint, bucket or credentials to speak of.
+  if (root.location.scheme === 'file') {
+    const mayPass = error.isTransient || error.kind === 'cancelled';
+    return { status: mayPass ? 'unreachable' : 'failed', message: `${said}: see roots[${root.index}].` };
+  }
   switch (error.kind) {
     case 'no-such-bucket': {
       const { location, staging } = root;
@@ -40,20 +47,20 @@ export function explain(error: unknown, root: RootConfig): Outcome {
       }
       return {
         status: 'failed',
-        message: `the store refuses the credentials (${said}): change ${store}.credentials, or what they may do at ${formatUri(root.location)} and ${formatUri(root.staging)}; a policy of the bucket may also ask for ${store}.${root.location.scheme === 'gs' ? 'encryption or userProject' : 'acl, encryption or requesterPays'}.`,
+        message: `the store refuses the credentials (${said}): change ${store}.credentials, or what they may do at ${formatUri(root.location)} and ${formatUri(root.staging)}${askedByPolicies(root)}.`,
       };
     case 'unavailable':
     case 'timeout':
       if (error.details.code === 'RequestTimeTooSkewed') return { status: 'failed', message: `${said}.` };
       return {
         status: 'unreachable',
-        message: `the store doesn't answer (${said}): check ${store}.endpoint and ${store}.region.`,
+        message: `the store doesn't answer (${said}): check ${address}.`,
       };
     case 'cancelled':
       // Only the start of the daemon gives up before the request does.
       return {
         status: 'unreachable',
-        message: `the store gave no definite answer in time (${said}): check ${store}.endpoint and ${store}.region.`,
+        message: `the store gave no definite answer in time (${said}): check ${address}.`,
       };
     case 'throttled':
       return {
@@ -63,6 +70,12 @@ export function explain(error: unknown, root: RootConfig): Outcome {
     default:
       return { status: 'failed', message: `${said} (${error.kind}, store ${root.store}).` };
   }
+}
+
+function askedByPolicies({ location: { scheme }, store }: RootConfig): string {
+  if (scheme === 'abfss') return '';
+  const keys = scheme === 'gs' ? 'encryption or userProject' : 'acl, encryption or requesterPays';
+  return `; a policy of the bucket may also ask for stores.${store}.${keys}`;
 }
 
 /** Adapters don't know what theirs is called. */

@@ -58,7 +58,7 @@ export function keysIn(manifest: ManifestFormat, body: Uint8Array, where: string
 
 /** Whatever key: other writers aren't bound to those that a job may have. */
 function keyOf(uri: string, where: string): string {
-  const key = /^[a-z][a-z0-9+.-]*:\/\/[^/]+\/(.+)$/is.exec(uri)?.[1];
+  const key = /^(?:[a-z][a-z0-9+.-]*:\/\/[^/]*|file:)\/(.+)$/is.exec(uri)?.[1];
   if (key === undefined) throw unreadable(where, 'an entry is no URI');
   return key;
 }

@@ -103,8 +103,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/rollback.ts',
-        'let inlineFiles = 0;',
-        'let inlineFiles = 0;\n  await removeOutputs(ctx, winners, limit, observe);',
+        'let fencedFiles = 0;',
+        'let fencedFiles = 0;\n  await removeOutputs(ctx, winners, limit, observe);',
       ),
       edit(
         'app/publication/rollback.ts',

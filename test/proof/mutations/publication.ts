@@ -235,8 +235,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/rollback.ts',
-        'if (inlineFiles > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);',
-        'void inlineFiles;',
+        'if (fencedFiles > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);',
+        'void fencedFiles;',
       ),
     ],
     tryFirst: ['inline, abortJob right after the decision'],

@@ -1,3 +1,5 @@
+import { AZURE_CAPABILITIES } from '../../../src/adapters/azure/azure-options.js';
+import { FILE_CAPABILITIES } from '../../../src/adapters/file/file-options.js';
 import { GCS_CAPABILITIES } from '../../../src/adapters/gcs/gcs-options.js';
 import { OSS_CAPABILITIES } from '../../../src/adapters/oss/oss-options.js';
 import type { StoreCapabilities } from '../../../src/ports/object-store.js';
@@ -10,6 +12,8 @@ import { setupScenarios } from './setup.js';
 /** Stores on which all scenarios can be run, by `--store NAME`: what they can do, without their sizes. */
 const stores: Readonly<Record<string, StoreCapabilities>> = {
   oss: { ...OSS_CAPABILITIES, minPartBytes: 1 },
+  azure: { ...AZURE_CAPABILITIES, minPartBytes: 1 },
+  file: { ...FILE_CAPABILITIES, minPartBytes: 1 },
   gcs: { ...GCS_CAPABILITIES, minPartBytes: 1 },
 };
 export const storeNames = Object.keys(stores);

@@ -2,6 +2,7 @@ export { archiveSparkClasses } from './spark-classes.js';
 export {
   buildSparkJobs,
   defaultSpark,
+  installAzureConnector,
   installGcsConnector,
   installHadoopCloudJar,
   installOssJars,

@@ -54,6 +54,15 @@ export async function installHadoopCloudJar({ spark, scala }: SparkVersion): Pro
   return installJar('org.apache.spark', `spark-hadoop-cloud_${scala}`, spark);
 }
 
+/** Fetches what Spark reads `abfs://` by. */
+export async function installAzureConnector(): Promise<string[]> {
+  return [
+    await installJar('org.apache.hadoop', 'hadoop-azure', defaultSpark.hadoop),
+    await installJar('org.apache.httpcomponents', 'httpclient', '4.5.14'),
+    await installJar('org.apache.httpcomponents', 'httpcore', '4.4.16'),
+  ];
+}
+
 /** Fetches what Spark reads `gs://` by. */
 export async function installGcsConnector(): Promise<string> {
   return installJar('com.google.cloud.bigdataoss', 'gcs-connector', '4.0.4', 'shaded');

@@ -50,19 +50,47 @@ it('groups one listing of the staging root by token, whatever the names sort lik
   for await (const job of stagedJobs(root, ({ key }) => probes.push(key))) jobs.push(job);
   expect(jobs).toEqual([
     {
-      ...{ token: 'a-b', jobAttempts: [0], newestMs: 5_000, hasRecords: false, taskRecords: 0 },
+      ...{
+        token: 'a-b',
+        jobAttempts: [0],
+        oldestMs: 5_000,
+        newestMs: 5_000,
+        hasRecords: false,
+        taskRecords: 0,
+      },
       facts: facts('0/job.json'),
     },
     {
-      ...{ token: 'a.b', jobAttempts: [0], newestMs: 6_000, hasRecords: true, taskRecords: 0 },
+      ...{
+        token: 'a.b',
+        jobAttempts: [0],
+        oldestMs: 6_000,
+        newestMs: 6_000,
+        hasRecords: true,
+        taskRecords: 0,
+      },
       facts: facts(),
     },
     {
-      ...{ token: 'a', jobAttempts: [0, 2, 10], newestMs: 4_000, hasRecords: true, taskRecords: 1 },
+      ...{
+        token: 'a',
+        jobAttempts: [0, 2, 10],
+        oldestMs: 1_000,
+        newestMs: 4_000,
+        hasRecords: true,
+        taskRecords: 1,
+      },
       facts: facts('0/decision.json', '0/job.json', '10/job.json'),
     },
     {
-      ...{ token: 'a0', jobAttempts: [0], newestMs: 7_000, hasRecords: false, taskRecords: 0 },
+      ...{
+        token: 'a0',
+        jobAttempts: [0],
+        oldestMs: 7_000,
+        newestMs: 7_000,
+        hasRecords: false,
+        taskRecords: 0,
+      },
       facts: facts('0/job.json'),
     },
   ]);

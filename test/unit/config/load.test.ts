@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ConfigError } from '../../../src/config/config.js';
+import type { S3StoreConfig } from '../../../src/config/config.js';
 import { type ConfigFlag, loadConfig, type LoadedConfig } from '../../../src/config/load.js';
 import { renderEffective } from '../../../src/config/print.js';
 
@@ -147,14 +148,14 @@ describe('secrets', () => {
     expect(renderEffective(effective)).toContain(
       'stores.main.credentials.secretAccessKey: "***"  # config.yaml line 3',
     );
-    const { credentials } = config.stores.get('main')!;
+    const { credentials } = config.stores.get('main') as S3StoreConfig;
     expect(credentials.kind === 'static' && credentials.secretAccessKey.reveal()).toBe('hush-hush');
   });
 
   it('come from a file by the key with File appended', () => {
     writeFileSync(join(dir, 'secret'), 'from-file\n');
     const { config } = load({ yaml: withSecret(`accessKeyId: AK, secretAccessKeyFile: ${dir}/secret`) });
-    const { credentials } = config.stores.get('main')!;
+    const { credentials } = config.stores.get('main') as S3StoreConfig;
     expect(credentials.kind === 'static' && credentials.secretAccessKey.reveal()).toBe('from-file');
   });
 
@@ -163,7 +164,7 @@ describe('secrets', () => {
       yaml: withSecret('accessKeyId: AK, secretAccessKeyFile: /nowhere'),
       env: { COMMITBRIDGE_STORES_MAIN_CREDENTIALS_SECRET_ACCESS_KEY: 'from-env' },
     });
-    const { credentials } = config.stores.get('main')!;
+    const { credentials } = config.stores.get('main') as S3StoreConfig;
     expect(credentials.kind === 'static' && credentials.secretAccessKey.reveal()).toBe('from-env');
   });
 
@@ -284,7 +285,7 @@ const refusals: readonly (readonly [string, Sources, readonly string[]])[] = [
     'no type',
     { yaml: minimal.replace('type: memory', 'region: x') },
     [
-      'stores.main.type is missing: the kind of store. `memory` is the process itself, for trying things out: it takes inline files only (`upload.inlineLimit`), no other command sees its jobs, and at exit all is gone.',
+      'stores.main.type is missing: the kind of store. `azure` is one storage account, `file` the disks of the daemon’s machine. `memory` is the process itself, for trying things out: it takes inline files only (`upload.inlineLimit`), no other command sees its jobs, and at exit all is gone.',
     ],
   ],
   [

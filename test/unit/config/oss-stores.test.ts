@@ -244,7 +244,7 @@ describe('credentials of OSS', () => {
       { kind: 'instance-role', name: 'etl' },
     ],
   ])('without a key: %s', (_, text, env, expected) => {
-    expect(load(text, env).stores.get('main')?.credentials).toMatchObject(expected);
+    expect(load(text, env).stores.get('main')).toMatchObject({ credentials: expected });
   });
 
   const sts = 'sts: {roleArn: "acs:ram::1:role/r"}';

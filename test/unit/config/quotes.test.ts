@@ -97,6 +97,6 @@ describe('a text without quotes', () => {
 
   it('has them in the documents, from which JSON can be copied', () => {
     const [, copied = ''] = /as JSON in quotes: `(.*?)`/.exec(renderConfigDocs()) ?? [];
-    expect(load(context(copied)).encryption).toMatchObject({ context: '{"department":"finance"}' });
+    expect(load(context(copied))).toMatchObject({ encryption: { context: '{"department":"finance"}' } });
   });
 });

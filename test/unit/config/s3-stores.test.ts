@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { S3StoreConfig } from '../../../src/config/config.js';
 import { loadConfig } from '../../../src/config/load.js';
 
 type Environment = Readonly<Record<string, string>>;
@@ -6,7 +7,7 @@ type Environment = Readonly<Record<string, string>>;
 function storeBy(env: Environment, uri = 's3a://lake/tables') {
   const roots = JSON.stringify([{ uri, store: 'main' }]);
   const own = { COMMITBRIDGE_STORES_MAIN_TYPE: 's3', COMMITBRIDGE_ROOTS: roots };
-  return loadConfig({ env: { ...own, ...env } }).config.stores.get('main');
+  return loadConfig({ env: { ...own, ...env } }).config.stores.get('main') as S3StoreConfig | undefined;
 }
 
 const credentials = 'COMMITBRIDGE_STORES_MAIN_CREDENTIALS_';

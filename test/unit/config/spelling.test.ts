@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/config/config.js';
+import type { S3StoreConfig } from '../../../src/config/config.js';
 import { loadConfig } from '../../../src/config/load.js';
 
 let dir: string;
@@ -84,7 +85,8 @@ describe('secrets in files', () => {
   const keysOf = (content: string | Buffer) => {
     writeFileSync(join(dir, 'secret'), content);
     const credentials = `credentials: {accessKeyId: AK, secretAccessKeyFile: ${dir}/secret}`;
-    return load(yaml.replace('{type: memory}', `{type: s3, ${credentials}}`)).stores.get('main')!.credentials;
+    const { stores } = load(yaml.replace('{type: memory}', `{type: s3, ${credentials}}`));
+    return (stores.get('main') as S3StoreConfig).credentials;
   };
 
   it.each([

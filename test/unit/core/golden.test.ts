@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { decodeUpload, encodeUpload } from '../../../src/adapters/uploads/upload-description.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import {
   decodeAttemptRecord,
@@ -222,6 +223,17 @@ const formats: Readonly<Record<string, Format>> = {
   'plan.jsonl': {
     encode: () => encodePlan(plan).body,
     reencode: (body) => encodePlan(decodePlan(body, encodePlan(plan).hash, 'golden')).body,
+  },
+  'upload.json': {
+    encode: () =>
+      encodeUpload(
+        { bucket: 'localhost', key: 'data/t/é' },
+        { metadata: { 'commitbridge-id': 'ab' }, contentType: 'text/csv', partBytes: 8 },
+      ),
+    reencode: (body) => {
+      const { contentType = '', partBytes = 0, ...upload } = decodeUpload(body, 'golden');
+      return encodeUpload(upload, { ...upload, contentType, partBytes });
+    },
   },
   'manifest.json': { encode: () => jsonManifest.encode([{ uri: 's3://lake/t/day=1/é', bytes: 10 }]) },
   'success-marker.json': {

@@ -20,8 +20,10 @@ public final class Destination {
     if (uri.getScheme() != null) {
       return path;
     }
-    Path home = new Path("/user/" + System.getProperty("user.name"));
-    return path.makeQualified(FileSystem.getDefaultUri(conf), home);
+    URI defaultUri = FileSystem.getDefaultUri(conf);
+    String workingDirectory = "file".equals(defaultUri.getScheme())
+        ? System.getProperty("user.dir") : "/user/" + System.getProperty("user.name");
+    return path.makeQualified(defaultUri, new Path(workingDirectory));
   }
 
   /** Whether the daemon looks after this path, given as text; false for what is no path. */

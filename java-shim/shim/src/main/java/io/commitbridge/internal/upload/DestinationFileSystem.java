@@ -42,6 +42,9 @@ public final class DestinationFileSystem extends FilterFileSystem {
    * @param conf of one task, whose code gets its FileSystems by it
    */
   public static void install(String scheme, Configuration conf) {
+    if ("file".equals(scheme)) {
+      return; // Hadoop casts that one to LocalFileSystem, for the task's own spills.
+    }
     String type = typeKey(scheme);
     if (!DestinationFileSystem.class.getName().equals(conf.get(type))) {
       move(conf, type, BEFORE + type);

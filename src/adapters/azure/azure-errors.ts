@@ -1,0 +1,58 @@
+import { StoreError, type StoreErrorKind } from '../../ports/object-store.js';
+import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
+import { elementOf } from '../http/xml-text.js';
+import { kindOfStatus, requestIdOf } from '../rest/rest-errors.js';
+
+/** What isn't here is judged by its HTTP status. */
+const KIND_OF_CODE: ReadonlyMap<string | undefined, StoreErrorKind> = new Map([
+  ['BlobNotFound', 'not-found'],
+  ['ContainerNotFound', 'no-such-bucket'],
+  ['BlobAlreadyExists', 'precondition-failed'], // with a 409
+  ['InvalidBlockList', 'invalid-parts'],
+  ['BlockCountExceedsLimit', 'invalid-parts'],
+  ['BlobImmutableDueToPolicy', 'immutable'],
+  ['BlobImmutableDueToLegalHold', 'immutable'],
+  ['SnapshotsPresent', 'immutable'],
+  ['LeaseIdMissing', 'immutable'], // with a 412, though nobody has replaced the blob
+  ['InvalidAuthenticationInfo', 'expired-credentials'],
+  ['ServerBusy', 'throttled'],
+  ['OperationTimedOut', 'timeout'],
+  ['Md5Mismatch', 'unavailable'],
+]);
+
+const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
+  [
+    'InvalidBlockList',
+    'Azure drops blocks after a week, and when somebody else writes or deletes a blob of their name',
+  ],
+  ['InvalidBlobOrBlock', 'another program has left uncommitted blocks of that name: delete the blob'],
+  [
+    'AuthorizationPermissionMismatch',
+    'the daemon needs the role Storage Blob Data Contributor, and Storage Blob Delegator on the account',
+  ],
+  [
+    'KeyBasedAuthenticationNotPermitted',
+    'remove stores.NAME.credentials.accountKey, and give the daemon an identity',
+  ],
+]);
+
+export function codeOf(answer: HttpAnswer): string | undefined {
+  return headerOf(answer, 'x-ms-error-code');
+}
+
+export function azureFailureOf(answer: HttpAnswer): StoreError {
+  const { status, body } = answer;
+  const code = codeOf(answer);
+  const advice = ADVICE.get(code);
+  const requestId = requestIdOf(answer);
+  const words = [
+    // Further lines repeat the request's id.
+    elementOf(body.toString(), 'Message')?.split('\n')[0] ?? `the store answered ${status}`,
+    ...(advice === undefined ? [] : [`(${advice})`]),
+    ...(code === undefined ? [] : [`code=${code}`]),
+    `status=${status}`,
+    ...(requestId === undefined ? [] : [`request_id=${requestId}`]),
+  ];
+  const kind = KIND_OF_CODE.get(code) ?? kindOfStatus(status);
+  return new StoreError(kind, words.join(' '), { status, ...(code !== undefined && { code }) });
+}

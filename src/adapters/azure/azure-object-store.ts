@@ -1,0 +1,200 @@
+import { compareUtf8 } from '../../core/utf8.js';
+import type { Clock, Random } from '../../ports/clock.js';
+import {
+  isStoreError,
+  StoreError,
+  type CallOptions,
+  type CompletedPart,
+  type CompleteOptions,
+  type DeleteOptions,
+  type InitiateOptions,
+  type LifecycleRule,
+  type ListPageOptions,
+  type ObjectBody,
+  type ObjectHead,
+  type ObjectPage,
+  type ObjectRef,
+  type ObjectStore,
+  type PartInfo,
+  type PartPage,
+  type PartPageOptions,
+  type PreparedDelete,
+  type PreparedPut,
+  type PutOptions,
+  type PutResult,
+  type StoreCapabilities,
+  type UploadPage,
+  type UploadPageOptions,
+  type UploadRef,
+} from '../../ports/object-store.js';
+import { checkComplete, checkKey, checkPartNumber, checkPut } from '../requests/check-request.js';
+import { requireCapability } from '../requests/require-capability.js';
+import type { RestRequest } from '../rest/rest-connection.js';
+import { listKeptUploads } from '../uploads/list-uploads.js';
+import { noPartUrls } from '../uploads/parts.js';
+import { holds, RootPlaces } from '../uploads/root-places.js';
+import { AZURE_CAPABILITIES, type AzureStoreOptions } from './azure-options.js';
+import { Blobs, md5Of, putResult } from './blobs.js';
+import { BlockUploads, uploadIdName } from './block-uploads.js';
+
+/** One storage account by its Blob service, with a hierarchical namespace or without. */
+export class AzureObjectStore implements ObjectStore {
+  readonly capabilities: StoreCapabilities;
+  readonly presignPart = noPartUrls;
+  readonly sendPart = noPartUrls;
+  readonly #blobs: Blobs;
+  readonly #places: RootPlaces;
+  readonly #uploads: BlockUploads;
+
+  constructor(options: AzureStoreOptions, clock: Clock, random: Pick<Random, 'bytes'>) {
+    this.capabilities = { ...AZURE_CAPABILITIES, ...options.capabilities };
+    this.#blobs = new Blobs(options, clock);
+    this.#places = new RootPlaces(options.roots);
+    const { presign } = this.capabilities;
+    this.#uploads = new BlockUploads(this.#blobs, { places: this.#places, clock, random, presign });
+  }
+
+  async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
+    checkKey(this.capabilities, object.key);
+    return this.#uploads.initiate(object, options, call);
+  }
+
+  async uploadPart(
+    upload: UploadRef,
+    number: number,
+    body: Uint8Array,
+    call?: CallOptions,
+  ): Promise<PartInfo> {
+    checkPartNumber(this.capabilities, number);
+    return this.#uploads.uploadPart(upload, number, body, call);
+  }
+
+  async complete(
+    upload: UploadRef,
+    parts: readonly CompletedPart[],
+    options: CompleteOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    checkComplete(this.capabilities, parts, options);
+    return this.#uploads.complete(upload, parts, options, call);
+  }
+
+  abort(upload: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
+    return this.#uploads.abort(upload, call);
+  }
+
+  listUploads(
+    bucket: string,
+    prefix: string,
+    page: UploadPageOptions,
+    call?: CallOptions,
+  ): Promise<UploadPage> {
+    return listKeptUploads(this.#places, { bucket, prefix }, page, (...at) =>
+      this.#uploads.kept(...at, call),
+    );
+  }
+
+  listParts(upload: UploadRef, page: PartPageOptions, call?: CallOptions): Promise<PartPage> {
+    return this.#uploads.listParts(upload, page, call);
+  }
+
+  async put(
+    object: ObjectRef,
+    body: Uint8Array,
+    options: PutOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    checkPut(this.capabilities, object, options);
+    return this.#blobs.put(object, body, options, call);
+  }
+
+  async get(object: ObjectRef, call?: CallOptions): Promise<ObjectBody | undefined> {
+    const found = await this.#blobs.read('GET', object, call);
+    return found && { ...headOf(found), body: found.body };
+  }
+
+  async head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
+    const found = await this.#blobs.read('HEAD', object, call);
+    return found && headOf(found);
+  }
+
+  delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {
+    return this.#deleted(object, this.#blobs.send(deleteRequest(object, options), call), call);
+  }
+
+  deleteMany(): Promise<never> {
+    return Promise.reject(new StoreError('unsupported', 'Blob Batch is not used'));
+  }
+
+  async list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<ObjectPage> {
+    const isAfter = (key: string): boolean => compareUtf8(key, page.startAfter ?? '') > 0;
+    const found = await this.#blobs.list(bucket, prefix, page, call);
+    const objects = found.objects.filter(({ key }) => isAfter(key));
+    const prefixes = found.prefixes.filter(isAfter);
+    // The service ends a page where one of its partitions ends, and directories fill pages too.
+    if (objects.length + prefixes.length === 0 && found.next !== undefined)
+      return this.list(bucket, prefix, { ...page, continuation: found.next }, call);
+    return { ...found, objects, prefixes };
+  }
+
+  async preparePut(object: ObjectRef, options: PutOptions, seconds: number): Promise<PreparedPut> {
+    requireCapability(this.capabilities, 'presign');
+    checkPut(this.capabilities, object, options);
+    const request = await this.#blobs.connection.presign(this.#blobs.putRequest(object, options), seconds);
+    return { object, options, expiresAtMs: request.expiresAtMs, request };
+  }
+
+  sendPut({ request }: PreparedPut, body: Uint8Array, call?: CallOptions): Promise<PutResult> {
+    const whole = request && { ...request, headers: { ...request.headers, ...md5Of(body) } };
+    return putResult(this.#blobs.connection.sendPresigned('PUT', whole, body, call?.signal));
+  }
+
+  async prepareDelete(object: ObjectRef, options: DeleteOptions, seconds: number): Promise<PreparedDelete> {
+    requireCapability(this.capabilities, 'presign');
+    const request = await this.#blobs.connection.presign(deleteRequest(object, options), seconds);
+    return { object, options, expiresAtMs: request.expiresAtMs, request };
+  }
+
+  sendDelete({ object, request }: PreparedDelete, call?: CallOptions): Promise<'deleted' | 'absent'> {
+    const sent = this.#blobs.connection.sendPresigned('DELETE', request, undefined, call?.signal);
+    return this.#deleted(object, sent, call);
+  }
+
+  /** An account's rules are told by another service. */
+  lifecycle(): Promise<readonly LifecycleRule[] | undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  close(): Promise<void> {
+    this.#blobs.connection.close();
+    return Promise.resolve();
+  }
+
+  async #deleted(
+    object: ObjectRef,
+    sent: Promise<unknown>,
+    call?: CallOptions,
+  ): Promise<'deleted' | 'absent'> {
+    let result: 'deleted' | 'absent' = 'deleted';
+    try {
+      await sent;
+    } catch (error) {
+      if (!isStoreError(error, 'not-found')) throw error;
+      result = 'absent';
+    }
+    // Other directories may have rights that somebody gave them.
+    const staging = this.#places.stagings.find((each) => holds(each, object));
+    if (staging !== undefined) await this.#blobs.removeEmptyDirectories(object, staging.key, call);
+    return result;
+  }
+}
+
+function deleteRequest({ bucket, key }: ObjectRef, { ifMatch }: DeleteOptions): RestRequest {
+  return { method: 'DELETE', bucket, key, headers: ifMatch === undefined ? {} : { 'if-match': ifMatch } };
+}
+
+/** With the metadata that callers gave. */
+function headOf({ etag, sizeBytes, lastModifiedMs, metadata }: ObjectHead): ObjectHead {
+  const given = Object.entries(metadata).filter(([name]) => name !== uploadIdName);
+  return { etag, sizeBytes, lastModifiedMs, metadata: Object.fromEntries(given) };
+}

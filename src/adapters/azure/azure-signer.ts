@@ -1,0 +1,171 @@
+import { createHmac } from 'node:crypto';
+import type { Clock } from '../../ports/clock.js';
+import type { PreparedRequest } from '../../ports/object-store.js';
+import { TemporaryCredentials } from '../credentials/temporary-credentials.js';
+import type { HttpAnswer, HttpRequest } from '../http/lean-transport.js';
+import { encodeKey, encodeQuery, type Query } from '../http/url-encoding.js';
+import { textOf, xmlOf } from '../rest/rest-answers.js';
+import type { Headers, RestRequest, Signer } from '../rest/rest-connection.js';
+import { azureFailureOf } from './azure-errors.js';
+import { API_VERSION, type AzureStoreOptions } from './azure-options.js';
+import { EntraIdentity, type AccessToken } from './entra-identity.js';
+
+/** The account's key, or one that the service lends to an identity for signing URLs. */
+interface SigningKey {
+  readonly secret: Buffer;
+  /** How a URL names a lent one, in the order in which that is signed. */
+  readonly lent?: Query;
+  readonly expiration?: Date;
+}
+
+export type AzureCredentials = SigningKey | AccessToken;
+
+const hourMs = 3_600_000;
+/** The clocks of the service's own machines differ too. */
+const earlyMs = 5 * 60_000;
+
+/** Those that Shared Key covers by their place. */
+const standardHeaders = [
+  ...['content-encoding', 'content-language', 'content-length', 'content-md5', 'content-type', 'date'],
+  ...['if-modified-since', 'if-match', 'if-none-match', 'if-unmodified-since', 'range'],
+];
+
+/** Requests by Shared Key or a bearer token; URLs as shared access signatures. */
+export class AzureSigner implements Signer<AzureCredentials> {
+  readonly failureOf = azureFailureOf;
+  readonly #origin: string;
+  readonly #accountKey: SigningKey | undefined;
+  readonly #tokens: TemporaryCredentials<AccessToken>;
+  readonly #lentKeys: TemporaryCredentials<Required<SigningKey>>;
+
+  constructor(
+    private readonly options: AzureStoreOptions,
+    private readonly clock: Clock,
+    private readonly send: (request: RestRequest) => Promise<HttpAnswer>,
+  ) {
+    const { endpoint, accountKey } = options;
+    const identity = new EntraIdentity();
+    this.#origin = new URL(endpoint).origin;
+    this.#accountKey = accountKey === undefined ? undefined : { secret: Buffer.from(accountKey, 'base64') };
+    this.#tokens = new TemporaryCredentials(() => identity.token(), clock);
+    this.#lentKeys = new TemporaryCredentials(() => this.#borrowKey(), clock);
+  }
+
+  async credentials(): Promise<AzureCredentials> {
+    return this.#accountKey ?? this.#tokens.get();
+  }
+
+  refused(credentials: AzureCredentials): Promise<void> {
+    this.#tokens.refused(credentials);
+    return Promise.resolve();
+  }
+
+  areTemporary(credentials: AzureCredentials): boolean {
+    return 'token' in credentials;
+  }
+
+  sign(request: RestRequest, credentials: AzureCredentials, atMs: number): Promise<HttpRequest> {
+    const { method, query = {}, body } = request;
+    const headers = {
+      ...request.headers,
+      'x-ms-date': new Date(atMs).toUTCString(),
+      'x-ms-version': API_VERSION,
+    };
+    const authorization =
+      'token' in credentials
+        ? `Bearer ${credentials.token}`
+        : `SharedKey ${this.options.account}:${signature(credentials, this.#lines(request, headers))}`;
+    const path = this.#path(request) + encodeQuery(query);
+    return Promise.resolve({
+      method,
+      origin: this.#origin,
+      path,
+      headers: { ...headers, authorization },
+      body,
+    });
+  }
+
+  /** It covers the blob's name and the kind of access, but no header: so it never leaves the daemon. */
+  async presign(
+    request: RestRequest,
+    credentials: AzureCredentials,
+    atMs: number,
+    seconds: number,
+  ): Promise<PreparedRequest> {
+    const key = 'token' in credentials ? await this.#lentKeys.get() : credentials;
+    const sp = request.method === 'DELETE' ? 'd' : 'w';
+    const [st, se] = [timeOf(atMs - earlyMs), timeOf(atMs + seconds * 1_000)];
+    const resource = `/blob/${this.options.account}/${nameOf(request)}`;
+    const sig = signature(key, [
+      ...[sp, st, se, resource],
+      // No stored policy; or no agents and no correlation id.
+      ...(key.lent === undefined ? unset(1) : [...Object.values(key.lent), ...unset(3)]),
+      // Any address and protocol; no snapshot, encryption scope or headers for the answer.
+      ...[...unset(2), API_VERSION, 'b', ...unset(7)],
+    ]);
+    const query = { ...request.query, ...key.lent, sp, st, se, sv: API_VERSION, sr: 'b', sig };
+    return { url: this.#origin + this.#path(request) + encodeQuery(query), headers: request.headers ?? {} };
+  }
+
+  #path(request: RestRequest): string {
+    const { pathStyle, account } = this.options;
+    return `${pathStyle ? `/${account}` : ''}/${encodeKey(nameOf(request))}`;
+  }
+
+  #lines(request: RestRequest, headers: Headers): string[] {
+    const length = request.body?.byteLength ?? 0;
+    const all: Headers = { ...headers, 'content-length': length === 0 ? '' : String(length) };
+    return [
+      request.method,
+      ...standardHeaders.map((name) => all[name] ?? ''),
+      ...sortedLines(headers).filter((line) => line.startsWith('x-ms-')),
+      `/${this.options.account}${this.#path(request)}`,
+      ...sortedLines(request.query ?? {}),
+    ];
+  }
+
+  /** Get User Delegation Key. It is good for longer than it is used, whatever this machine's clock says. */
+  async #borrowKey(): Promise<Required<SigningKey>> {
+    const nowMs = this.clock.nowMs();
+    const [start, expiry] = [timeOf(nowMs - 2 * hourMs), timeOf(nowMs + 3 * hourMs)];
+    const xml = `<?xml version="1.0" encoding="utf-8"?><KeyInfo><Start>${start}</Start><Expiry>${expiry}</Expiry></KeyInfo>`;
+    const query = { restype: 'service', comp: 'userdelegationkey' };
+    const headers = { 'content-type': 'application/xml' };
+    const key = xmlOf(
+      await this.send({ method: 'POST', bucket: '', query, headers, body: Buffer.from(xml) }),
+    );
+    const signed = (name: string): string => textOf(key, `Signed${name}`);
+    return {
+      secret: Buffer.from(textOf(key, 'Value'), 'base64'),
+      lent: {
+        ...{ skoid: signed('Oid'), sktid: signed('Tid'), skt: signed('Start'), ske: signed('Expiry') },
+        ...{ sks: signed('Service'), skv: signed('Version') },
+      },
+      expiration: new Date(nowMs + hourMs),
+    };
+  }
+}
+
+/** A bucket is `container@host`. */
+function nameOf({ bucket, key }: RestRequest): string {
+  const container = bucket.replace(/@.*/, '');
+  return key === undefined ? container : `${container}/${key}`;
+}
+
+function sortedLines(values: Query): string[] {
+  return Object.keys(values)
+    .sort()
+    .map((name) => `${name}:${values[name]}`);
+}
+
+function signature({ secret }: SigningKey, lines: readonly string[]): string {
+  return createHmac('sha256', secret).update(lines.join('\n')).digest('base64');
+}
+
+function unset(fields: number): string[] {
+  return Array<string>(fields).fill('');
+}
+
+function timeOf(ms: number): string {
+  return new Date(ms).toISOString().replace(/\.\d+/, '');
+}

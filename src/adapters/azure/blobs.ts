@@ -1,0 +1,200 @@
+import { hash } from 'node:crypto';
+import { parentKey } from '../../core/uri.js';
+import type { Clock } from '../../ports/clock.js';
+import {
+  isStoreError,
+  StoreError,
+  type CallOptions,
+  type ListedObject,
+  type ListPageOptions,
+  type ObjectBody,
+  type ObjectPage,
+  type ObjectRef,
+  type PutOptions,
+  type PutResult,
+} from '../../ports/object-store.js';
+import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
+import {
+  children,
+  dateOf,
+  header,
+  known,
+  numberOf,
+  optionalText,
+  textOf,
+  xmlOf,
+  type XmlElement,
+} from '../rest/rest-answers.js';
+import { RestConnection, type Headers, type RestRequest } from '../rest/rest-connection.js';
+import { codeOf } from './azure-errors.js';
+import type { AzureStoreOptions } from './azure-options.js';
+import { AzureSigner, type AzureCredentials } from './azure-signer.js';
+
+export interface ListedBlob extends ListedObject {
+  readonly metadata: XmlElement;
+}
+
+export interface BlobPage extends ObjectPage {
+  readonly objects: readonly ListedBlob[];
+}
+
+const metadataPrefix = 'x-ms-meta-';
+
+/**
+ * The requests of the Blob service, in the port's words. What stands for a directory is no object: neither the entry of
+ * a hierarchical namespace, nor the empty blob that Hadoop's connectors put in its place elsewhere.
+ */
+export class Blobs {
+  readonly connection: RestConnection<AzureCredentials>;
+  /** Known from the first listing on: only such accounts say what type an entry has. */
+  #isHierarchical = false;
+
+  constructor(
+    private readonly options: AzureStoreOptions,
+    clock: Clock,
+  ) {
+    this.connection = new RestConnection(
+      new AzureSigner(options, clock, (request) => this.send(request)),
+      options,
+      clock,
+    );
+  }
+
+  send(request: RestRequest, call?: CallOptions): Promise<HttpAnswer> {
+    return this.connection.send(request, call?.signal);
+  }
+
+  /** `undefined` where there is no such blob. */
+  async sendIfThere(request: RestRequest, call?: CallOptions): Promise<HttpAnswer | undefined> {
+    const isAbsent = (answer: HttpAnswer): boolean => codeOf(answer) === 'BlobNotFound';
+    const answer = await this.connection.send(request, call?.signal, isAbsent);
+    return isAbsent(answer) ? undefined : answer;
+  }
+
+  async read(
+    method: 'GET' | 'HEAD',
+    { bucket, key }: ObjectRef,
+    call?: CallOptions,
+  ): Promise<ObjectBody | undefined> {
+    const answer = await this.sendIfThere({ method, bucket, key }, call);
+    if (answer === undefined || headerOf(answer, `${metadataPrefix}hdi_isfolder`) === 'true')
+      return undefined;
+    const metadata = Object.keys(answer.headers)
+      .filter((name) => name.startsWith(metadataPrefix))
+      .map(
+        (name) =>
+          [name.slice(metadataPrefix.length).replaceAll('_', '-'), headerOf(answer, name) ?? ''] as const,
+      );
+    return {
+      etag: header(answer, 'etag'),
+      sizeBytes: method === 'GET' ? answer.body.length : Number(header(answer, 'content-length')),
+      lastModifiedMs: Date.parse(header(answer, 'last-modified')),
+      metadata: Object.fromEntries(metadata),
+      body: answer.body,
+    };
+  }
+
+  async put(
+    object: ObjectRef,
+    body: Uint8Array,
+    options: PutOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    const request = this.putRequest(object, options);
+    return putResult(this.send({ ...request, headers: { ...request.headers, ...md5Of(body) }, body }, call));
+  }
+
+  putRequest({ bucket, key }: ObjectRef, options: PutOptions): RestRequest {
+    return {
+      method: 'PUT',
+      bucket,
+      key,
+      headers: { ...this.creationHeaders(options), 'x-ms-blob-type': 'BlockBlob' },
+    };
+  }
+
+  /** Of Put Blob and Put Block List. */
+  creationHeaders({ contentType, metadata = {}, isOutput, ifMatch, ifNoneMatch }: PutOptions): Headers {
+    const { accessTier } = this.options;
+    // Names of metadata are identifiers of C#.
+    const named = Object.entries(metadata).map(
+      ([name, value]) => [metadataPrefix + name.toLowerCase().replaceAll('-', '_'), value] as const,
+    );
+    return {
+      ...Object.fromEntries(named),
+      ...(contentType !== undefined && { 'x-ms-blob-content-type': contentType }),
+      ...(isOutput === true && accessTier !== undefined && { 'x-ms-access-tier': accessTier }),
+      ...(ifMatch !== undefined && { 'if-match': ifMatch }),
+      ...(ifNoneMatch !== undefined && { 'if-none-match': ifNoneMatch }),
+    };
+  }
+
+  /** A page may be empty and not the last. */
+  async list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<BlobPage> {
+    const { maxKeys = 1_000, delimiter, continuation } = page;
+    const query = {
+      ...{ restype: 'container', comp: 'list', include: 'metadata', maxresults: String(maxKeys) },
+      ...(prefix !== '' && { prefix }),
+      ...(delimiter !== undefined && { delimiter }),
+      ...(continuation !== undefined && { marker: continuation }),
+    };
+    const xml = xmlOf(await this.send({ method: 'GET', bucket, query }, call));
+    const entries = known(children(xml, 'Blobs')[0], 'Blobs');
+    const next = optionalText(xml, 'NextMarker');
+    return {
+      objects: children(entries, 'Blob').flatMap((blob) => this.#listed(blob) ?? []),
+      prefixes: children(entries, 'BlobPrefix').map(nameIn),
+      ...(next !== undefined && { next }),
+    };
+  }
+
+  /** In a hierarchical namespace, those above a deleted blob and below `top`. The service deletes empty ones only. */
+  async removeEmptyDirectories({ bucket, key }: ObjectRef, top: string, call?: CallOptions): Promise<void> {
+    if (!this.#isHierarchical) return;
+    try {
+      for (let parent = parentKey(key); parent.length > top.length; parent = parentKey(parent))
+        await this.sendIfThere({ method: 'DELETE', bucket, key: parent }, call);
+    } catch (error) {
+      if (!isStoreError(error) || error.details.status !== 409) throw error;
+    }
+  }
+
+  #listed(blob: XmlElement): ListedBlob | undefined {
+    const [properties = {}] = children(blob, 'Properties');
+    const [metadata = {}] = children(blob, 'Metadata');
+    const type = optionalText(properties, 'ResourceType');
+    this.#isHierarchical ||= type !== undefined;
+    // Go's clients write the name with a capital.
+    if (type === 'directory' || (metadata['hdi_isfolder'] ?? metadata['Hdi_isfolder']) === 'true')
+      return undefined;
+    return {
+      key: nameIn(blob),
+      etag: `"${textOf(properties, 'Etag').replaceAll('"', '')}"`,
+      sizeBytes: numberOf(properties, 'Content-Length'),
+      lastModifiedMs: dateOf(properties, 'Last-Modified'),
+      metadata,
+    };
+  }
+}
+
+export function md5Of(body: Uint8Array): { readonly 'content-md5': string } {
+  return { 'content-md5': hash('md5', body, 'base64') };
+}
+
+export async function putResult(sent: Promise<HttpAnswer>): Promise<PutResult> {
+  try {
+    return { etag: header(await sent, 'etag') };
+  } catch (error) {
+    // If-Match, where there is no blob.
+    throw isStoreError(error, 'not-found')
+      ? new StoreError('precondition-failed', error.message, error.details)
+      : error;
+  }
+}
+
+/** One that XML can't carry comes encoded, with an attribute that says so. */
+function nameIn(entry: XmlElement): string {
+  const [name = {}] = children(entry, 'Name');
+  if (name['Encoded'] === undefined) return textOf(entry, 'Name');
+  return name['Encoded'] === 'true' ? decodeURIComponent(textOf(name, '#text')) : textOf(name, '#text');
+}

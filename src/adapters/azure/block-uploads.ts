@@ -1,0 +1,191 @@
+import type { Clock, Random } from '../../ports/clock.js';
+import {
+  isStoreError,
+  StoreError,
+  type CallOptions,
+  type CompletedPart,
+  type CompleteOptions,
+  type InitiateOptions,
+  type ListPageOptions,
+  type ObjectRef,
+  type PartInfo,
+  type PartPage,
+  type PartPageOptions,
+  type PutResult,
+  type UploadRef,
+} from '../../ports/object-store.js';
+import type { HttpAnswer } from '../http/lean-transport.js';
+import { children, optionalText, textOf, xmlOf } from '../rest/rest-answers.js';
+import type { Headers } from '../rest/rest-connection.js';
+import type { KeptUploads } from '../uploads/list-uploads.js';
+import { pageOfParts, parseParts, partOf } from '../uploads/parts.js';
+import { noSuchUpload, type RootPlaces } from '../uploads/root-places.js';
+import {
+  decodeUpload,
+  encodeUpload,
+  randomId,
+  type UploadDescription,
+} from '../uploads/upload-description.js';
+import { md5Of, putResult, type Blobs } from './blobs.js';
+
+/** In the metadata of a blob that came of an upload: its id. */
+export const uploadIdName = 'commitbridge-upload';
+
+/** With the time that the service then takes, less than a rollback waits. */
+const fenceSeconds = 30;
+/** All ids of a blob's blocks must have one length, of 64 bytes at most. */
+const blockIdBytes = 63;
+
+interface Deps {
+  readonly places: RootPlaces;
+  readonly clock: Clock;
+  readonly random: Pick<Random, 'bytes'>;
+  readonly presign: boolean;
+}
+
+/**
+ * Multipart uploads, made of uncommitted blocks at the final name. No request takes one upload's blocks away and leaves
+ * another's, so an empty blob in the staging root, its marker, says that it is open (docs/decisions/0018).
+ */
+export class BlockUploads {
+  constructor(
+    private readonly blobs: Blobs,
+    private readonly deps: Deps,
+  ) {}
+
+  async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
+    const uploadId = randomId(this.deps.random);
+    // As metadata, so that a listing has it.
+    const metadata = { upload: Buffer.from(encodeUpload(object, options)).toString('base64') };
+    await this.blobs.put(
+      this.deps.places.ofUpload({ ...object, uploadId }),
+      new Uint8Array(),
+      { metadata },
+      call,
+    );
+    return uploadId;
+  }
+
+  async uploadPart(
+    upload: UploadRef,
+    number: number,
+    body: Uint8Array,
+    call?: CallOptions,
+  ): Promise<PartInfo> {
+    await this.#requireOpen(upload, call);
+    const headers = md5Of(body);
+    const part = partOf(
+      number,
+      body.byteLength,
+      Buffer.from(headers['content-md5'], 'base64').toString('hex', 0, 6),
+    );
+    // There are no empty blocks; an empty list of them makes an empty blob.
+    if (part.sizeBytes === 0) return part;
+    const query = { comp: 'block', blockid: blockIdOf(upload, part) };
+    await this.blobs.send({ method: 'PUT', ...upload, query, headers, body, isPart: true }, call);
+    return part;
+  }
+
+  /** Signed first, then the look at the marker, then sent: one that an abort has overtaken lands soon or never. */
+  async complete(
+    upload: UploadRef,
+    parts: readonly CompletedPart[],
+    options: CompleteOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    const send = await this.#signBlockList(upload, parseParts(parts), call);
+    const { metadata, contentType } = await this.#requireOpen(upload, call);
+    const headers = this.blobs.creationHeaders({
+      ...{ ...options, isOutput: true, metadata: { ...metadata, [uploadIdName]: upload.uploadId } },
+      ...(contentType !== undefined && { contentType }),
+    });
+    const result = await putResult(send(headers)).catch(async (error: unknown) => {
+      if (!isStoreError(error, 'invalid-parts', 'precondition-failed')) throw error;
+      // An earlier Complete may have ended before it removed the marker.
+      if ((await this.blobs.read('HEAD', upload, call))?.metadata[uploadIdName] !== upload.uploadId)
+        throw error;
+      return undefined;
+    });
+    await this.abort(upload, call);
+    if (result === undefined) throw noSuchUpload();
+    return result;
+  }
+
+  /** Its blocks go with the next commit of their name, or after a week. */
+  async abort(upload: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
+    const answer = await this.blobs.sendIfThere(
+      { method: 'DELETE', ...this.deps.places.ofUpload(upload) },
+      call,
+    );
+    return answer === undefined ? 'absent' : 'aborted';
+  }
+
+  async listParts(upload: UploadRef, page: PartPageOptions, call?: CallOptions): Promise<PartPage> {
+    await this.#requireOpen(upload, call);
+    const query = { comp: 'blocklist', blocklisttype: 'uncommitted' };
+    const answer = await this.blobs.sendIfThere({ method: 'GET', ...upload, query }, call);
+    const [blocks = {}] = answer === undefined ? [] : children(xmlOf(answer), 'UncommittedBlocks');
+    const etags = children(blocks, 'Block')
+      .map((block) => Buffer.from(textOf(block, 'Name'), 'base64').toString())
+      .filter((id) => id.startsWith(upload.uploadId))
+      .map((id) => id.slice(upload.uploadId.length).trimEnd());
+    return pageOfParts(etags, page);
+  }
+
+  async kept(
+    bucket: string,
+    prefix: string,
+    page: ListPageOptions,
+    call?: CallOptions,
+  ): Promise<KeptUploads> {
+    const { objects, next } = await this.blobs.list(bucket, prefix, page, call);
+    const uploads = objects.map(({ key: name, metadata, lastModifiedMs }) => {
+      const { bucket, key } = described(optionalText(metadata, 'upload'), name);
+      return { bucket, key, uploadId: name.slice(prefix.length), initiatedMs: lastModifiedMs };
+    });
+    return { uploads, next };
+  }
+
+  async #requireOpen(upload: UploadRef, call: CallOptions | undefined): Promise<UploadDescription> {
+    const marker = this.deps.places.ofUpload(upload);
+    const found = await this.blobs.read('HEAD', marker, call);
+    const description = found && described(found.metadata['upload'], marker.key);
+    if (description?.key !== upload.key || description.bucket !== upload.bucket) throw noSuchUpload();
+    return description;
+  }
+
+  async #signBlockList(
+    upload: UploadRef,
+    parts: readonly PartInfo[],
+    call: CallOptions | undefined,
+  ): Promise<(headers: Headers) => Promise<HttpAnswer>> {
+    // Uncommitted, not Latest: once they are committed, the same list is refused.
+    const blocks = parts
+      .filter(({ sizeBytes }) => sizeBytes > 0)
+      .map((part) => `<Uncommitted>${blockIdOf(upload, part)}</Uncommitted>`);
+    const body = Buffer.from(
+      `<?xml version="1.0" encoding="utf-8"?><BlockList>${blocks.join('')}</BlockList>`,
+    );
+    const request = { method: 'PUT', ...upload, query: { comp: 'blocklist' }, body } as const;
+    if (!this.deps.presign) return (headers) => this.blobs.send({ ...request, headers }, call);
+    const { connection } = this.blobs;
+    const signed = await connection.presign(request, fenceSeconds);
+    return (headers) =>
+      connection.sendPresigned('PUT', { ...signed, headers }, body, call?.signal).catch((error: unknown) => {
+        // A signature has whole seconds, and so has the store's time as we know it.
+        const isLate =
+          isStoreError(error, 'access-denied') && this.deps.clock.nowMs() > signed.expiresAtMs - 2_000;
+        throw isLate
+          ? new StoreError('timeout', 'the list of blocks came too late', { cause: error })
+          : error;
+      });
+  }
+}
+
+function blockIdOf({ uploadId }: UploadRef, { etag }: PartInfo): string {
+  return Buffer.from(`${uploadId}${etag}`.padEnd(blockIdBytes)).toString('base64');
+}
+
+function described(base64: string | undefined, where: string): UploadDescription {
+  return decodeUpload(Buffer.from(base64 ?? '', 'base64'), where);
+}

@@ -1,0 +1,25 @@
+import type { TokenCredential } from '@azure/identity';
+import { StoreError } from '../../ports/object-store.js';
+
+export interface AccessToken {
+  readonly token: string;
+  readonly expiration: Date;
+}
+
+/** Whoever Microsoft's own library finds the daemon to be. It is loaded when it is asked first. */
+export class EntraIdentity {
+  #credential: TokenCredential | undefined;
+
+  async token(): Promise<AccessToken> {
+    try {
+      this.#credential ??= new (await import('@azure/identity')).DefaultAzureCredential();
+      const found = await this.#credential.getToken('https://storage.azure.com/.default');
+      if (found === null) throw new Error('there is no identity');
+      return { token: found.token, expiration: new Date(found.expiresOnTimestamp) };
+    } catch (error) {
+      // Without the error as its cause, which may hold the request with its secrets.
+      const why = (error as Error).message.replace(/\s+/g, ' ');
+      throw new StoreError('access-denied', `no token of Microsoft Entra ID could be had: ${why}`);
+    }
+  }
+}

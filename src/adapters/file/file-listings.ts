@@ -1,0 +1,95 @@
+import { readdir } from 'node:fs/promises';
+import { metadataDirectory, uploadsDirectory } from '../../core/staging-layout.js';
+import { joinKey, parentKey } from '../../core/uri.js';
+import { compareUtf8 } from '../../core/utf8.js';
+import type { ListedObject, ListPageOptions, ObjectPage } from '../../ports/object-store.js';
+import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
+import { factsOf } from './disk.js';
+import { hasCode, ifThere } from './file-errors.js';
+import type { FileTree } from './file-tree.js';
+import { statOf } from './files.js';
+
+/** Keys, and with a delimiter directories, which end with it. */
+type Walk = AsyncGenerator<string, undefined>;
+
+interface Wanted {
+  readonly prefix: string;
+  readonly after: string;
+  readonly isShallow: boolean;
+}
+
+const maxPaused = 8;
+
+/** Listings as S3 has them, of a tree of directories. */
+export class FileListings {
+  /** By continuation, so that a large directory isn't read and sorted again for each page. */
+  readonly #paused = new Map<string, { readonly walk: Walk; readonly next: string }>();
+  /** The adapter's own, which only a listing that names them goes into. */
+  readonly #passedOver: ReadonlySet<string>;
+  #pages = 0;
+
+  constructor(private readonly tree: FileTree) {
+    const own = [uploadsDirectory, metadataDirectory];
+    this.#passedOver = new Set(
+      tree.places.stagings.flatMap(({ key }) => own.map((name) => `${key}/${name}/`)),
+    );
+  }
+
+  async list(bucket: string, prefix: string, page: ListPageOptions): Promise<ObjectPage> {
+    const { maxKeys = 1_000, startAfter = '', continuation = '', delimiter } = page;
+    await this.tree.enter({ bucket, key: prefix });
+    const [after = startAfter] = continuation === '' ? [] : decodeContinuation(continuation);
+    const paused = this.#paused.get(continuation);
+    this.#paused.delete(continuation);
+    const walk =
+      paused?.walk ?? this.#walk(parentKey(prefix), { prefix, after, isShallow: delimiter !== undefined });
+    const keys: string[] = [];
+    let next = paused?.next ?? (await walk.next()).value;
+    for (; next !== undefined && keys.length < maxKeys; next = (await walk.next()).value) keys.push(next);
+    const objects = await Promise.all(
+      keys.filter((key) => !key.endsWith('/')).map((key) => this.#listed(key)),
+    );
+    return {
+      objects: objects.flat(),
+      prefixes: keys.filter((key) => key.endsWith('/')),
+      ...(next !== undefined && { next: this.#pause(walk, next, keys.at(-1) ?? after) }),
+    };
+  }
+
+  #pause(walk: Walk, next: string, last: string): string {
+    const continuation = encodeContinuation([last, String(this.#pages++)]);
+    const [oldest = ''] = this.#paused.keys();
+    if (this.#paused.size === maxPaused) this.#paused.delete(oldest);
+    this.#paused.set(continuation, { walk, next });
+    return continuation;
+  }
+
+  async *#walk(directory: string, wanted: Wanted): Walk {
+    const { prefix, after, isShallow } = wanted;
+    const keys = (await this.#keysIn(directory)).filter(
+      (key) => key.startsWith(prefix) && !this.#passedOver.has(key),
+    );
+    for (const key of keys.sort(compareUtf8)) {
+      const isAfter = compareUtf8(key, after) > 0;
+      if (isShallow || !key.endsWith('/')) {
+        if (isAfter) yield key;
+      } else if (isAfter || after.startsWith(key)) yield* this.#walk(key.slice(0, -1), wanted);
+    }
+  }
+
+  async #keysIn(directory: string): Promise<string[]> {
+    try {
+      const entries = (await ifThere(readdir(this.tree.pathOf(directory), { withFileTypes: true }))) ?? [];
+      return entries.map((entry) => joinKey(directory, entry.name) + (entry.isDirectory() ? '/' : ''));
+    } catch (error) {
+      // At the top of every mount, for root alone.
+      if (hasCode(error, 'EACCES') && directory.endsWith('/lost+found')) return [];
+      throw error;
+    }
+  }
+
+  async #listed(key: string): Promise<ListedObject[]> {
+    const stats = await statOf(this.tree.pathOf(key));
+    return stats === undefined ? [] : [{ key, ...factsOf(stats) }];
+  }
+}

@@ -1,0 +1,231 @@
+import { unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { probePrefix } from '../../core/staging-layout.js';
+import type { Clock, Random } from '../../ports/clock.js';
+import {
+  StoreError,
+  type CallOptions,
+  type CompletedPart,
+  type CompleteOptions,
+  type DeleteManyResult,
+  type DeleteOptions,
+  type InitiateOptions,
+  type LifecycleRule,
+  type ListPageOptions,
+  type ObjectBody,
+  type ObjectHead,
+  type ObjectPage,
+  type ObjectRef,
+  type ObjectStore,
+  type PartInfo,
+  type PartPage,
+  type PartPageOptions,
+  type PreparedDelete,
+  type PreparedPut,
+  type PutOptions,
+  type PutResult,
+  type StoreCapabilities,
+  type UploadPage,
+  type UploadPageOptions,
+  type UploadRef,
+} from '../../ports/object-store.js';
+import {
+  checkComplete,
+  checkDelete,
+  checkKey,
+  checkPartNumber,
+  checkPut,
+} from '../requests/check-request.js';
+import { listKeptUploads, type KeptUploads } from '../uploads/list-uploads.js';
+import { noPartUrls } from '../uploads/parts.js';
+import { RootPlaces } from '../uploads/root-places.js';
+import { randomId } from '../uploads/upload-description.js';
+import { Disk } from './disk.js';
+import { fileFailureOf, ifThere } from './file-errors.js';
+import { FileListings } from './file-listings.js';
+import { FILE_CAPABILITIES, type FileStoreOptions } from './file-options.js';
+import { FileTree } from './file-tree.js';
+import { FileUploads } from './file-uploads.js';
+import { Files, type StillWanted } from './files.js';
+
+/** Deletions of one call that are under way together, and share flushes. */
+const deletionsAtOnce = 32;
+
+/** Directories of a POSIX file system. The daemon is the store's server here: it is its clock that signed requests expire by. */
+export class FileObjectStore implements ObjectStore {
+  readonly capabilities: StoreCapabilities;
+  readonly presignPart = noPartUrls;
+  readonly sendPart = noPartUrls;
+  readonly #tree: FileTree;
+  readonly #disk: Disk;
+  readonly #files: Files;
+  readonly #uploads: FileUploads;
+  readonly #listings: FileListings;
+
+  constructor(
+    options: FileStoreOptions,
+    private readonly clock: Pick<Clock, 'nowMs'>,
+    private readonly random: Pick<Random, 'bytes'>,
+  ) {
+    this.capabilities = { ...FILE_CAPABILITIES, ...options.capabilities };
+    this.#tree = new FileTree(options.top, new RootPlaces(options.roots));
+    this.#disk = new Disk(options.fsync);
+    this.#files = new Files(this.#tree, this.#disk);
+    this.#uploads = new FileUploads(this.#tree, this.#files, this.#disk, random);
+    this.#listings = new FileListings(this.#tree);
+  }
+
+  async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
+    checkKey(this.capabilities, object.key);
+    return this.#run(call, () => this.#uploads.initiate(object, options));
+  }
+
+  async uploadPart(
+    upload: UploadRef,
+    number: number,
+    body: Uint8Array,
+    call?: CallOptions,
+  ): Promise<PartInfo> {
+    checkPartNumber(this.capabilities, number);
+    return this.#run(call, () => this.#uploads.uploadPart(upload, number, body));
+  }
+
+  async complete(
+    upload: UploadRef,
+    parts: readonly CompletedPart[],
+    options: CompleteOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    checkComplete(this.capabilities, parts, options);
+    return this.#run(call, (stillWanted) => this.#uploads.complete(upload, parts, options, stillWanted));
+  }
+
+  abort(upload: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
+    return this.#run(call, () => this.#uploads.abort(upload));
+  }
+
+  listUploads(
+    bucket: string,
+    prefix: string,
+    page: UploadPageOptions,
+    call?: CallOptions,
+  ): Promise<UploadPage> {
+    return this.#run(call, () =>
+      listKeptUploads(this.#tree.places, { bucket, prefix }, page, (...at) => this.#kept(...at)),
+    );
+  }
+
+  listParts(upload: UploadRef, page: PartPageOptions, call?: CallOptions): Promise<PartPage> {
+    return this.#run(call, () => this.#uploads.listParts(upload, page));
+  }
+
+  async put(
+    object: ObjectRef,
+    body: Uint8Array,
+    options: PutOptions,
+    call?: CallOptions,
+  ): Promise<PutResult> {
+    return this.sendPut(await this.preparePut(object, options, Infinity), body, call);
+  }
+
+  get(object: ObjectRef, call?: CallOptions): Promise<ObjectBody | undefined> {
+    return this.#run(call, () => this.#files.get(object));
+  }
+
+  head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
+    return this.#run(call, () => this.#files.head(object));
+  }
+
+  async delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {
+    return this.sendDelete(await this.prepareDelete(object, options, Infinity), call);
+  }
+
+  async deleteMany(bucket: string, keys: readonly string[], call?: CallOptions): Promise<DeleteManyResult> {
+    const failed: { key: string; message: string }[] = [];
+    const one = (key: string): Promise<unknown> =>
+      this.delete({ bucket, key }, {}).catch((error: unknown) =>
+        failed.push({ key, message: fileFailureOf(error).message }),
+      );
+    for (let start = 0; start < keys.length; start += deletionsAtOnce)
+      await this.#run(call, () => Promise.all(keys.slice(start, start + deletionsAtOnce).map(one)));
+    return { failed };
+  }
+
+  list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<ObjectPage> {
+    return this.#run(call, () => this.#listings.list(bucket, prefix, page));
+  }
+
+  preparePut(object: ObjectRef, options: PutOptions, seconds: number): Promise<PreparedPut> {
+    return this.#run(undefined, () => {
+      checkPut(this.capabilities, object, options);
+      return { object, options, expiresAtMs: this.clock.nowMs() + seconds * 1_000 };
+    });
+  }
+
+  sendPut(prepared: PreparedPut, body: Uint8Array, call?: CallOptions): Promise<PutResult> {
+    return this.#run(call, (stillWanted) => this.#put(prepared, body, stillWanted), prepared.expiresAtMs);
+  }
+
+  prepareDelete(object: ObjectRef, options: DeleteOptions, seconds: number): Promise<PreparedDelete> {
+    return this.#run(undefined, () => {
+      checkDelete(this.capabilities, options);
+      return { object, options, expiresAtMs: this.clock.nowMs() + seconds * 1_000 };
+    });
+  }
+
+  sendDelete({ object, expiresAtMs }: PreparedDelete, call?: CallOptions): Promise<'deleted' | 'absent'> {
+    return this.#run(call, (stillWanted) => this.#files.delete(object, stillWanted), expiresAtMs);
+  }
+
+  lifecycle(): Promise<readonly LifecycleRule[] | undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #put(
+    { object, options }: PreparedPut,
+    body: Uint8Array,
+    stillWanted: StillWanted,
+  ): Promise<PutResult> {
+    await this.#tree.enter(object);
+    const staging = this.#tree.pathOf(this.#tree.places.of(object).staging.key);
+    // By this name gc removes it, should the daemon die.
+    const source = join(staging, `${probePrefix}put-${randomId(this.random)}`);
+    try {
+      await this.#disk.inDirectory(staging, () =>
+        this.#disk.write(source, 'wx', (file) => file.writeFile(body)),
+      );
+      return await this.#files.publish(source, object, options, stillWanted);
+    } finally {
+      await ifThere(unlink(source));
+    }
+  }
+
+  async #kept(bucket: string, prefix: string, page: ListPageOptions): Promise<KeptUploads> {
+    const { prefixes, next } = await this.#listings.list(bucket, prefix, { ...page, delimiter: '/' });
+    const uploads = [];
+    for (const key of prefixes) uploads.push(await this.#uploads.listed({ bucket, key }));
+    return { uploads: uploads.filter((upload) => upload !== undefined), next };
+  }
+
+  async #run<T>(
+    call: CallOptions | undefined,
+    work: (stillWanted: StillWanted) => T | Promise<T>,
+    expiresAtMs = Infinity,
+  ): Promise<T> {
+    const stillWanted = (): void => {
+      if (call?.signal?.aborted === true)
+        throw new StoreError('cancelled', 'the call was cancelled', { cause: call.signal.reason });
+      if (this.clock.nowMs() > expiresAtMs) throw new StoreError('access-denied', 'the request has expired');
+    };
+    try {
+      stillWanted();
+      return await work(stillWanted);
+    } catch (error) {
+      throw fileFailureOf(error);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+import { constants, createReadStream } from 'node:fs';
+import { mkdir, readdir, readFile, rmdir, unlink, writeFile, type FileHandle } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { Random } from '../../ports/clock.js';
+import {
+  StoreError,
+  type CompletedPart,
+  type CompleteOptions,
+  type InitiateOptions,
+  type ListedUpload,
+  type ObjectRef,
+  type PartInfo,
+  type PartPage,
+  type PartPageOptions,
+  type PutResult,
+  type UploadRef,
+} from '../../ports/object-store.js';
+import { pageOfParts, parseParts, partOf } from '../uploads/parts.js';
+import { isUploadId, noSuchUpload } from '../uploads/root-places.js';
+import {
+  decodeUpload,
+  encodeUpload,
+  randomId,
+  type UploadDescription,
+} from '../uploads/upload-description.js';
+import type { Disk } from './disk.js';
+import { hasCode, ifThere } from './file-errors.js';
+import type { FileTree } from './file-tree.js';
+import { statOf, type Files, type StillWanted } from './files.js';
+
+const descriptionName = 'upload.json';
+const dataName = 'data';
+const copyPrefix = 'whole-';
+const claimPrefix = 'claim-';
+/** The tag of a part that lies in `data`. */
+const inPlace = 'data';
+
+/**
+ * Multipart uploads as directories of the staging root. Parts are written side by side into one file, `data`, which a
+ * Complete only has to name. Each place in it is claimed once, so that no write which was given up can change a published
+ * file: a part that comes again gets a file of its own, and the Complete copies then. An entry named by its ETag says
+ * that a part is whole.
+ */
+export class FileUploads {
+  constructor(
+    private readonly tree: FileTree,
+    private readonly files: Files,
+    private readonly disk: Disk,
+    private readonly random: Pick<Random, 'bytes'>,
+  ) {}
+
+  async initiate(object: ObjectRef, options: InitiateOptions): Promise<string> {
+    const uploadId = randomId(this.random);
+    const directory = this.#directoryOf({ ...object, uploadId });
+    const all = dirname(directory);
+    await this.disk.inDirectory(all, () => this.tree.requireLinkable(all, object));
+    await mkdir(directory);
+    await writeFile(join(directory, dataName), '');
+    await this.disk.write(join(directory, descriptionName), 'wx', (file) =>
+      file.writeFile(encodeUpload(object, options)),
+    );
+    await this.disk.flush(all);
+    return uploadId;
+  }
+
+  uploadPart(upload: UploadRef, number: number, body: Uint8Array): Promise<PartInfo> {
+    return this.#whileOpen(upload, async (directory, { partBytes }) => {
+      const fits = partBytes === undefined ? number === 1 : body.byteLength <= partBytes;
+      const isFirst = fits && (await claim(directory, number));
+      const part = partOf(number, body.byteLength, isFirst ? inPlace : randomId(this.random).slice(0, 12));
+      const { name, start } = placeOf(part, partBytes);
+      await this.disk.write(join(directory, name), isFirst ? constants.O_WRONLY : 'wx', (file) =>
+        writeAt(file, body, start),
+      );
+      if (isFirst) await writeFile(join(directory, part.etag), '');
+      await this.disk.flush(directory);
+      return part;
+    });
+  }
+
+  complete(
+    upload: UploadRef,
+    named: readonly CompletedPart[],
+    options: CompleteOptions,
+    stillWanted: StillWanted,
+  ): Promise<PutResult> {
+    const parts = parseParts(named);
+    return this.#whileOpen(upload, async (directory, { partBytes, metadata }) => {
+      const names = new Set(await readdir(directory));
+      const missing = parts.find(({ etag }) => !names.has(etag));
+      if (missing !== undefined) throw new StoreError('invalid-parts', `there is no part ${missing.etag}`);
+      const source = isAllOfData(parts, partBytes, names)
+        ? join(directory, dataName)
+        : await this.#copy(directory, parts, partBytes);
+      await this.tree.enter(upload);
+      const result = await this.files
+        .publish(source, upload, { ...options, metadata }, stillWanted)
+        .catch(async (error: unknown) => {
+          // A copy has two names where an earlier Complete ended right after its link.
+          for (const name of names) {
+            if (name.startsWith(copyPrefix) && (await statOf(join(directory, name)))?.nlink === 2n)
+              await remove(directory);
+          }
+          throw error;
+        });
+      await remove(directory);
+      return result;
+    });
+  }
+
+  /** Once its directory is gone there is nothing that a Complete could name. */
+  async abort(upload: UploadRef): Promise<'aborted' | 'absent'> {
+    const directory = this.#directoryOf(upload);
+    return (await remove(directory)) ? 'aborted' : 'absent';
+  }
+
+  listParts(upload: UploadRef, page: PartPageOptions): Promise<PartPage> {
+    return this.#whileOpen(upload, async (directory) => pageOfParts(await readdir(directory), page));
+  }
+
+  /** One whose daemon died while it began or ended has no key: it is told as one of its root, so that it can be aborted. */
+  async listed(kept: ObjectRef): Promise<(ListedUpload & ObjectRef) | undefined> {
+    const directory = this.tree.pathOf(kept.key);
+    const uploadId = basename(directory);
+    const stats = (await statOf(join(directory, descriptionName))) ?? (await statOf(directory));
+    if (stats === undefined || !isUploadId(uploadId)) return undefined;
+    const { bucket, key } = (await describe(directory)) ?? this.tree.places.of(kept).location;
+    return { bucket, key, uploadId, initiatedMs: Number(stats.mtimeMs) };
+  }
+
+  /** Whatever fails because the upload has ended meanwhile is `no-such-upload`. */
+  async #whileOpen<T>(
+    upload: UploadRef,
+    use: (directory: string, description: UploadDescription) => Promise<T>,
+  ): Promise<T> {
+    const directory = this.#directoryOf(upload);
+    const description = await describe(directory);
+    // Its id was told once it had one: whoever ended it hasn't come to the end.
+    if (description === undefined) await remove(directory);
+    if (description?.key !== upload.key) throw noSuchUpload();
+    try {
+      return await use(directory, description);
+    } catch (error) {
+      if ((await statOf(join(directory, dataName))) !== undefined) throw error;
+      await remove(directory);
+      throw noSuchUpload();
+    }
+  }
+
+  async #copy(directory: string, parts: readonly PartInfo[], partBytes: number | undefined): Promise<string> {
+    const whole = join(directory, `${copyPrefix}${randomId(this.random)}`);
+    await this.disk.write(whole, 'wx', async (file) => {
+      for (const part of parts.filter(({ sizeBytes }) => sizeBytes > 0)) {
+        const { name, start } = placeOf(part, partBytes);
+        const range = { start, end: start + part.sizeBytes - 1, highWaterMark: 1024 * 1024 };
+        for await (const chunk of createReadStream(join(directory, name), range))
+          await file.writeFile(chunk as Buffer);
+      }
+    });
+    return whole;
+  }
+
+  #directoryOf(upload: UploadRef): string {
+    return this.tree.pathOf(this.tree.places.ofUpload(upload).key);
+  }
+}
+
+async function describe(directory: string): Promise<UploadDescription | undefined> {
+  const path = join(directory, descriptionName);
+  const body = await ifThere(readFile(path));
+  return body === undefined || body.length === 0 ? undefined : decodeUpload(body, path);
+}
+
+/** False where somebody has it already. */
+async function claim(directory: string, partNumber: number): Promise<boolean> {
+  try {
+    await writeFile(join(directory, `${claimPrefix}${partNumber}`), '', { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'EEXIST')) return false;
+    throw error;
+  }
+}
+
+function placeOf({ partNumber, etag }: PartInfo, partBytes = 0): { name: string; start: number } {
+  return etag.endsWith(inPlace)
+    ? { name: dataName, start: (partNumber - 1) * partBytes }
+    : { name: etag, start: 0 };
+}
+
+/** They lie in `data` without gaps, and no other part was begun there. */
+function isAllOfData(
+  parts: readonly PartInfo[],
+  partBytes: number | undefined,
+  names: ReadonlySet<string>,
+): boolean {
+  let end = 0;
+  for (const part of parts) {
+    const { name, start } = placeOf(part, partBytes);
+    if (name !== dataName || start !== end) return false;
+    end += part.sizeBytes;
+  }
+  return [...names].filter((name) => name.startsWith(claimPrefix)).length === parts.length;
+}
+
+async function writeAt(file: FileHandle, body: Uint8Array, start: number): Promise<void> {
+  for (let done = 0; done < body.byteLength;)
+    done += (await file.write(body, done, body.byteLength - done, start + done)).bytesWritten;
+}
+
+/** `data` first, by which others tell why they fail. False where the upload had ended before. */
+async function remove(directory: string): Promise<boolean> {
+  const wasOpen = await ifThere(unlink(join(directory, dataName)).then(() => true));
+  for (let tries = 1; ; tries++) {
+    const names = (await ifThere(readdir(directory))) ?? [];
+    await Promise.all(names.map((name) => ifThere(unlink(join(directory, name)))));
+    try {
+      await ifThere(rmdir(directory));
+      return wasOpen ?? false;
+    } catch (error) {
+      // A part or a copy that was under way.
+      if (!hasCode(error, 'ENOTEMPTY') || tries === 5) throw error;
+    }
+  }
+}

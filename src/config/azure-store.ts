@@ -1,0 +1,36 @@
+import { azureHostOf } from '../core/bucket-name.js';
+import type { AzureStoreConfig, CommonStoreConfig } from './config.js';
+import { refuseOtherKeys } from './other-keys.js';
+import type { SchemaValues } from './schema.js';
+
+const ownKeys = ['endpoint', 'pathStyle', 'caFile', 'proxy', 'storageClass', 'credentials.accountKey'];
+
+/** The account is the one that the URIs of its roots name. */
+export function azureStoreOf(
+  common: CommonStoreConfig,
+  store: SchemaValues['stores'][string],
+  uris: readonly string[],
+  problems: string[],
+): AzureStoreConfig {
+  const path = `stores.${common.name}`;
+  refuseOtherKeys(path, store, ownKeys, problems);
+  const hosts = uris.flatMap((uri) => azureHostOf(uri.split('/')[2] ?? '') ?? []);
+  const names = new Set(hosts.map(({ account, cloud }) => `${account}.blob.${cloud}`));
+  if (names.size > 1)
+    problems.push(
+      `${path} is one account, and its roots name ${[...names].join(', ')}: give each a store of its own.`,
+    );
+  if (uris.length === 0) problems.push(`${path} has no root, whose URI would name its account.`);
+  const [host = ''] = names;
+  const { endpoint = `https://${host}`, pathStyle = false } = store;
+  const { accountKey } = store.credentials;
+  if (accountKey !== undefined && !/^[A-Za-z0-9+/]+={0,2}$/.test(accountKey.reveal()))
+    problems.push(
+      `${path}.credentials.accountKey must be the key alone, in base64: no connection string and no SAS.`,
+    );
+  if (accountKey === undefined && /^http:/i.test(endpoint))
+    problems.push(
+      `${path}.endpoint must be https for tokens of Microsoft Entra ID; or set ${path}.credentials.accountKey.`,
+    );
+  return { ...common, type: 'azure', account: hosts[0]?.account ?? '', endpoint, pathStyle, accountKey };
+}

@@ -1,0 +1,96 @@
+import { beforeEach, expect, it } from 'vitest';
+import { SystemClock } from '../../src/adapters/system/clock.js';
+import { existingKeysWithoutSeeking } from '../../src/app/decision/existing-keys.js';
+import { SortedKeys } from '../../src/app/decision/sorted-keys.js';
+import type { ObjectStore } from '../../src/ports/object-store.js';
+import { bytes, expectKind, ignoreKinds, times } from '../conformance/expectations.js';
+import { adapterAt, container as bucket, stagingKey } from '../support/azure/account.js';
+import { HierarchicalDouble } from '../support/azure/hierarchical-double.js';
+
+let double: HierarchicalDouble;
+let store: ObjectStore;
+beforeEach(async () => {
+  double = await HierarchicalDouble.start();
+  store = adapterAt(double.endpoint, {}, Object.assign(new SystemClock(), { nowMs: () => double.nowMs() }));
+  return () => store.close().then(() => double.stop());
+});
+
+const at = (key: string) => ({ bucket, key });
+const contents = () => Object.fromEntries(double.files().map(([key, { body }]) => [key, body.toString()]));
+
+async function written(text: string) {
+  const upload = { ...at('t/a'), uploadId: await store.initiate(at('t/a'), {}) };
+  const parts = [await store.uploadPart(upload, 1, bytes(text))];
+  return {
+    complete: (options = {}) => store.complete(upload, parts, options),
+    abort: () => store.abort(upload),
+  };
+}
+
+it('keeps the blocks of two attempts apart, and says why those of the second to complete are gone', async () => {
+  const [aborted, winner, loser] = [
+    await written('aborted'),
+    await written('winner'),
+    await written('loser'),
+  ];
+  await aborted.abort();
+  await winner.complete();
+  await expect(loser.complete()).rejects.toThrow('when somebody else writes or deletes a blob of their name');
+  await loser.abort();
+  expect(contents()).toEqual({ 't/a': 'winner' });
+});
+
+const failures = ['HEAD', 'PUT', 'DELETE'].flatMap((method) =>
+  ['before', 'after'].flatMap((when) =>
+    [{}, { ifNoneMatch: '*' }].map((options) => [method, when, options] as const),
+  ),
+);
+
+it.each(failures)(
+  'a Complete whose %s fails %s its effect can be repeated, with %o',
+  async (method, when, options) => {
+    const { complete } = await written('new');
+    const { around } = double;
+    double.around = (asked, effect) => {
+      if (asked.method !== method) return effect();
+      if (when === 'after') effect();
+      throw new Error('broken');
+    };
+    await expectKind(complete(options), 'unavailable');
+    double.around = around;
+    await complete(options).catch(ignoreKinds('no-such-upload'));
+    expect(contents()).toEqual({ 't/a': 'new' });
+  },
+);
+
+it('a Complete that an abort has overtaken is refused after half a minute', async () => {
+  const { complete, abort } = await written('late');
+  double.around = async ({ method }, effect) => {
+    if (method === 'PUT') {
+      await abort();
+      double.nowMs = () => Date.now() + 31_000;
+    }
+    return effect();
+  };
+  await expectKind(complete(), 'timeout');
+  await expectKind(complete(), 'no-such-upload');
+  expect(contents()).toEqual({});
+});
+
+it('takes directories for no objects, and removes those of the staging root only', async () => {
+  const keys = [`${stagingKey}/job/0/tasks/m-1/0`, 't/p=1/a'];
+  for (const key of keys) await store.put(at(key), bytes('x'), {});
+  expect(await store.head(at('t'))).toBeUndefined();
+  expect((await store.list(bucket, '', { maxKeys: 1 })).objects).toMatchObject([{ key: keys[0] }]);
+  for (const key of keys) await store.delete(at(key), {});
+  expect([...double.entries.keys()].sort()).toEqual(['.commitbridge', stagingKey, 't', 't/p=1']);
+});
+
+it('a commit finds what it replaces behind a page of keys that S3 would list later', async () => {
+  for (const key of ['t/p=1.5/a', ...times(1_001, (i) => `t/p=1/${i}`)])
+    await store.put(at(key), bytes(''), {});
+  const keys = new SortedKeys();
+  for (const key of ['t/p=1.5/a', 't/p=1.5/new', 't/p=1/0']) keys.add(key);
+  const existing = await existingKeysWithoutSeeking(store, bucket, keys, 2);
+  expect([...existing.keys()].sort()).toEqual(['t/p=1.5/a', 't/p=1/0']);
+});

@@ -1,0 +1,57 @@
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { Daemon } from '../../scripts/lib/daemon.js';
+import { account, accountKey, adapterAt, container, stagingKey } from '../support/azure/account.js';
+import { startAzurite, type Azurite } from '../support/azure/azurite.js';
+import { installAzureConnector } from '../support/spark/index.js';
+import {
+  expectOverwriteDespiteKill,
+  startSpark,
+  stopSpark,
+  warningsOfCheck,
+} from '../support/spark/table-on-a-store.js';
+
+/** In a cloud that doesn't exist. The connector speaks to the Blob service where the host says so. */
+const host = `${account}.blob.cloud.invalid`;
+
+let azurite: Azurite;
+let daemon: Daemon;
+beforeAll(async () => {
+  azurite = await startAzurite();
+  daemon = await Daemon.serve({
+    stores: {
+      main: { type: 'azure', endpoint: azurite.endpoint, pathStyle: true, credentials: { accountKey } },
+    },
+    roots: [{ uri: `wasbs://${container}@${host}/`, store: 'main' }],
+  });
+});
+afterAll(async () => {
+  await daemon.stop();
+  await azurite.stop();
+});
+
+it('check finds all that it can ask about', async () => {
+  expect((await warningsOfCheck(daemon)).filter((line) => !line.includes('lifecycle rules'))).toEqual([]);
+});
+
+it('stock Spark writes a table, overwrites it while an executor dies, and reads it by ABFS', async () => {
+  const hadoop = {
+    'commitbridge.schemes': 'abfs',
+    'fs.azure.account.key': accountKey,
+    'fs.azure.account.hns.enabled': 'false',
+    'fs.azure.networking.library': 'JDK_HTTP_URL_CONNECTION',
+    'fs.azure.always.use.https': 'false',
+    'fs.azure.io.retry.max.retries': '2',
+  };
+  // The emulator takes the account from the host, as the service does.
+  const proxy = ['-Dhttp.proxyHost=127.0.0.1', `-Dhttp.proxyPort=${new URL(azurite.endpoint).port}`];
+  const spark = await startSpark(daemon, await installAzureConnector(), hadoop, proxy);
+  onTestFinished(() => stopSpark(spark));
+  await expectOverwriteDespiteKill(spark, `abfs://${container}@${host}/table`);
+
+  const store = adapterAt(azurite.endpoint);
+  onTestFinished(() => store.close());
+  const staged = async () =>
+    (await store.list(container, stagingKey, {})).objects.map(({ key }) => key).join();
+  await expect.poll(staged, { interval: 200 }).not.toMatch(/\/(tasks|opened|claims|\.uploads)\//);
+  expect((await staged()).match(/outcome\.json/g)).toHaveLength(2);
+});

@@ -1,0 +1,96 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Daemon } from '../../scripts/lib/daemon.js';
+import { bindings, stock, uploads } from '../e2e/spark-matrix/bindings.js';
+import type { SparkRun } from '../support/spark/index.js';
+import {
+  expectOverwriteDespiteKill,
+  startSpark,
+  stopSpark,
+  succeed,
+  warningsOfCheck,
+} from '../support/spark/table-on-a-store.js';
+import { newDirectory, removeDirectory, stagingKey } from './adapter-at.js';
+
+const top = newDirectory();
+let daemon: Daemon;
+let spark: SparkRun;
+beforeAll(async () => {
+  daemon = await Daemon.serve({
+    stores: { main: { type: 'file' } },
+    roots: [{ uri: `file://${top}`, store: 'main' }],
+  });
+  spark = await startSpark(daemon, [], { 'commitbridge.schemes': 'file' });
+});
+afterAll(async () => {
+  await stopSpark(spark);
+  await daemon.stop();
+  removeDirectory(top);
+});
+
+const hadoops = (version: string) => ({
+  ...stock,
+  'mapreduce.fileoutputcommitter.algorithm.version': version,
+});
+const isOurs = (path: string) => readFileSync(join(path, '_SUCCESS'), 'utf8').includes('commitbridge');
+
+it('check warns of the two conditions that a disk lacks', async () => {
+  expect((await warningsOfCheck(daemon)).filter((line) => !line.includes('lifecycle rules'))).toEqual([
+    expect.stringContaining('conditional overwrite'),
+    expect.stringContaining('conditional delete'),
+  ]);
+});
+
+it('stock Spark writes a table, overwrites it while an executor dies, and reads it', async () => {
+  await expectOverwriteDespiteKill(spark, `file://${top}/table`);
+  expect(isOurs(`${top}/table`)).toBe(true);
+  const staged = () => readdirSync(join(top, stagingKey), { recursive: true }).join();
+  await expect.poll(staged).not.toMatch(/(tasks|opened|claims|\.uploads)\//);
+});
+
+it('replaces what FileOutputCommitter wrote, checksums and partitions, by a file of several parts', async () => {
+  const table = { path: `${top}/a b%41`, format: 'parquet', value_bytes: 65_536 } as const;
+  const write = { do: 'write', ...table, tasks: 1, partition_by: 'p' } as const;
+  await succeed(spark, { ...write, rows: 3, conf: hadoops('1') });
+  await succeed(spark, { ...write, rows: 300, partitions: 1, mode: 'overwrite' });
+  expect(await succeed(spark, { do: 'read', ...table })).toMatchObject({ rows: 300, wrong_values: 0 });
+  expect(readdirSync(table.path).sort()).toEqual(['_SUCCESS', 'p=0']);
+  expect(readdirSync(`${table.path}/p=0`)).toHaveLength(1);
+});
+
+it('writes an RDD by the old API', async () => {
+  const hadoop = { 'mapred.output.committer.class': 'io.commitbridge.mapred.BridgeOutputCommitter' };
+  await succeed(spark, {
+    do: 'rdd',
+    call: 'saveAsHadoopFile',
+    path: `${top}/rdd`,
+    lines: 4,
+    tasks: 2,
+    hadoop,
+  });
+  expect(readdirSync(`${top}/rdd`).sort()).toEqual(['_SUCCESS', 'part-00000', 'part-00001']);
+  expect(isOurs(`${top}/rdd`)).toBe(true);
+});
+
+describe('side by side', () => {
+  it.each([
+    ['BridgeCommitProtocol', 'nothing', 'keeps', bindings.protocol],
+    ['BridgeOutputCommitter', 'nothing', 'loses', uploads.committers],
+    ['FileOutputCommitter v1', 'nothing', 'loses', hadoops('1')],
+    ['FileOutputCommitter v2', 'files', 'loses', hadoops('2')],
+  ])('%s: a failed overwrite leaves %s of its own, and %s the old files', async (name, own, old, conf) => {
+    const path = join(top, name);
+    const files = () =>
+      (existsSync(path) ? readdirSync(path) : []).filter((each) => each.startsWith('part-'));
+    // The third task begins when one of the others has committed.
+    const write = { do: 'write', path, format: 'parquet', rows: 30, tasks: 3, conf } as const;
+    await succeed(spark, write);
+    expect(isOurs(path)).toBe(name.startsWith('Bridge'));
+    const before = files();
+    const failed = await spark.step({ ...write, mode: 'overwrite', fault: { task: 2, attempts: 4 } });
+    expect(failed.ok).toBe(false);
+    expect(files().filter((each) => before.includes(each))).toHaveLength(old === 'keeps' ? 3 : 0);
+    expect(files().some((each) => !before.includes(each))).toBe(own === 'files');
+  });
+});

@@ -1,0 +1,217 @@
+import { once } from 'node:events';
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { parentKey } from '../../../src/core/uri.js';
+import { container } from './account.js';
+
+interface Blob {
+  readonly body: Buffer;
+  readonly etag: string;
+  readonly lastModifiedMs: number;
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+export interface Asked {
+  readonly method: string;
+  readonly name: string;
+  readonly query: URLSearchParams;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly headers?: Record<string, string | number>;
+  readonly body?: string | Buffer;
+}
+
+const refused = (status: number, code: string): Answer => ({ status, headers: { 'x-ms-error-code': code } });
+const isDirectory = (blob: Blob | undefined) => blob?.metadata['hdi_isfolder'] === 'true';
+const element = (name: string, ...content: (string | number)[]) => `<${name}>${content.join('')}</${name}>`;
+const escaped = (text: string) =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+
+/**
+ * A double of the Blob service of an account with a hierarchical namespace, which the emulator lacks, from the documentation:
+ * directories are entries that outlast their files, and the slash sorts first. Its clock can be set. Of signatures it checks
+ * only their end: the emulator checks the rest.
+ */
+export class HierarchicalDouble {
+  readonly entries = new Map<string, Blob>();
+  nowMs = () => Date.now();
+  /** Around each effect. Where it throws, the connection breaks. */
+  around = (_asked: Asked, effect: () => Answer): Answer | Promise<Answer> => effect();
+  private readonly uncommitted = new Map<string, Map<string, Buffer>>();
+  private writes = 0;
+  private readonly server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on(
+      'end',
+      () => void this.serve(request, Buffer.concat(chunks), response).catch(() => response.destroy()),
+    );
+  });
+
+  static async start(): Promise<HierarchicalDouble> {
+    const double = new HierarchicalDouble();
+    await once(double.server.listen(0, '127.0.0.1'), 'listening');
+    return double;
+  }
+
+  get endpoint(): string {
+    return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+  }
+
+  files(): [string, Blob][] {
+    return [...this.entries].filter(([, blob]) => !isDirectory(blob));
+  }
+
+  async stop(): Promise<void> {
+    this.server.closeAllConnections();
+    await once(this.server.close(), 'close');
+  }
+
+  private async serve(
+    { url = '', method = '', headers }: IncomingMessage,
+    body: Buffer,
+    response: ServerResponse,
+  ) {
+    const [path = '', search] = url.split('?');
+    const [, , bucket, ...names] = decodeURIComponent(path).split('/');
+    const asked = { method, name: names.join('/'), query: new URLSearchParams(search), headers, body };
+    const answer =
+      bucket === container
+        ? await this.around(asked, () => this.answer(asked))
+        : refused(404, 'ContainerNotFound');
+    response
+      .writeHead(answer.status, { date: new Date(this.nowMs()).toUTCString(), ...answer.headers })
+      .end(answer.body);
+  }
+
+  private answer(asked: Asked): Answer {
+    const { method, name, query, body } = asked;
+    if (Date.parse(query.get('se') ?? '') < this.nowMs()) return refused(403, 'AuthenticationFailed');
+    const blocks = this.uncommitted.get(name) ?? new Map<string, Buffer>();
+    switch (`${method} ${query.get('comp') ?? 'blob'}`) {
+      case 'GET list':
+        return this.list(query);
+      case 'PUT block':
+        if (body.length === 0) return refused(400, 'InvalidHeaderValue');
+        this.uncommitted.set(name, blocks.set(query.get('blockid')!, body));
+        return this.makeDirectories(name) ?? { status: 201 };
+      case 'GET blocklist': {
+        const listed = [...blocks.keys()].map((id) => element('Block', element('Name', id)));
+        return { status: 200, body: element('BlockList', element('UncommittedBlocks', ...listed)) };
+      }
+      case 'PUT blocklist': {
+        const named = [...body.toString().matchAll(/<Uncommitted>(.*?)</g)].map(([, id]) => blocks.get(id!));
+        const areThere = named.every((block) => block !== undefined);
+        return (
+          this.unmet(asked) ??
+          (areThere ? this.put(asked, Buffer.concat(named)) : refused(400, 'InvalidBlockList'))
+        );
+      }
+      case 'PUT blob':
+        return this.unmet(asked) ?? this.put(asked, body);
+      case 'DELETE blob':
+        return this.delete(asked);
+      default:
+        return this.read(name);
+    }
+  }
+
+  private unmet({ name, headers }: Asked): Answer | undefined {
+    const etag = this.entries.get(name)?.etag;
+    if (headers['if-none-match'] === '*' && etag !== undefined) return refused(409, 'BlobAlreadyExists');
+    return (headers['if-match'] ?? etag) === etag ? undefined : refused(412, 'ConditionNotMet');
+  }
+
+  private put({ name, headers }: Asked, body: Buffer): Answer {
+    const conflict = isDirectory(this.entries.get(name))
+      ? refused(409, 'PathConflict')
+      : this.makeDirectories(name);
+    if (conflict !== undefined) return conflict;
+    const metadata = Object.entries(headers)
+      .filter(([key]) => key.startsWith('x-ms-meta-'))
+      .map(([key, value]) => [key.slice('x-ms-meta-'.length), String(value)] as const);
+    this.uncommitted.delete(name);
+    return { status: 201, headers: { etag: this.write(name, body, Object.fromEntries(metadata)) } };
+  }
+
+  private write(name: string, body: Buffer, metadata: Blob['metadata']): string {
+    const etag = `"0x${++this.writes}"`;
+    this.entries.set(name, { body, metadata, etag, lastModifiedMs: this.nowMs() });
+    return etag;
+  }
+
+  private makeDirectories(name: string): Answer | undefined {
+    for (let parent = parentKey(name); parent !== ''; parent = parentKey(parent)) {
+      if (!this.entries.has(parent)) this.write(parent, Buffer.alloc(0), { hdi_isfolder: 'true' });
+      if (!isDirectory(this.entries.get(parent))) return refused(409, 'PathConflict');
+    }
+    return undefined;
+  }
+
+  private read(name: string): Answer {
+    const blob = this.entries.get(name);
+    if (blob === undefined) return refused(404, 'BlobNotFound');
+    const { body, etag, lastModifiedMs } = blob;
+    const metadata = Object.entries(blob.metadata).map(
+      ([key, value]) => [`x-ms-meta-${key}`, value] as const,
+    );
+    const headers = {
+      etag,
+      'content-length': body.length,
+      'last-modified': new Date(lastModifiedMs).toUTCString(),
+    };
+    return { status: 200, body, headers: { ...headers, ...Object.fromEntries(metadata) } };
+  }
+
+  private delete(asked: Asked): Answer {
+    const { name } = asked;
+    if (!this.entries.has(name)) return refused(404, 'BlobNotFound');
+    if ([...this.entries.keys()].some((key) => key.startsWith(`${name}/`)))
+      return refused(409, 'DirectoryIsNotEmpty');
+    const unmet = this.unmet(asked);
+    if (unmet !== undefined) return unmet;
+    this.entries.delete(name);
+    this.uncommitted.delete(name);
+    return { status: 202 };
+  }
+
+  private list(query: URLSearchParams): Answer {
+    const prefix = query.get('prefix') ?? '';
+    const isShallow = query.has('delimiter');
+    const rank = (name: string) => Buffer.from(name.replaceAll('/', '\0')).toString('hex');
+    const names = [...this.entries.keys()]
+      .filter((name) => name.startsWith(prefix) && !(isShallow && name.includes('/', prefix.length)))
+      .filter((name) => rank(name) >= (query.get('marker') ?? ''))
+      .sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
+    const count = Number(query.get('maxresults'));
+    const listed = names.slice(0, count).map((name) => {
+      const blob = this.entries.get(name)!;
+      if (isShallow && isDirectory(blob)) return element('BlobPrefix', element('Name', escaped(`${name}/`)));
+      const properties = [
+        element('Last-Modified', new Date(blob.lastModifiedMs).toUTCString()),
+        element('Etag', blob.etag.slice(1, -1)),
+        element('ResourceType', isDirectory(blob) ? 'directory' : 'file'),
+        element('Content-Length', blob.body.length),
+      ];
+      const metadata = Object.entries(blob.metadata).map(([key, value]) => element(key, escaped(value)));
+      return element(
+        'Blob',
+        element('Name', escaped(name)),
+        element('Properties', ...properties),
+        element('Metadata', ...metadata),
+      );
+    });
+    return {
+      status: 200,
+      body: element(
+        'EnumerationResults',
+        element('Blobs', ...listed),
+        element('NextMarker', rank(names[count] ?? '')),
+      ),
+    };
+  }
+}

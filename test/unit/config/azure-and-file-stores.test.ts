@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { loadConfig } from '../../../src/config/load.js';
+import { formatUri, parseUri, unfitKey } from '../../../src/core/uri.js';
+
+function configBy(keys: Record<string, string>, ...uris: string[]) {
+  const own = Object.entries(keys).map(([name, text]) => [`COMMITBRIDGE_STORES_MAIN_${name}`, text] as const);
+  const roots = JSON.stringify(uris.map((uri) => ({ uri, store: 'main' })));
+  return loadConfig({ env: { ...Object.fromEntries(own), COMMITBRIDGE_ROOTS: roots } }).config;
+}
+
+describe('azure', () => {
+  const lake = 'abfss://lake@acme.dfs.core.windows.net';
+  const storeBy = (keys = {}, uris = [lake]) =>
+    configBy({ TYPE: 'azure', ...keys }, ...uris).stores.get('main');
+
+  it('has the account and the cloud of its roots', () => {
+    expect(storeBy({}, ['wasbs://lake@acme.blob.core.chinacloudapi.cn/t'])).toMatchObject({
+      account: 'acme',
+      endpoint: 'https://acme.blob.core.chinacloudapi.cn',
+    });
+  });
+
+  it.each(['abfs://lake@acme.dfs', 'wasbs://lake@acme.blob', 'WASB://lake@ACME.blob'])(
+    'takes %s for the same',
+    (start) => {
+      expect(formatUri(parseUri(`${start}.core.windows.net/T/`, 'uri'))).toBe(`${lake}/T`);
+    },
+  );
+
+  it('refuses what can’t work, by its key', () => {
+    expect(() => storeBy({}, [lake, lake.replace('acme', 'other')])).toThrow('give each a store of its own');
+    expect(() => storeBy({}, ['abfss://lake/t'])).toThrow('is no container of an account');
+    expect(() => storeBy({ REGION: 'westeurope' })).toThrow(
+      'stores.main.region is not for stores of type azure',
+    );
+    expect(() => storeBy({ CREDENTIALS_ACCOUNT_KEY: 'AccountName=a;AccountKey=b' })).toThrow(
+      'no connection string',
+    );
+    expect(() => storeBy({ ENDPOINT: 'http://127.0.0.1:1' })).toThrow('must be https');
+  });
+
+  it('takes no name that the service would change', () => {
+    const isFit = (key: string) => unfitKey(parseUri(`${lake}/${key}`, 'uri')) === undefined;
+    expect(['c=Inc./a', 'a.', 'a\\b', '.a/b.c'].map(isFit)).toEqual([false, false, false, true]);
+  });
+});
+
+describe('file', () => {
+  it.each(['file:/data/lake', 'file:///data/lake/', 'FILE://localhost/data/lake'])(
+    'stages within %s',
+    (uri) => {
+      const [root] = configBy({ TYPE: 'file' }, uri).roots;
+      expect(formatUri(root!.staging)).toBe('file:///data/lake/.commitbridge/jobs');
+    },
+  );
+
+  it('refuses what can’t work, by its key', () => {
+    expect(() => configBy({ TYPE: 'file' }, 'file://data/lake')).toThrow('three slashes');
+    expect(() => configBy({ TYPE: 'file' }, 'file:///data/../etc')).toThrow('path segment');
+    expect(() => configBy({ TYPE: 'file', STORAGE_CLASS: 'x' }, 'file:///a')).toThrow(
+      'storageClass is not for',
+    );
+    expect(() => configBy({ TYPE: 's3', FSYNC: 'false' }, 's3://a')).toThrow(
+      'fsync is for stores of type file',
+    );
+  });
+
+  it('takes names of 255 bytes at most', () => {
+    expect(unfitKey(parseUri(`file:///${'x'.repeat(255)}/a`, 'uri'))).toBeUndefined();
+    expect(unfitKey(parseUri(`file:///${'é'.repeat(128)}/a`, 'uri'))).toContain('255 bytes');
+  });
+});
