@@ -1,4 +1,4 @@
-// Package commitbridge writes files to S3 or Aliyun OSS that appear together when their job commits, or not at all.
+// Package commitbridge writes files to an object store that appear together when their job commits, or not at all.
 //
 //	job, err := commitbridge.Begin(ctx, "s3://lake/events", nil)
 //	if err != nil {

@@ -64,6 +64,8 @@ const maxFileNameBytes = 255;
 export function unfitKey({ scheme, key }: StoreUri): string | undefined {
   if (scheme === 'abfss' && /\\|\.(?:\/|$)/.test(key))
     return 'Azure changes names that have a backslash or end with a dot';
+  if (scheme === 'file' && /(?:^|\/)\.[^/]+\.crc$/.test(key))
+    return 'on a disk .NAME.crc is taken for the checksums of an old file, and removed';
   if (scheme === 'file' && key.split('/').some((name) => utf8Length(name) > maxFileNameBytes))
     return `a name on a disk has at most ${maxFileNameBytes} bytes`;
   return undefined;

@@ -85,6 +85,9 @@ export interface ObjectStore {
   /** Metadata of an object; `undefined` where there is none. */
   head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined>;
 
+  /** Why this file couldn't be published now, as a sentence; only with {@link StoreCapabilities.obstacles}. Changes nothing. */
+  obstacleTo?(file: FileToCome, call?: CallOptions): Promise<string | undefined>;
+
   /**
    * Removes an object. `absent` where there is none (a store may not be able to tell and says `deleted`).
    * With `ifMatch` and another ETag: `precondition-failed`, and nothing is changed.
@@ -143,6 +146,11 @@ export interface ObjectRef {
 
 export interface UploadRef extends ObjectRef {
   readonly uploadId: string;
+}
+
+export interface FileToCome extends ObjectRef {
+  /** What it is going to be made of, where it replaces an object and isn't put whole. */
+  readonly upload?: { readonly uploadId: string; readonly etags: readonly string[] } | undefined;
 }
 
 export interface CallOptions {

@@ -23,6 +23,8 @@ export interface StoreCapabilities {
   readonly lateCompletes: boolean;
   /** Objects carry no metadata: the adapter keeps it in the staging root, until gc removes it. */
   readonly metadataInStaging: boolean;
+  /** Of which files `obstacleTo` may have something to say. */
+  readonly obstacles: 'none' | 'replacing' | 'all';
   /** A repeated Complete of a completed upload succeeds. */
   readonly idempotentComplete: boolean;
   /** All parts but the last must have one size. */
@@ -45,6 +47,7 @@ export const LIKE_S3 = {
   seekableListing: true,
   lateCompletes: false,
   metadataInStaging: false,
+  obstacles: 'none',
 } as const satisfies Partial<StoreCapabilities>;
 
 /** Whether `presignPart` works. */

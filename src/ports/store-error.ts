@@ -26,6 +26,8 @@ export class StoreError extends Error {
     readonly details: {
       readonly status?: number;
       readonly code?: string;
+      /** The message says what to do: nobody needs to add a guess. */
+      readonly hasAdvice?: boolean;
       readonly retryAfterMs?: number;
       /**
        * An earlier attempt at this call may have had its effect: `precondition-failed`, `no-such-upload` and the like may

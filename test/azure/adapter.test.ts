@@ -23,6 +23,8 @@ async function written(text: string) {
   const parts = [await store.uploadPart(upload, 1, bytes(text))];
   return {
     complete: (options = {}) => store.complete(upload, parts, options),
+    obstacle: () =>
+      store.obstacleTo?.({ ...upload, upload: { ...upload, etags: parts.map(({ etag }) => etag) } }),
     abort: () => store.abort(upload),
   };
 }
@@ -34,7 +36,9 @@ it('keeps the blocks of two attempts apart, and says why those of the second to 
     await written('loser'),
   ];
   await aborted.abort();
+  expect(await loser.obstacle()).toBeUndefined();
   await winner.complete();
+  expect(await loser.obstacle()).toContain('run the job again');
   await expect(loser.complete()).rejects.toThrow('when somebody else writes or deletes a blob of their name');
   await loser.abort();
   expect(contents()).toEqual({ 't/a': 'winner' });

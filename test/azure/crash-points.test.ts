@@ -57,7 +57,13 @@ crashPoints(
   sites,
   'jobs, aborts and restarts',
   [...oneJobScenarios, ...inlineScenarios, ...raceScenarios, ...restartScenarios],
-  ['overwrite', 'replace destination', 'inline', 'abortJob right after the decision'],
+  [
+    'overwrite',
+    'replace destination',
+    'inline',
+    'abortJob right after the decision',
+    'a foreign writer during publication',
+  ],
 );
 
 it.each([

@@ -74,6 +74,7 @@ it('follows no symbolic link within a root', async () => {
   await expectKind(store.delete(at('t/link/a'), {}), 'invalid');
   await expectKind(store.list(bucket, 't/link/', {}), 'invalid');
   expect((await store.list(bucket, 't/', {})).objects.map(({ key }) => key)).toEqual(['t/b', 't/link']);
+  expect(await store.head(at('t/link/a'))).toBeUndefined();
   await store.delete(at('t/link'), {});
   expect(readdirSync(join(top, 'elsewhere'))).toEqual(['a']);
 });
@@ -85,6 +86,11 @@ it('writes nothing where the root is missing, and says at once that a file is in
   expect(readdirSync(top)).toEqual([]);
   write('t');
   await expect(store.initiate(at('t/p=1/a'), {})).rejects.toThrow('t is no directory');
+});
+
+it('passes over no name that isn’t UTF-8', async () => {
+  mkdirSync(Buffer.concat([Buffer.from(`${top}/caf`), Buffer.from([0xe9])]));
+  await expect(store.list(bucket, '', {})).rejects.toThrow('is not UTF-8 (rename or remove it)');
 });
 
 it('goes on with a listing that it doesn’t remember', async () => {

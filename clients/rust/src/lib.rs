@@ -1,4 +1,4 @@
-//! Files on S3 or Aliyun OSS that appear together when their job commits, or not at all.
+//! Files on an object store that appear together when their job commits, or not at all.
 //!
 //! ```no_run
 //! use commitbridge::{Error, FileOptions, Job, JobOptions};

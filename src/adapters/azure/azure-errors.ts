@@ -20,11 +20,14 @@ const KIND_OF_CODE: ReadonlyMap<string | undefined, StoreErrorKind> = new Map([
   ['Md5Mismatch', 'unavailable'],
 ]);
 
+export const whyBlocksGo =
+  'Azure drops blocks after a week, and when somebody else writes or deletes a blob of their name';
+
 const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
-  [
-    'InvalidBlockList',
-    'Azure drops blocks after a week, and when somebody else writes or deletes a blob of their name',
-  ],
+  ['InvalidBlockList', whyBlocksGo],
+  ['InvalidBlobType', 'a file of the job has the name of an append or page blob: delete that'],
+  ['SnapshotsPresent', 'delete the snapshots of the blob'],
+  ['LeaseIdMissing', 'somebody has a lease on the blob: wait for its end, or break it'],
   ['InvalidBlobOrBlock', 'another program has left uncommitted blocks of that name: delete the blob'],
   [
     'AuthorizationPermissionMismatch',
@@ -54,5 +57,9 @@ export function azureFailureOf(answer: HttpAnswer): StoreError {
     ...(requestId === undefined ? [] : [`request_id=${requestId}`]),
   ];
   const kind = KIND_OF_CODE.get(code) ?? kindOfStatus(status);
-  return new StoreError(kind, words.join(' '), { status, ...(code !== undefined && { code }) });
+  return new StoreError(kind, words.join(' '), {
+    status,
+    hasAdvice: advice !== undefined,
+    ...(code !== undefined && { code }),
+  });
 }

@@ -7,6 +7,7 @@ import {
   type CompletedPart,
   type CompleteOptions,
   type DeleteOptions,
+  type FileToCome,
   type InitiateOptions,
   type LifecycleRule,
   type ListPageOptions,
@@ -27,12 +28,14 @@ import {
   type UploadPageOptions,
   type UploadRef,
 } from '../../ports/object-store.js';
+import { headerOf } from '../http/lean-transport.js';
 import { checkComplete, checkKey, checkPartNumber, checkPut } from '../requests/check-request.js';
 import { requireCapability } from '../requests/require-capability.js';
 import type { RestRequest } from '../rest/rest-connection.js';
 import { listKeptUploads } from '../uploads/list-uploads.js';
 import { noPartUrls } from '../uploads/parts.js';
 import { holds, RootPlaces } from '../uploads/root-places.js';
+import { whyBlocksGo } from './azure-errors.js';
 import { AZURE_CAPABILITIES, type AzureStoreOptions } from './azure-options.js';
 import { Blobs, md5Of, putResult } from './blobs.js';
 import { BlockUploads, uploadIdName } from './block-uploads.js';
@@ -116,6 +119,20 @@ export class AzureObjectStore implements ObjectStore {
   async head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
     const found = await this.#blobs.read('HEAD', object, call);
     return found && headOf(found);
+  }
+
+  async obstacleTo({ bucket, key, upload }: FileToCome, call?: CallOptions): Promise<string | undefined> {
+    const old = await this.#blobs.sendIfThere({ method: 'HEAD', bucket, key }, call);
+    const type = old && headerOf(old, 'x-ms-blob-type');
+    if (type !== undefined && type !== 'BlockBlob') return `what is there has the type ${type}: delete it`;
+    if (old && headerOf(old, 'x-ms-lease-status') === 'locked')
+      return 'somebody has a lease on the blob there';
+    if (
+      upload === undefined ||
+      (await this.#uploads.hasParts({ bucket, key, ...upload }, upload.etags, call))
+    )
+      return undefined;
+    return `${whyBlocksGo}: run the job again`;
   }
 
   delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {

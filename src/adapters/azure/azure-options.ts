@@ -29,7 +29,7 @@ export const AZURE_CAPABILITIES: StoreCapabilities = {
   ...{ presign: true, partUrls: false },
   // A hierarchical namespace sorts the slash before all else.
   ...{ seekableListing: false, listUploadsByPrefix: true },
-  ...{ lateCompletes: true, metadataInStaging: false },
+  ...{ lateCompletes: true, metadataInStaging: false, obstacles: 'replacing' as const },
   ...{ equalParts: false, partsNeedMd5: false, emptyParts: true, minPartBytes: 1, maxPartBytes, maxParts },
   ...{ maxObjectBytes: maxPartBytes * maxParts, maxKeyBytes: 1_024 },
 };

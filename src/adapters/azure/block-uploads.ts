@@ -18,7 +18,7 @@ import type { HttpAnswer } from '../http/lean-transport.js';
 import { children, optionalText, textOf, xmlOf } from '../rest/rest-answers.js';
 import type { Headers } from '../rest/rest-connection.js';
 import type { KeptUploads } from '../uploads/list-uploads.js';
-import { pageOfParts, parseParts, partOf } from '../uploads/parts.js';
+import { pageOfParts, parsePart, parseParts, partOf } from '../uploads/parts.js';
 import { noSuchUpload, type RootPlaces } from '../uploads/root-places.js';
 import {
   decodeUpload,
@@ -122,14 +122,23 @@ export class BlockUploads {
 
   async listParts(upload: UploadRef, page: PartPageOptions, call?: CallOptions): Promise<PartPage> {
     await this.#requireOpen(upload, call);
+    return pageOfParts(await this.#uncommitted(upload, call), page);
+  }
+
+  async hasParts(upload: UploadRef, etags: readonly string[], call?: CallOptions): Promise<boolean> {
+    const there = new Set(await this.#uncommitted(upload, call));
+    return etags.map(parsePart).every((part) => part && (part.sizeBytes === 0 || there.has(part.etag)));
+  }
+
+  /** The ETags of the upload's blocks. */
+  async #uncommitted(upload: UploadRef, call: CallOptions | undefined): Promise<string[]> {
     const query = { comp: 'blocklist', blocklisttype: 'uncommitted' };
     const answer = await this.blobs.sendIfThere({ method: 'GET', ...upload, query }, call);
     const [blocks = {}] = answer === undefined ? [] : children(xmlOf(answer), 'UncommittedBlocks');
-    const etags = children(blocks, 'Block')
+    return children(blocks, 'Block')
       .map((block) => Buffer.from(textOf(block, 'Name'), 'base64').toString())
       .filter((id) => id.startsWith(upload.uploadId))
       .map((id) => id.slice(upload.uploadId.length).trimEnd());
-    return pageOfParts(etags, page);
   }
 
   async kept(

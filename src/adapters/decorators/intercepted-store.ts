@@ -5,6 +5,7 @@ import type {
   CompleteOptions,
   DeleteManyResult,
   DeleteOptions,
+  FileToCome,
   InitiateOptions,
   ListPageOptions,
   ObjectBody,
@@ -113,6 +114,10 @@ export abstract class InterceptedStore implements ObjectStore {
 
   head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
     return this.through('head', object, call, (at) => this.inner.head(object, at));
+  }
+
+  obstacleTo(file: FileToCome, call?: CallOptions): Promise<string | undefined> {
+    return this.through('head', file, call, async (at) => this.inner.obstacleTo?.(file, at));
   }
 
   delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {

@@ -16,12 +16,16 @@ const KNOWN: ReadonlyMap<string, readonly [StoreErrorKind, string]> = new Map([
   ['ELOOP', ['invalid', 'a symbolic link is in the way']],
   ['ENOTDIR', ['invalid', inTheWay]],
   ['EISDIR', ['invalid', inTheWay]],
+  ['EILSEQ', ['invalid', 'rename or remove it']],
   ['ENAMETOOLONG', ['key-too-long', 'shorten the name']],
 ]);
 
 export function refusal(code: string, what: string): StoreError {
   const [kind, advice] = KNOWN.get(code) ?? ['unavailable'];
-  return new StoreError(kind, advice === undefined ? what : `${what} (${advice})`, { code });
+  return new StoreError(kind, advice === undefined ? what : `${what} (${advice})`, {
+    code,
+    hasAdvice: advice !== undefined,
+  });
 }
 
 export function fileFailureOf(error: unknown): StoreError {

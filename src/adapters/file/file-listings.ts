@@ -5,7 +5,7 @@ import { compareUtf8 } from '../../core/utf8.js';
 import type { ListedObject, ListPageOptions, ObjectPage } from '../../ports/object-store.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
 import { factsOf } from './disk.js';
-import { hasCode, ifThere } from './file-errors.js';
+import { hasCode, ifThere, refusal } from './file-errors.js';
 import type { FileTree } from './file-tree.js';
 import { statOf } from './files.js';
 
@@ -70,6 +70,9 @@ export class FileListings {
       (key) => key.startsWith(prefix) && !this.#passedOver.has(key),
     );
     for (const key of keys.sort(compareUtf8)) {
+      // An overwrite must not keep it in silence.
+      if (key.includes('\ufffd') && (await statOf(this.tree.pathOf(key))) === undefined)
+        throw refusal('EILSEQ', `the name of ${this.tree.pathOf(key)} is not UTF-8`);
       const isAfter = compareUtf8(key, after) > 0;
       if (isShallow || !key.endsWith('/')) {
         if (isAfter) yield key;

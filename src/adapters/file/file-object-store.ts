@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { probePrefix } from '../../core/staging-layout.js';
 import type { Clock, Random } from '../../ports/clock.js';
 import {
+  isStoreError,
   StoreError,
   type CallOptions,
   type CompletedPart,
@@ -136,6 +137,19 @@ export class FileObjectStore implements ObjectStore {
     return this.#run(call, () => this.#files.head(object));
   }
 
+  async obstacleTo(file: ObjectRef, call?: CallOptions): Promise<string | undefined> {
+    try {
+      await this.#run(call, () => {
+        const staging = this.#stagingOf(file);
+        return this.#disk.inDirectory(staging, () => this.#tree.requireLinkable(staging, file));
+      });
+      return undefined;
+    } catch (error) {
+      if (isStoreError(error, 'invalid', 'access-denied')) return error.message;
+      throw error;
+    }
+  }
+
   async delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {
     return this.sendDelete(await this.prepareDelete(object, options, Infinity), call);
   }
@@ -191,7 +205,7 @@ export class FileObjectStore implements ObjectStore {
     stillWanted: StillWanted,
   ): Promise<PutResult> {
     await this.#tree.enter(object);
-    const staging = this.#tree.pathOf(this.#tree.places.of(object).staging.key);
+    const staging = this.#stagingOf(object);
     // By this name gc removes it, should the daemon die.
     const source = join(staging, `${probePrefix}put-${randomId(this.random)}`);
     try {
@@ -202,6 +216,10 @@ export class FileObjectStore implements ObjectStore {
     } finally {
       await ifThere(unlink(source));
     }
+  }
+
+  #stagingOf(object: ObjectRef): string {
+    return this.#tree.pathOf(this.#tree.places.of(object).staging.key);
   }
 
   async #kept(bucket: string, prefix: string, page: ListPageOptions): Promise<KeptUploads> {

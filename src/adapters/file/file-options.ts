@@ -20,7 +20,7 @@ export const FILE_CAPABILITIES: StoreCapabilities = {
   ...{ presign: true, partUrls: false },
   // A directory is read whole, wherever a listing begins.
   ...{ seekableListing: false, listUploadsByPrefix: true },
-  ...{ lateCompletes: false, metadataInStaging: true },
+  ...{ lateCompletes: false, metadataInStaging: true, obstacles: 'all' as const },
   ...{ equalParts: false, partsNeedMd5: false, emptyParts: true, minPartBytes: 1, maxPartBytes, maxParts },
   // The longest path of macOS, without its first slash and its end.
   ...{ maxObjectBytes: maxPartBytes * maxParts, maxKeyBytes: 1_022 },

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { access, realpath, rmdir, stat } from 'node:fs/promises';
+import { access, lstat, realpath, rmdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parentKey } from '../../core/uri.js';
 import { StoreError, type ObjectRef } from '../../ports/object-store.js';
@@ -35,7 +35,11 @@ export class FileTree {
     if (this.isState(object)) return root;
     for (let path = this.pathOf(directory); path.length > root.length; path = dirname(path)) {
       const real = await ifThere(realpath(path));
-      if (real === undefined) continue;
+      if (real === undefined) {
+        if ((await ifThere(lstat(path)))?.isSymbolicLink() === true)
+          throw refusal('ELOOP', `${path} leads nowhere`);
+        continue;
+      }
       // Where the case of names doesn't count, it is told as it is on the disk.
       if (folded(real) === folded(join(realRoot, path.slice(root.length)))) return path;
       throw refusal('ELOOP', `${path} is ${real}: write there, in a root of its own where it has none`);
@@ -51,6 +55,9 @@ export class FileTree {
     if (source.dev !== target.dev)
       throw refusal('EXDEV', `${directory} is on another file system than ${from}`);
     await access(directory, constants.W_OK);
+    const path = this.pathOf(object.key);
+    if ((await ifThere(lstat(path)))?.isDirectory() === true)
+      throw refusal('EISDIR', `${path} is a directory`);
   }
 
   /**

@@ -13,7 +13,7 @@ import {
   type PutResult,
 } from '../../ports/object-store.js';
 import { factsOf, type Disk } from './disk.js';
-import { hasCode, ifThere, refusal } from './file-errors.js';
+import { fileFailureOf, hasCode, ifThere, refusal } from './file-errors.js';
 import type { FileTree } from './file-tree.js';
 
 /** Throws where the call was given up or its time is over. It is asked right before the step that others see. */
@@ -29,9 +29,14 @@ export class Files {
     private readonly disk: Disk,
   ) {}
 
-  /** A symbolic link counts as a file, and isn't followed. */
+  /** A symbolic link counts as a file, and there is nothing behind it. */
   async head(object: ObjectRef): Promise<ObjectHead | undefined> {
-    await this.tree.enter(object);
+    try {
+      await this.tree.enter(object);
+    } catch (error) {
+      if (fileFailureOf(error).details.code === 'ELOOP') return undefined;
+      throw error;
+    }
     const stats = await statOf(this.tree.pathOf(object.key));
     return stats === undefined || stats.isDirectory() ? undefined : this.#headOf(object, stats);
   }

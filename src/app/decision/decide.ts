@@ -12,6 +12,7 @@ import type { Job } from '../records/job.js';
 import { judgeConflicts } from './conflicts.js';
 import { existingKeys, existingKeysWithoutSeeking } from './existing-keys.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
+import { refuseObstacles } from './obstacles.js';
 import type { OutputKeys } from './output-keys.js';
 
 export interface Decided extends Known {
@@ -25,16 +26,15 @@ export async function decide(ctx: AppContext, job: Job, named: NamedWinners): Pr
   try {
     winners = await findWinners(ctx, job, named);
   } catch (error) {
-    // Whoever decided meanwhile may have removed the records by now.
-    const decision = isCommitterError(error, 'WINNER_NOT_COMMITTED') ? await job.readDecision() : undefined;
-    if (decision === undefined) throw error;
-    return { state: await job.stateAfter(decision), decidedHere: false };
+    if (!isCommitterError(error, 'WINNER_NOT_COMMITTED')) throw error;
+    return decidedByOthers(job, error);
   }
   const { list, files, bytes, sets, keys, records } = winners;
   let plan: Plan;
   try {
-    plan = { token: job.token, jobAttempt: job.number, winners: list, ...(await judge(ctx, job, keys)) };
+    plan = { token: job.token, jobAttempt: job.number, winners: list, ...(await judge(ctx, job, winners)) };
   } catch (error) {
+    if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
     if (!isCommitterError(error, 'DUPLICATE_KEY', 'DESTINATION_EXISTS')) throw error;
     return refuse(ctx, job, error);
   }
@@ -65,16 +65,25 @@ export async function decide(ctx: AppContext, job: Job, named: NamedWinners): Pr
   return { state, decidedHere, planned: { plan, sets, records } };
 }
 
+/** Whoever decided meanwhile may have removed the records by now. */
+async function decidedByOthers(job: Job, error: CommitterError): Promise<Decided> {
+  const decision = await job.readDecision();
+  if (decision === undefined) throw error;
+  return { state: await job.stateAfter(decision), decidedHere: false };
+}
+
 /** What the new files meet at the destination. */
 async function judge(
   ctx: AppContext,
   job: Job,
-  keys: OutputKeys,
+  winners: Winners,
 ): Promise<Pick<Plan, 'deletions' | 'overwrites' | 'overwrittenEtags'>> {
+  const { keys } = winners;
   await keys.refuseClashes();
   const deletions = await judgeConflicts(ctx, job, keys);
   const found = await findOverwrites(ctx, keys);
   refuseOverwrites(job, found.overwrites);
+  await refuseObstacles(ctx, job, winners, new Set(found.overwrites));
   return { deletions, ...found };
 }
 

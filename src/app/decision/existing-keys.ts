@@ -46,8 +46,8 @@ export async function existingKeysWithoutSeeking(
   concurrency: number,
 ): Promise<ReadonlyMap<string, string>> {
   const page = await store.list(bucket, keys.commonPrefix, {}).catch((error: unknown) => {
-    // What keys of several roots have in common lies in none of them.
-    if (!isStoreError(error, 'no-such-bucket', 'access-denied')) throw error;
+    // What keys have in common may be nothing that can be listed, as a directory above their roots.
+    if (!isStoreError(error, 'no-such-bucket', 'access-denied', 'invalid')) throw error;
     return undefined;
   });
   const isAll = page !== undefined && page.next === undefined;

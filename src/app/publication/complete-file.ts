@@ -182,9 +182,11 @@ async function hasAppeared(
 }
 
 function refused(file: PendingFile, cause: StoreError): CommitterError {
+  const likely =
+    " (the bucket's encryption key or policy, a retention policy that keeps the object which is there)";
   return new CommitterError(
     'STORE_ACCESS_DENIED',
-    `the store refuses to complete ${uriOf(file)}: ${cause.message}; nothing is lost, its upload is still there: mend what the store names (the bucket's encryption key or policy, a retention policy that keeps the object which is there), then commit the job again`,
+    `the store refuses to complete ${uriOf(file)}: ${cause.message}; nothing is lost, its upload is still there: mend what the store names${cause.details.hasAdvice === true ? '' : likely}, then commit the job again`,
     { cause },
   );
 }

@@ -11,6 +11,12 @@ export function toError(error: unknown, where: string): CommitterError {
 /** An error of a store that no use case dealt with, as a sentence that names the place and the key to change. */
 export function toCommitterError(error: StoreError, where: string): CommitterError {
   const options = { cause: error };
+  if (error.details.hasAdvice === true && ['access-denied', 'immutable', 'invalid'].includes(error.kind))
+    return new CommitterError(
+      'STORE_ACCESS_DENIED',
+      `the store of ${where} refuses: ${error.message}`,
+      options,
+    );
   switch (error.kind) {
     case 'throttled':
     case 'unavailable':

@@ -65,7 +65,8 @@ describe('file', () => {
     );
   });
 
-  it('takes names of 255 bytes at most', () => {
+  it('takes names of 255 bytes at most, and none of checksums', () => {
+    expect(unfitKey(parseUri('file:///t/.a.crc', 'uri'))).toContain('checksums');
     expect(unfitKey(parseUri(`file:///${'x'.repeat(255)}/a`, 'uri'))).toBeUndefined();
     expect(unfitKey(parseUri(`file:///${'é'.repeat(128)}/a`, 'uri'))).toContain('255 bytes');
   });

@@ -1,4 +1,4 @@
-"""Output that appears at once or not at all, on S3 and Aliyun OSS.
+"""Output that appears at once or not at all, on object stores.
 
 with commitbridge.job("s3://lake/events") as job:
     with job.open("day=1/part-0.parquet") as file:
