@@ -25,12 +25,13 @@ const ofGoogle = {
   date: 'x-goog-date',
   digest: 'x-goog-content-sha256',
 };
+export const UNSIGNED = 'UNSIGNED-PAYLOAD';
 const hashOfNothing = hash('sha256', '');
 
 /**
- * Signature version 4 for S3 and Cloud Storage, in headers
+ * Signature version 4 for S3 and Cloud Storage, in headers and for S3 in URLs
  * (https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html). AWS's own signer is for any service and
- * any runtime, and takes three times as long; tests compare the two. S3's presigned URLs are left to that one.
+ * any runtime, and takes three times as long; tests compare the two.
  */
 export class HeaderSigner {
   private readonly words: typeof ofAws;
@@ -67,6 +68,26 @@ export class HeaderSigner {
     headers['authorization'] =
       `${algorithm} Credential=${credentials.accessKeyId}/${scope}, SignedHeaders=${names.join(';')}, Signature=${signature}`;
     return headers;
+  }
+
+  /** For S3: the query of a URL that is good for so long, with any body. Its headers have to be sent with it. */
+  presign(request: RequestToSign, credentials: SigningCredentials, atMs: number, seconds: number): Query {
+    const { time, scope } = this.scopeAt(atMs);
+    const { accessKeyId, sessionToken } = credentials;
+    const algorithm = 'AWS4-HMAC-SHA256';
+    const names = Object.keys(request.headers).sort();
+    const query = {
+      ...request.query,
+      'X-Amz-Content-Sha256': UNSIGNED,
+      ...(sessionToken !== undefined && { 'X-Amz-Security-Token': sessionToken }),
+      'X-Amz-Algorithm': algorithm,
+      'X-Amz-Credential': `${accessKeyId}/${scope}`,
+      'X-Amz-Date': time,
+      'X-Amz-Expires': String(seconds),
+      'X-Amz-SignedHeaders': names.join(';'),
+    };
+    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ ...request, query }, names, UNSIGNED)}`;
+    return { ...query, 'X-Amz-Signature': this.signText(toSign, credentials, scope) };
   }
 
   scopeAt(atMs: number): { readonly time: string; readonly scope: string } {

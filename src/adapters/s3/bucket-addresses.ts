@@ -8,7 +8,6 @@ export interface BucketAddress {
   readonly host: string;
   /** Ends in `/`. */
   readonly basePath: string;
-  readonly target: { readonly protocol: string; readonly hostname: string; readonly port?: number };
 }
 
 /** Where buckets are. The SDK's endpoint rules are asked once a bucket, since its way through all of its middleware costs a millisecond. */
@@ -36,11 +35,6 @@ export class BucketAddresses {
       origin: url.origin,
       host: url.host,
       basePath: url.pathname.slice(0, -1),
-      target: {
-        protocol: url.protocol,
-        hostname: url.hostname,
-        ...(url.port !== '' && { port: Number(url.port) }),
-      },
     };
   }
 }

@@ -1,5 +1,4 @@
 import { S3Client } from '@aws-sdk/client-s3';
-import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../ports/clock.js';
 import type { PreparedRequest } from '../../ports/object-store.js';
 import { TemporaryCredentials } from '../credentials/temporary-credentials.js';
@@ -12,11 +11,9 @@ import { BucketAddresses } from './bucket-addresses.js';
 import { regionSaid, sharedRegion } from './bucket-regions.js';
 import { defaultChain } from './default-chain.js';
 import { parseCredentials, type AwsCredentials } from './file-credentials.js';
-import { HeaderSigner } from '../rest/header-signer.js';
+import { HeaderSigner, UNSIGNED } from '../rest/header-signer.js';
 import { toStoreError } from './s3-errors.js';
 import type { S3StoreOptions } from './s3-options.js';
-
-const UNSIGNED = 'UNSIGNED-PAYLOAD';
 
 /** A region, as the SDK sees it. */
 interface Place {
@@ -103,8 +100,7 @@ export class S3Signer implements Signer<AwsCredentials> {
     const place = this.placeOf(bucket);
     const { origin, host, basePath } = await place.addresses.of(bucket);
     const path = `${basePath}${encodeKey(key)}`;
-    place.headerSigner ??= place.client.config.region().then((region) => new HeaderSigner(region));
-    const signer = await place.headerSigner;
+    const signer = await signerOf(place);
     // TLS protects the bytes of a part already; hashing them for the signature halves the throughput.
     const isUnsigned = isPart === true && origin.startsWith('https:');
     const toSign = { method, path, query, headers: { ...headers, host }, body };
@@ -119,27 +115,12 @@ export class S3Signer implements Signer<AwsCredentials> {
     atMs: number,
     seconds: number,
   ): Promise<PreparedRequest> {
-    const { addresses, client } = this.placeOf(bucket);
-    const { target, origin, host, basePath } = await addresses.of(bucket);
+    const place = this.placeOf(bucket);
+    const { origin, host, basePath } = await place.addresses.of(bucket);
     const path = `${basePath}${encodeKey(key)}`;
-    const { region, sha256 } = client.config;
-    // S3 wants a key as it is in the path, escaped once.
-    const signer = new SignatureV4({ service: 's3', region, credentials, sha256, uriEscapePath: false });
-    const names = new Set(Object.keys(headers));
-    const signed = await signer.presign(
-      {
-        ...{ ...target, method, path, query: { ...query } },
-        // The signer moves it into the query: the bytes come later.
-        headers: { host, ...headers, 'X-Amz-Content-Sha256': UNSIGNED },
-      },
-      {
-        expiresIn: seconds,
-        signingDate: new Date(atMs),
-        unhoistableHeaders: names,
-        signableHeaders: new Set(['host', ...names]),
-      },
-    );
-    return { url: `${origin}${path}${encodeQuery(signed.query ?? {})}`, headers };
+    const toSign = { method, path, query, headers: { ...headers, host } };
+    const signed = (await signerOf(place)).presign(toSign, credentials, atMs, seconds);
+    return { url: `${origin}${path}${encodeQuery(signed)}`, headers };
   }
 
   private placeOf(bucket: string): Place {
@@ -158,6 +139,10 @@ export class S3Signer implements Signer<AwsCredentials> {
     });
     return { client, addresses: new BucketAddresses(client) };
   }
+}
+
+function signerOf(place: Place): Promise<HeaderSigner> {
+  return (place.headerSigner ??= place.client.config.region().then((region) => new HeaderSigner(region)));
 }
 
 /** The SDK would keep credentials without an expiry for ever, unless the provider says that it remembers itself. */

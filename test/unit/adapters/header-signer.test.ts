@@ -25,17 +25,16 @@ const region = 'eu-central-1';
 const atMs = Date.UTC(2026, 10, 30, 23, 59, 59, 700);
 const plain = { accessKeyId: 'AKID', secretAccessKey: 'se/cret' };
 
+function signerOfAws(credentials: typeof plain) {
+  const sha256 = Sha256 as unknown as ConstructorParameters<typeof SignatureV4>[0]['sha256'];
+  return new SignatureV4({ service: 's3', region, credentials, sha256, uriEscapePath: false });
+}
+
 async function byAws(
   { method, path, query, headers, body }: RequestToSign,
   credentials: typeof plain & { sessionToken?: string },
 ): Promise<Record<string, string>> {
-  const signer = new SignatureV4({
-    service: 's3',
-    region,
-    credentials,
-    sha256: Sha256 as unknown as ConstructorParameters<typeof SignatureV4>[0]['sha256'],
-    uriEscapePath: false,
-  });
+  const signer = signerOfAws(credentials);
   const request = { protocol: 'https:', hostname: 'unused', method, path, query: { ...query } };
   const signed = await signer.sign(
     { ...request, headers: { ...headers }, body },
@@ -86,6 +85,22 @@ describe('HeaderSigner', () => {
   it.each(requests)('signs %s as AWS’s signer does', async (_, request) => {
     const signed = new HeaderSigner(region).sign(request, plain, atMs);
     expect(signed).toEqual(await byAws(request, plain));
+  });
+
+  it.each(requests)('signs the URL of %s as AWS’s signer does', async (_, request) => {
+    const headers = { ...request.headers, 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' };
+    const options = {
+      expiresIn: 30,
+      signingDate: new Date(atMs),
+      unhoistableHeaders: new Set(Object.keys(request.headers)),
+    };
+    for (const credentials of [plain, { ...plain, sessionToken: 'to/ken==' }]) {
+      const { query } = await signerOfAws(credentials).presign(
+        { ...request, protocol: 'https:', hostname: 'unused', headers },
+        options,
+      );
+      expect(new HeaderSigner(region).presign(request, credentials, atMs, 30)).toEqual(query);
+    }
   });
 
   it('signs a body by its name alone, as AWS’s signer does', async () => {
