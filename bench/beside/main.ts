@@ -24,9 +24,21 @@ const daemon = await Daemon.start({
   nodeArgs: cpuProfile(chosen['cpu-prof']),
 });
 const client = new DaemonClient(daemon.endpoint);
+/** It has nothing to do either, but is called during the commit: what it adds to an idle one's times is the machine's. */
+const neighbour = await Daemon.start({ store: sink.access, bucket });
+const ofNeighbour = new DaemonClient(neighbour.endpoint);
 try {
   const idle: Times[] = [];
   const beside: Times[] = [];
+  const nextDoor: Times[] = [];
+  // Its code is compiled, as the other one's will be.
+  await prepareJob(ofNeighbour, {
+    token: 'warm-up',
+    destination: `s3a://${bucket}/warm-up`,
+    files: 5_000,
+    tasks: 50,
+  });
+  const commitMs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     await sink.set({ latency_ms: 0 });
     const destination = `s3a://${bucket}/large-${round}`;
@@ -37,8 +49,17 @@ try {
       tasks: files / 100,
     });
     await sink.set({ latency_ms: chosen['latency-ms'] });
-    idle.push(await callUntil(`idle-${round}`, sleep(3_000)));
-    beside.push(await callUntil(`beside-${round}`, client.commitJob({ job: large })));
+    await callUntil(`warm-up-${round}`, sleep(1_000));
+    const started = performance.now();
+    const committed = client.commitJob({ job: large });
+    await Promise.all([
+      callUntil(`beside-${round}`, committed).then((times) => beside.push(times)),
+      callUntil(`next-door-${round}`, committed, ofNeighbour).then((times) => nextDoor.push(times)),
+    ]);
+    commitMs.push(performance.now() - started);
+    await sink.quiet(1_500);
+    // As long, so that both percentiles are of as many calls.
+    idle.push(await callUntil(`idle-${round}`, sleep(commitMs[round])));
     say(`round ${round + 1} of ${rounds}: ${JSON.stringify({ idle: idle[round], beside: beside[round] })}`);
   }
   const of = (times: readonly Times[], call: keyof Times, p: 'p50' | 'p99'): number =>
@@ -46,7 +67,7 @@ try {
   const figures = calls.map((call) => {
     const p50 = [of(idle, call, 'p50'), of(beside, call, 'p50')] as const;
     const p99 = [of(idle, call, 'p99'), of(beside, call, 'p99')] as const;
-    return { call, p50, p99, ratio: rounded(p99[1] / p99[0], 2) };
+    return { call, p50, p99, ratio: rounded(p99[1] / p99[0], 2), neighbour_p99: of(nextDoor, call, 'p99') };
   });
   say(
     `${files} files are completed, ${concurrency} at a time; ${chosen['latency-ms']} ms a request; median of ${rounds}`,
@@ -54,30 +75,35 @@ try {
   report(
     chosen.json,
     [
-      ['ms', 'idle p50', 'beside p50', 'idle p99', 'beside p99', 'p99 ratio'],
-      ...figures.map(({ call, p50, p99, ratio }) => [call, ...[...p50, ...p99, ratio].map(String)]),
+      ['ms', 'idle p50', 'beside p50', 'idle p99', 'beside p99', 'p99 ratio', 'neighbour p99'],
+      ...figures.map(({ call, p50, p99, ratio, neighbour_p99 }) => [
+        call,
+        ...[...p50, ...p99, ratio, neighbour_p99].map(String),
+      ]),
     ],
-    { n: files, c: concurrency, calls: figures },
+    { n: files, c: concurrency, commit_s: rounded(median(commitMs) / 1_000), calls: figures },
   );
 } finally {
   client.close();
+  ofNeighbour.close();
+  await neighbour.stop();
   await daemon.stop();
   await sink.stop();
 }
 
 /** Task after task of a small job, each with one file, while something goes on. */
-async function callUntil(token: string, end: Promise<unknown>): Promise<Times> {
+async function callUntil(token: string, end: Promise<unknown>, at = client): Promise<Times> {
   const destination = `s3a://${bucket}/${token}`;
   const job = { tokens: [token], jobAttempt: 0, destination };
-  await client.setupJob({ job, setupId: token, protocolVersion: 1 });
+  await at.setupJob({ job, setupId: token, protocolVersion: 1 });
   let isOver = false;
   const over = end.finally(() => (isOver = true));
   const times = { setupTask: [] as number[], openFile: [] as number[] };
   for (let task = 0; !isOver; task++) {
     const attempt = { task: `m-${String(task).padStart(6, '0')}`, attemptNumber: 0, attemptId: `a_${task}` };
-    times.setupTask.push(await timed(() => client.setupTask({ job, attempt })));
+    times.setupTask.push(await timed(() => at.setupTask({ job, attempt })));
     const uri = `${destination}/${task}`;
-    times.openFile.push(await timed(() => client.openFile({ job, attempt, uri, partsToSign: 1 })));
+    times.openFile.push(await timed(() => at.openFile({ job, attempt, uri, partsToSign: 1 })));
   }
   await over;
   const summary = (list: number[]): { p50: number; p99: number } => {
@@ -88,6 +114,8 @@ async function callUntil(token: string, end: Promise<unknown>): Promise<Times> {
 }
 
 async function timed(call: () => Promise<unknown>): Promise<number> {
+  // It comes at a moment of its own, not in the room that was made for the call before.
+  await sleep(3);
   const started = performance.now();
   await call();
   return performance.now() - started;

@@ -21,9 +21,6 @@ interface Run {
 const bucket = 'bench';
 const mebibyte = 1024 * 1024;
 const gigabyte = 1e9;
-/** Small files of a task: 1 MiB in all, which is what it may send inline. */
-const smallBytes = 16 * 1024;
-const smallFiles = mebibyte / smallBytes;
 /** Longer than the interval of the ledger. */
 const quietMs = 1_500;
 const password = 'changeit';
@@ -32,12 +29,16 @@ const chosen = options({
   mib: 1024,
   'file-mib': 128,
   'small-mib': 64,
+  'small-kib': 16,
   writers: 2,
   rounds: 3,
   'latency-ms': 0,
   parallelism: 4,
   planes: Object.keys(planes).join(','),
 });
+/** Small files of a task: 1 MiB in all, which is what it may send inline. */
+const smallBytes = chosen['small-kib'] * 1024;
+const smallFiles = mebibyte / smallBytes;
 const names = chosen.planes.split(',').map((name) => name.trim());
 const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-data-'));
 const certificate = join(home, 'store.pem');
@@ -45,7 +46,7 @@ const trustStore = join(home, 'trust.p12');
 const sink = await Sink.start(certificate);
 process.env['NODE_EXTRA_CA_CERTS'] = certificate; // of the daemons
 const start = (store: Sink['access']): Promise<Daemon> =>
-  Daemon.start({ store, bucket, config: { health: { interval: '1h' } } });
+  Daemon.start({ store, bucket, config: { health: { interval: '1h' }, upload: { inlineLimit: '1MiB' } } });
 const daemons = { http: await start(sink.access), https: await start(sink.secureAccess) };
 try {
   const program = await dataPlane();

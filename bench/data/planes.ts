@@ -21,6 +21,7 @@ export const planes: Readonly<Record<string, Plane>> = {
   direct_https: ours('https', false),
   s3a_https: theirs('https', false),
   inline: ours('http', true),
+  direct_small: { ...ours('http', true), settings: { 'commitbridge.inline-limit': '0' } },
   s3a_small: theirs('http', true),
   inline_https: ours('https', true),
   s3a_small_https: theirs('https', true),
@@ -32,11 +33,17 @@ export const peers: Readonly<Record<string, string>> = {
   stream: 's3a',
   direct_https: 's3a_https',
   inline: 's3a_small',
+  direct_small: 's3a_small',
   inline_https: 's3a_small_https',
 };
 
 function ours(scheme: Plane['scheme'], small: boolean): Plane {
-  return { writer: 'commitbridge', scheme, small, settings: { 'commitbridge.inline-limit': '16k' } };
+  return {
+    writer: 'commitbridge',
+    scheme,
+    small,
+    settings: { 'commitbridge.inline-limit': small ? '1m' : '16k' },
+  };
 }
 
 function theirs(scheme: Plane['scheme'], small: boolean): Plane {

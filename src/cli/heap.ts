@@ -19,6 +19,11 @@ export function growHeapSlowly(): void {
   setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
 }
 
+/** A collection of the young generation would wait for its helper threads, and those for a core beside the executors. */
+export function scavengeAlone(): void {
+  setFlagsFromString('--no-parallel-scavenge');
+}
+
 /**
  * Gives back what loading left: about 20 MB that an idle daemon would keep, since V8 collects by allocation. Node has no
  * call for it without a command-line flag.

@@ -25,7 +25,7 @@ import { reload } from './reload.js';
 import { startPage, type StartPageDeps } from './start-page.js';
 import { StopSignals } from './stop-signals.js';
 import { StoreWatch } from './store-watch.js';
-import { growHeapSlowly, trimHeapSoon } from './heap.js';
+import { growHeapSlowly, scavengeAlone, trimHeapSoon } from './heap.js';
 
 /** A store that gives no definite answer in this time doesn't hold the start up. */
 const probePatienceMs = 5_000;
@@ -82,6 +82,7 @@ async function serve(
   forPage: Pick<StartPageDeps, 'configFile' | 'errors'>,
 ): Promise<void> {
   growHeapSlowly();
+  scavengeAlone();
   const stop = new StopSignals(deps, logger);
   const metrics = new PrometheusMetrics(logger);
   metrics.gauge('commitbridge_build_info', 1, { version: deps.version });

@@ -14,8 +14,8 @@ import { contextOf, type CallContext } from './server/call-context.js';
 import { readOneAhead } from './server/flow-control.js';
 import { countedStatusOf, statusOf } from './status.js';
 
-/** Where it is told how calls end. */
-type CallReports = Pick<AppContext, 'logger' | 'metrics'>;
+/** Who is told how calls end. */
+type CallReports = Pick<AppContext, 'logger' | 'metrics' | 'pace'>;
 
 /** Stands for a request that is no message of its type. */
 class MalformedRequest {
@@ -116,6 +116,7 @@ function respond<Response>(
     try {
       context = contextOf(call);
       callback(null, await work(context));
+      ctx.pace.giveWay();
     } catch (thrown) {
       const error = toError(thrown, destinationOf(call));
       if (error.code === 'INTERNAL' || error.code === 'DATA_LOSS')

@@ -61,8 +61,11 @@ export async function abortLosers(
     const ledger: UploadIdentity[] = [];
     await eachLimit(staged.ledgerSegments, ctx.options.recordConcurrency, async (key) => {
       try {
-        const uploads = ctx.written.takeUploads(job, key) ?? (await job.readLedgerSegment(key));
-        for (const upload of uploads) if (!winning.has(upload)) ledger.push(upload);
+        const uploads =
+          ctx.written.takeUploads(job, key) ?? (await ctx.pace.run(await job.fetchLedgerSegment(key)));
+        await ctx.pace.run(() => {
+          for (const upload of uploads) if (!winning.has(upload)) ledger.push(upload);
+        });
         keys.add(key);
       } catch (error) {
         leaveOutUnreadable(ctx, error);

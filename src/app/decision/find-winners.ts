@@ -13,7 +13,6 @@ import type { Job } from '../records/job.js';
 import { loadRecord } from '../records/load-records.js';
 import { Limit } from '../support/limit.js';
 import { eachInOrder } from '../support/map-limit.js';
-import { Turns } from '../support/turns.js';
 import { readGroupedWinners } from './grouped-winners.js';
 import { OutputKeys } from './output-keys.js';
 import { RecordSet } from '../records/record-set.js';
@@ -76,7 +75,6 @@ export async function findWinners(
     );
   }
   const winners = new Winners(ctx, job);
-  const turns = new Turns(ctx.clock);
   const choice = new WinnerChoice(exact);
   const find = async (listed: readonly ListedRecord[]): Promise<Winner | undefined> => {
     for (const candidate of choice.candidates(listed)) {
@@ -86,7 +84,7 @@ export async function findWinners(
       if (loaded === undefined || !choice.isWinner(loaded.record)) continue;
       const { record } = loaded;
       winners.records.add(loaded);
-      return turns.run(() => winners.take(record));
+      return ctx.pace.run(() => winners.take(record));
     }
     return undefined;
   };
@@ -103,7 +101,6 @@ async function claimWinners(
   handedOver: readonly DriverPendingset[],
 ): Promise<Winners> {
   const winners = new Winners(ctx, job);
-  const turns = new Turns(ctx.clock);
   const claims = await claimPendingsets(ctx, job, handedOver);
   for (const hash of new Set(claims)) winners.records.add({ key: job.layout.claim(hash) });
   // Else the keys of many would be packed at once.
@@ -112,7 +109,7 @@ async function claimWinners(
     const read = each.claimed === undefined ? undefined : await readClaimed(job, each.claimed);
     return oneByOne.run(async () => {
       await winners.keys.settled();
-      return turns.run(() => winners.take(read ?? carriedSet(each), claims[index]));
+      return ctx.pace.run(() => winners.take(read ?? carriedSet(each), claims[index]));
     });
   };
   await eachInOrder(handedOver.entries(), ctx.options.recordConcurrency, take, (winner) => {

@@ -135,6 +135,15 @@ export class JobAttempt {
     return this.#records.read(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
   }
 
+  /** Not decoded yet. */
+  fetchRecord(
+    task: TaskName,
+    attemptNumber: number,
+    call?: CallOptions,
+  ): Promise<Stored<() => AttemptRecord> | undefined> {
+    return this.#records.fetch(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
+  }
+
   createRecord(record: AttemptRecord): Promise<Creation<AttemptRecord>> {
     const { task, number } = record.attempt;
     return this.#records.createOnce(
@@ -230,7 +239,12 @@ export class JobAttempt {
   }
 
   async readLedgerSegment(key: string): Promise<readonly UploadIdentity[]> {
-    return (await this.#records.read(key, decodeLedgerSegment))?.value ?? [];
+    return (await this.fetchLedgerSegment(key))();
+  }
+
+  /** Not decoded yet. */
+  async fetchLedgerSegment(key: string): Promise<() => readonly UploadIdentity[]> {
+    return (await this.#records.fetch(key, decodeLedgerSegment))?.value ?? (() => []);
   }
 
   /** @returns its key. */

@@ -9,6 +9,7 @@ import type { Winner } from '../../core/records/plan.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import { leaveOutUnreadable, type AppContext } from '../context.js';
+import type { Pace } from '../support/pace.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
 import { withoutContent } from './files-of.js';
 import { Limit } from '../support/limit.js';
@@ -49,12 +50,13 @@ export async function loadRecord(
 ): Promise<LoadedRecord | undefined> {
   const { key, task, attemptNumber } = listed;
   try {
-    const stored = await job.readRecord(task, attemptNumber);
+    const stored = await job.fetchRecord(task, attemptNumber);
     if (stored === undefined) return undefined;
-    const { token, attempt } = stored.value;
+    const record = await ctx.pace.run(stored.value);
+    const { token, attempt } = record;
     if (token !== job.token || attempt.task !== task || attempt.number !== attemptNumber)
       throw unreadable(key, `it says that it is of job ${token}, ${attempt.task}, number ${attempt.number}`);
-    return { key, task, attemptNumber, etag: stored.etag, record: stored.value };
+    return { key, task, attemptNumber, etag: stored.etag, record };
   } catch (error) {
     leaveOutUnreadable(ctx, error);
     return undefined;
@@ -75,7 +77,7 @@ export async function eachWinner(
   visit: (set: PendingSet, winner: Winner) => Promise<void> | void,
   limit = new Limit(ctx.options.recordConcurrency),
 ): Promise<boolean> {
-  const reader = new WinnerReader(job);
+  const reader = new WinnerReader(job, ctx.pace);
   let gone = 0;
   await eachLimit(winners, ctx.options.recordConcurrency, async (winner) => {
     const read = await limit.run(() =>
@@ -104,29 +106,37 @@ export class WinnerReader {
   constructor(
     /** Any attempt of the job. */
     private readonly job: JobAttempt,
+    private readonly pace: Pace,
     private readonly call: CallOptions = {},
   ) {}
 
   /** `undefined` where its record is gone. */
   async read(winner: Winner): Promise<PendingSet | undefined> {
-    const job = this.job.at(winner.jobAttempt);
-    const set = await this.#read(job, winner);
-    if (set !== undefined && pendingSetDigest(set) !== winner.digest) {
-      throw unreadable(placeOf(job, winner), 'it is not the one that the plan lists');
-    }
-    return set;
+    return (await this.fetch(winner))();
   }
 
-  async #read(job: JobAttempt, { attempt, claim }: Winner): Promise<PendingSet | undefined> {
+  /** The request of {@link read}, and the rest for later: bytes that wait cost the collector of garbage nothing. */
+  async fetch(winner: Winner): Promise<() => Promise<PendingSet | undefined>> {
+    const job = this.job.at(winner.jobAttempt);
+    const decode = await this.#fetch(job, winner);
+    return async () => {
+      const set = await this.pace.run(decode);
+      if (set !== undefined && (await this.pace.run(() => pendingSetDigest(set))) !== winner.digest)
+        throw unreadable(placeOf(job, winner), 'it is not the one that the plan lists');
+      return set;
+    };
+  }
+
+  async #fetch(job: JobAttempt, { attempt, claim }: Winner): Promise<() => PendingSet | undefined> {
     if (claim === undefined) {
-      const stored = await job.readRecord(attempt.task, attempt.number, this.call);
-      return stored === undefined ? undefined : pendingSetIn(stored.value);
+      const stored = await job.fetchRecord(attempt.task, attempt.number, this.call);
+      return () => stored && pendingSetIn(stored.value());
     }
     const sets = await this.#claim(job, claim);
-    if (sets === undefined) return undefined;
-    const set = sets.get(nameOfAttempt(attempt));
-    if (set === undefined) throw unreadable(job.layout.claim(claim), `it has no ${attempt.id}`);
-    return set;
+    const set = sets?.get(nameOfAttempt(attempt));
+    if (sets !== undefined && set === undefined)
+      throw unreadable(job.layout.claim(claim), `it has no ${attempt.id}`);
+    return () => set;
   }
 
   #claim(job: JobAttempt, hash: string): Promise<ReadonlyMap<string, PendingSet> | undefined> {

@@ -36,6 +36,15 @@ export class RecordStore {
     return found === undefined ? undefined : { value: decode(found.body, key), etag: found.etag };
   }
 
+  /** As {@link read}; its caller chooses the moment at which it is decoded. */
+  fetch<T>(
+    key: string,
+    decode: (body: Uint8Array, where: string) => T,
+    call?: CallOptions,
+  ): Promise<Stored<() => T> | undefined> {
+    return this.read(key, (body) => () => decode(body, key), call);
+  }
+
   /** The first content that anybody writes there is what stays; a lost reply of an earlier try is settled. */
   async createOnce<T>(
     key: string,

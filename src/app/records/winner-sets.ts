@@ -44,7 +44,7 @@ export class WinnerSets {
     private readonly job: JobAttempt,
     private readonly winners: Iterable<Winner>,
   ) {
-    this.#reader = new WinnerReader(job, patiently(ctx));
+    this.#reader = new WinnerReader(job, ctx.pace, patiently(ctx));
     this.#room = ctx.options.heldBytes;
   }
 
@@ -96,7 +96,7 @@ export class WinnerSets {
     if (this.#inlineFiles.size === 0) return;
     for (const winner of this.winners) {
       const files = this.#inlineFiles.get(winner.attempt.task);
-      if (files !== undefined) yield { files, read: () => this.#read(winner) };
+      if (files !== undefined) yield { files, read: async () => (await this.#fetch(winner))() };
     }
   }
 
@@ -126,13 +126,13 @@ export class WinnerSets {
   }
 
   async *#readAhead(): AsyncGenerator<PendingSet> {
-    const ahead: { readonly files: number; readonly read: Promise<PendingSet> }[] = [];
+    const ahead: { readonly files: number; readonly read: Promise<() => Promise<PendingSet>> }[] = [];
     let filesAhead = 0;
     try {
       for (const winner of this.winners) {
         const { files, attempt } = winner;
         if (files === (this.#inlineFiles.get(attempt.task) ?? 0)) continue;
-        const read = this.#read(winner);
+        const read = this.#fetch(winner);
         // It is waited for in its turn.
         read.catch(() => undefined);
         ahead.push({ files, read });
@@ -140,11 +140,11 @@ export class WinnerSets {
         while (ahead.length >= this.ctx.options.recordConcurrency || filesAhead >= maxFilesAhead) {
           const first = ahead.shift();
           if (first === undefined) break;
-          yield await first.read;
+          yield (await first.read)();
           filesAhead -= first.files;
         }
       }
-      for (const { read } of ahead) yield await read;
+      for (const { read } of ahead) yield (await read)();
     } finally {
       // Nothing goes on behind the caller's back.
       await Promise.allSettled(ahead.map(({ read }) => read));
@@ -152,9 +152,13 @@ export class WinnerSets {
   }
 
   /** @throws CommitterError RECORD_UNREADABLE where it is gone: no record goes before the job's end. */
-  async #read(winner: Winner): Promise<PendingSet> {
-    const set = this.#held.get(winner.attempt.task) ?? (await this.#reader.read(winner));
-    if (set !== undefined) return set;
-    throw unreadable(placeOf(this.job.at(winner.jobAttempt), winner), 'it is gone');
+  async #fetch(winner: Winner): Promise<() => Promise<PendingSet>> {
+    const held = this.#held.get(winner.attempt.task);
+    const decode = held === undefined ? await this.#reader.fetch(winner) : undefined;
+    return async () => {
+      const set = held ?? (await decode?.());
+      if (set !== undefined) return set;
+      throw unreadable(placeOf(this.job.at(winner.jobAttempt), winner), 'it is gone');
+    };
   }
 }

@@ -6,6 +6,7 @@ import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
+import { Pace } from '../../../src/app/support/pace.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { PendingSet } from '../../../src/core/records/attempt-record.js';
 
@@ -45,7 +46,11 @@ it('packs the keys of what a driver hands over piece by piece', async () => {
     return { attempt, set, record: Buffer.from(`${task}\n`) };
   });
   const options = { recordConcurrency: 4, heldBytes: 0 };
-  const ctx = { roots: new Roots([root]), options, clock: new SystemClock() } as unknown as AppContext;
+  const ctx = {
+    roots: new Roots([root]),
+    options,
+    pace: new Pace(new SystemClock()),
+  } as unknown as AppContext;
   const job = Object.assign(new JobAttempt(root, token, 0), { record: { options: {} } });
   const { list } = await findWinners(ctx, job as unknown as Job, { handedOver });
   expect(list.length).toBe(16);

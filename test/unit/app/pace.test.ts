@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Pace } from '../../../src/app/support/pace.js';
 import { settle, VirtualClock } from '../adapters/virtual-clock.js';
 
@@ -30,4 +30,46 @@ it('has few begin in each turn of the event loop, in the order in which they cam
   void begin(10);
   await settle();
   expect(begun).toHaveLength(11);
+});
+
+it('after a call rests once, and has one begin in each turn until calls have ceased', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock);
+  let begun = 0;
+  for (let count = 0; count < 1_000; count++) void pace.turn().then(() => begun++);
+  const inNextTurn = async () => {
+    await settle();
+    begun = 0;
+    clock.turn();
+    await settle();
+    return begun;
+  };
+  let laterMs = 0;
+  clock.monotonicMs = () => laterMs;
+  const after = vi.spyOn(clock, 'after');
+  pace.giveWay();
+  expect(await inNextTurn()).toBe(0);
+  const [ms, wake] = after.mock.lastCall!;
+  expect(ms).toBe(1);
+  wake();
+  expect([await inNextTurn(), await inNextTurn()]).toEqual([1, 1]);
+  laterMs = 100;
+  expect(await inNextTurn()).toBe(4);
+});
+
+it('does as many pieces of work in a turn as fit, and goes on after one that fails', async () => {
+  const clock = new VirtualClock();
+  let done = 0;
+  clock.monotonicMs = () => done / 4;
+  const pace = new Pace(clock);
+  const work = () => {
+    if (++done === 3) throw new Error('unreadable');
+  };
+  const all = Promise.allSettled(Array.from({ length: 5 }, () => pace.run(work)));
+  for (const expected of [2, 4, 5]) {
+    await settle();
+    expect(done).toBe(expected);
+    clock.turn();
+  }
+  expect((await all).filter(({ status }) => status === 'rejected')).toHaveLength(1);
 });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { WinnerSets } from '../../../src/app/records/winner-sets.js';
+import { Pace } from '../../../src/app/support/pace.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import { pendingSetDigest, type PendingSet } from '../../../src/core/records/attempt-record.js';
 import { WinnerList } from '../../../src/core/records/plan.js';
@@ -49,7 +51,10 @@ async function publish(filesOfTasks: readonly number[], heldBytes: number) {
   );
   const job = new JobAttempt(root, token, 0);
   for (const set of sets) await job.createRecord(set);
-  const ctx = { options: { heldBytes, recordConcurrency: 4 } } as AppContext;
+  const ctx = {
+    pace: new Pace(new SystemClock()),
+    options: { heldBytes, recordConcurrency: 4 },
+  } as AppContext;
   const loaded = await WinnerSets.load(ctx, job, winners);
   if (loaded === undefined) throw new Error('a record is gone');
   store.reads = 0;
