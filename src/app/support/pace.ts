@@ -66,9 +66,11 @@ export class Pace {
   }
 
   #beginTurn(): void {
+    // After a rest a whole turn, or a commit would starve where each turn has calls.
+    const isShort = !this.#mustRest && this.clock.monotonicMs() - this.#calledMs < givesWayMs;
+    this.#allowed = isShort ? 1 : perTurn;
     this.#isTurnAwaited = this.#mustRest = false;
     this.#workedThisTurnMs = 0;
-    this.#allowed = this.clock.monotonicMs() - this.#calledMs < givesWayMs ? 1 : perTurn;
     const next = this.#waiting.splice(0, this.#allowed);
     this.#begunThisTurn = next.length;
     if (next.length > 0) this.#awaitNextTurn();

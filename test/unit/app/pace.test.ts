@@ -32,7 +32,7 @@ it('has few begin in each turn of the event loop, in the order in which they cam
   expect(begun).toHaveLength(11);
 });
 
-it('after a call rests once, and has one begin in each turn until calls have ceased', async () => {
+it('after a call rests once, makes up for it, and has one begin in each turn until calls have ceased', async () => {
   const clock = new VirtualClock();
   const pace = new Pace(clock);
   let begun = 0;
@@ -52,6 +52,8 @@ it('after a call rests once, and has one begin in each turn until calls have cea
   const [ms, wake] = after.mock.lastCall!;
   expect(ms).toBe(1);
   wake();
+  await settle();
+  expect(begun).toBe(4);
   expect([await inNextTurn(), await inNextTurn()]).toEqual([1, 1]);
   laterMs = 100;
   expect(await inNextTurn()).toBe(4);
