@@ -20,7 +20,9 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'ledgers are not looked at after the decision',
-    edits: [edit('app/cleanup/abort-losers.ts', 'if (!winning.has(upload)) ledger.push(upload);', '')],
+    edits: [
+      edit('app/cleanup/abort-losers.ts', 'if (!winning.has(upload)) ledger.push(upload);', 'void upload;'),
+    ],
     tryFirst: ['ledger', 'job aborted'],
   },
   {
