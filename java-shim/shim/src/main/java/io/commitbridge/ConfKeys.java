@@ -160,6 +160,17 @@ public final class ConfKeys {
   public static final int UPLOAD_PARALLELISM_DEFAULT = 4;
 
   /**
+   * Files of up to 1 MiB that a task attempt uploads at once, in place of its parts: they wait for
+   * round trips, not for bandwidth. Default {@value #UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT}, or
+   * {@link #UPLOAD_PARALLELISM} where that is set.
+   */
+  public static final String UPLOAD_SMALL_FILE_PARALLELISM =
+      "commitbridge.upload.small-file-parallelism";
+
+  /** Default of {@link #UPLOAD_SMALL_FILE_PARALLELISM}. */
+  public static final int UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT = 32;
+
+  /**
    * How long a part is sent again after its first failure. Default
    * {@value #UPLOAD_RETRY_TIMEOUT_DEFAULT}.
    */

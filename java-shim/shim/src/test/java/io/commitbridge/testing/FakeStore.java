@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -29,6 +30,7 @@ public final class FakeStore implements AutoCloseable {
   /** Answers that are given, in order, before parts are stored; 0 closes without an answer. */
   public final Deque<Integer> statuses = new ConcurrentLinkedDeque<>();
   public final List<String> puts = new CopyOnWriteArrayList<>();
+  public final Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
   public final AtomicInteger signatures = new AtomicInteger();
   public final AtomicInteger inFlight = new AtomicInteger();
   public final AtomicInteger maxInFlight = new AtomicInteger();
@@ -75,6 +77,7 @@ public final class FakeStore implements AutoCloseable {
   }
 
   private void handle(HttpExchange exchange) throws IOException {
+    connections.add(exchange.getRemoteAddress());
     maxInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
     byte[] body;
     try {

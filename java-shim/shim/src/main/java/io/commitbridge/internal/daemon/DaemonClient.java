@@ -1,6 +1,7 @@
 package io.commitbridge.internal.daemon;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.commitbridge.internal.daemon.Rpc.Limits;
 import io.commitbridge.internal.settings.Settings;
@@ -43,6 +44,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,6 +57,8 @@ public final class DaemonClient {
   private static final long ABORT_WINDOW_MS = 30_000;
   /** A daemon that restarts listens again sooner. On a crowded node an answer may take longer. */
   private static final long NOBODY_LISTENS_MS = 5_000;
+  /** An answer only completes a future, which is less work than to wake a thread for it. */
+  private static final Executor AT_ONCE = MoreExecutors.directExecutor();
 
   private final Settings settings;
   private final Progress progress;
@@ -199,14 +203,14 @@ public final class DaemonClient {
   private <T> T job(String name, Limits limits, Stub<JobServiceGrpc.JobServiceFutureStub, T> call)
       throws IOException {
     return call(name, limits, (channel, deadlineMs) -> call.call(JobServiceGrpc
-        .newFutureStub(channel).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)));
+        .newFutureStub(channel).withExecutor(AT_ONCE).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)));
   }
 
   private <T> T upload(
       String name, Limits limits, Stub<UploadServiceGrpc.UploadServiceFutureStub, T> call)
       throws IOException {
     return call(name, limits, (channel, deadlineMs) -> call.call(UploadServiceGrpc
-        .newFutureStub(channel).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)));
+        .newFutureStub(channel).withExecutor(AT_ONCE).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)));
   }
 
   private static JobServiceGrpc.JobServiceStub streaming(Channel channel, long deadlineMs) {

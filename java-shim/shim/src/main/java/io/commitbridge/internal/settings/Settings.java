@@ -40,6 +40,7 @@ public final class Settings {
   /** The ways that parts may take. */
   public final List<DataPlane> dataPlanes;
   public final int uploadParallelism;
+  public final int smallFileParallelism;
   public final long uploadRetryTimeoutMs;
   public final int uploadConnectTimeoutMs;
   public final int uploadReadTimeoutMs;
@@ -73,6 +74,8 @@ public final class Settings {
     dataPlanes = dataPlanes(conf);
     uploadParallelism =
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
+    smallFileParallelism = Values.count(conf, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM,
+        Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT));
     uploadRetryTimeoutMs =
         ms(conf, ConfKeys.UPLOAD_RETRY_TIMEOUT, ConfKeys.UPLOAD_RETRY_TIMEOUT_DEFAULT);
     uploadConnectTimeoutMs = (int) Math.min(Integer.MAX_VALUE,
@@ -143,6 +146,7 @@ public final class Settings {
         Long.toString(rpcTimeoutMs), Long.toString(rpcRetryTimeoutMs),
         Long.toString(commitJobTimeoutMs), Long.toString(inlineLimitBytes),
         Boolean.toString(uniqueFilenames), Integer.toString(uploadParallelism),
+        Integer.toString(smallFileParallelism),
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
         Integer.toString(uploadReadTimeoutMs), dataPlanes.toString()));
   }

@@ -51,7 +51,7 @@ public final class AttemptRegistry {
     }
     return ATTEMPTS.computeIfAbsent(key, attempt ->
         new AttemptFiles(attempt, BUDGETS.getOrDefault(attempt, InlineBudget.NONE),
-            new AttemptUploads(settings.uploadParallelism)));
+            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism)));
   }
 
   /** The attempt's files, or null where it has none in this JVM. */

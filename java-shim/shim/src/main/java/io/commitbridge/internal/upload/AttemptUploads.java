@@ -21,13 +21,18 @@ import java.util.concurrent.TimeUnit;
  * that is told, so that a task doesn't go on for nothing.
  */
 final class AttemptUploads {
-  /** What a permit is for; more bytes take several. */
-  private static final long BYTES_PER_PERMIT = 16 * 1024 * 1024;
+  /** A larger part counts as several. */
+  private static final long PART_BYTES = 16 * 1024 * 1024;
+  private static final long SMALL_FILE_BYTES = 1024 * 1024;
+  /** More than a JVM has threads for, and its square is an int. */
+  private static final int MAX_PARALLELISM = Short.MAX_VALUE;
   private static final long POLL_MS = 200;
   /** An OpenFile takes longer only where the daemon or the store is away. */
   private static final long STOP_MS = 10_000;
 
-  private final int parallelism;
+  private final int parts;
+  private final int smallFiles;
+  /** As many as the product of the two, so that a part and a small file each take whole ones. */
   private final Semaphore permits;
   private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10,
       TimeUnit.SECONDS, new SynchronousQueue<>(), AttemptUploads::thread,
@@ -36,10 +41,11 @@ final class AttemptUploads {
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
 
-  AttemptUploads(int parallelism) {
-    this.parallelism = parallelism;
+  AttemptUploads(int parallelism, int smallFileParallelism) {
+    parts = Math.min(parallelism, MAX_PARALLELISM);
+    smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
     // Fair, or what needs several permits waits for ever beside what needs one.
-    permits = new Semaphore(parallelism, true);
+    permits = new Semaphore(parts * smallFiles, true);
   }
 
   private static Thread thread(Runnable task) {
@@ -57,7 +63,7 @@ final class AttemptUploads {
    */
   void begin(OutputFile file, long bytes, Progress progress, Callable<List<UploadedPart>> upload)
       throws IOException {
-    int held = permitsFor(bytes);
+    int held = permitsFor(file, bytes);
     acquire(held, progress, "Writing " + file.uri);
     file.begun();
     try {
@@ -81,8 +87,8 @@ final class AttemptUploads {
 
   /** Waits until nothing is under way; says what failed as soon as that's known. */
   void await(Progress progress) throws IOException {
-    acquire(parallelism, progress, "Waiting for uploads");
-    permits.release(parallelism);
+    acquire(parts * smallFiles, progress, "Waiting for uploads");
+    permits.release(parts * smallFiles);
   }
 
   /** Nothing is begun any more. */
@@ -100,9 +106,12 @@ final class AttemptUploads {
     }
   }
 
-  private int permitsFor(long bytes) {
-    long permitted = (bytes + BYTES_PER_PERMIT - 1) / BYTES_PER_PERMIT;
-    return (int) Math.max(1, Math.min(parallelism, permitted));
+  private int permitsFor(OutputFile file, long bytes) {
+    if (file.length() <= SMALL_FILE_BYTES) {
+      return parts;
+    }
+    long counted = (bytes + PART_BYTES - 1) / PART_BYTES;
+    return (int) Math.min(parts, counted) * smallFiles;
   }
 
   private void acquire(int count, Progress progress, String what) throws IOException {

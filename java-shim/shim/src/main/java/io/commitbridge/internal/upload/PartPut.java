@@ -33,6 +33,12 @@ final class PartPut {
       Arrays.asList("ExpiredToken", "InvalidToken", "TokenRefreshRequired"));
   private static final Pattern QUERY = Pattern.compile("\\?\\S*");
 
+  static {
+    // Java keeps five idle connections to a host and closes the others, so that an executor's tasks
+    // would shake hands for every few files. It has no setting but this one, which it reads once.
+    System.getProperties().putIfAbsent("http.maxConnections", "256");
+  }
+
   private final Settings settings;
   private final Set<HttpURLConnection> active =
       Collections.newSetFromMap(new ConcurrentHashMap<>());

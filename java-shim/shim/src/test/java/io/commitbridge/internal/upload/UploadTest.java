@@ -170,6 +170,53 @@ class UploadTest extends UploadFixture {
     assertEquals(2, store.maxInFlight.get());
   }
 
+  /** Writes files to a store that takes none, until one more has to wait. */
+  private void fill(String prefix, int count, int size) throws IOException {
+    int before = store.puts.size();
+    store.gate = new Semaphore(0);
+    for (int i = 0; i < count; i++) {
+      write(work, prefix + i, bytes(size));
+    }
+    Path path = new Path(work, prefix + count);
+    AtomicLong underWay = new AtomicLong();
+    try (OutputStream out = fileSystem(path).create(path, waiting(() -> {
+      store.awaitPuts(before + count);
+      underWay.compareAndSet(0, store.inFlight.get());
+    }))) {
+      out.write(bytes(size));
+    }
+    assertEquals(count, underWay.get());
+    assertTrue(committer(task(0, 0)).needsTaskCommit(waitingTask()));
+  }
+
+  @Test
+  void moreSmallFilesThanPartsAreUnderWay() throws Exception {
+    fill("small", 32, MIB);
+    fill("larger", 4, MIB + 1);
+    assertEquals(33 + 5, committedFiles().size());
+  }
+
+  @Test
+  void smallFilesHaveAKeyOfTheirOwn() throws Exception {
+    reopen(ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM, "3");
+    fill("small", 3, 0);
+    fill("larger", 4, MIB + 1);
+  }
+
+  @Test
+  void anyParallelismIsTaken() throws Exception {
+    reopen(ConfKeys.UPLOAD_PARALLELISM, "65536");
+    write(work, "x", bytes(1000));
+    assertEquals(1, committed().getPartsCount());
+  }
+
+  @Test
+  void connectionsThatAreIdleTogetherAreUsedAgain() throws Exception {
+    fill("first", 32, 1000);
+    fill("second", 32, 1000);
+    assertEquals(32, store.connections.size());
+  }
+
   /** The attempt as its engine has it, which the store waits for. */
   private TaskAttemptContext waitingTask() {
     Progressable reporter = waiting(() -> {});
