@@ -65,18 +65,23 @@ async function deleteBatch(
   decidedMs: number,
 ): Promise<boolean> {
   const { completeConcurrency } = ctx.options;
-  let todo = batch;
+  let todo = batch.map((deletion) => ({ deletion, refusals: 0 }));
   for (let tries = 1; todo.length > 0; tries++) {
-    const signed = await mapLimit(todo, completeConcurrency, async (deletion) => {
+    const signed = await mapLimit(todo, completeConcurrency, async ({ deletion, refusals }) => {
       const store = ctx.roots.storeOf(deletion);
       const { conditionalDelete } = store.capabilities;
       const send = await signDelete(store, deletion, conditionalDelete ? { ifMatch: deletion.etag } : {});
       // The store looks itself, but at the ETag only; and after a 409 nobody knows what it did.
-      return { deletion, send, needsLook: !conditionalDelete || decidedMs !== Infinity || tries > 1 };
+      return {
+        deletion,
+        refusals,
+        send,
+        needsLook: !conditionalDelete || decidedMs !== Infinity || tries > 1,
+      };
     });
     if ((await deciding.readOutcome())?.value.outcome !== 'published') return false;
-    const left: Deletion[] = [];
-    await eachLimit(signed, completeConcurrency, async ({ deletion, send, needsLook }) => {
+    const left: typeof todo = [];
+    await eachLimit(signed, completeConcurrency, async ({ deletion, refusals, send, needsLook }) => {
       await ctx.pace.turn();
       if (needsLook && !(await isUnchanged(ctx, deletion, decidedMs))) return;
       try {
@@ -84,10 +89,10 @@ async function deleteBatch(
       } catch (error) {
         if (isStoreError(error, 'precondition-failed', 'not-found')) return;
         // A 409 may have changed nothing: an old object that stays beside the new ones is data twice.
-        const isPassing = isStoreError(error, 'conflict') && tries < maxConflicts;
-        if (!isPassing && !isTooLate(error, tries))
+        const isPassing = isStoreError(error, 'conflict') && tries - refusals < maxConflicts;
+        if (!isPassing && !isTooLate(error, refusals + 1))
           throw isRefusal(error) ? stays(deciding, deletion, error) : error;
-        left.push(deletion);
+        left.push({ deletion, refusals: isPassing ? refusals : refusals + 1 });
       }
     });
     todo = left;

@@ -48,6 +48,7 @@ export async function writeMarker(
     keys: sets.firstKeys(maxFilenames),
   });
   let condition = whereNoneIs;
+  let refusals = 0;
   for (let tries = 1; ; tries++) {
     const isSigned = tries === 1 && published?.sendMarker !== undefined;
     const send = isSigned ? published.sendMarker : await signMarker(root, job, condition);
@@ -57,8 +58,8 @@ export async function writeMarker(
       await send(body);
       return stored;
     } catch (error) {
-      const isThere = isStoreError(error, 'precondition-failed', 'conflict') && tries < maxTries;
-      if (!isThere && !isTooLate(error, tries)) throw error;
+      const isThere = isStoreError(error, 'precondition-failed', 'conflict') && tries - refusals < maxTries;
+      if (!isThere && !isTooLate(error, ++refusals)) throw error;
       if (!isThere) continue;
       // Who goes on with a job that was published before finds its own there, or that of a job which was published later.
       if (published === undefined && (await hasYoungerMarker(deciding, job))) return stored;

@@ -1,0 +1,42 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { closeAllDaemons, expectError, startMemoryDaemon, TestJob } from '../support/memory-daemon/index.js';
+
+afterEach(closeAllDaemons);
+
+const late = 'access-denied';
+const conflicts = ['conflict', 'conflict', 'conflict', 'conflict'] as const;
+
+describe.each([
+  ['the success marker', 'sendPut', '/_SUCCESS'],
+  ['the delete of a replaced object', 'delete', '/old'],
+])('%s', (_, request, name) => {
+  async function overwriteThatMeets(kinds: (typeof late | 'conflict')[]) {
+    const daemon = await startMemoryDaemon();
+    const job = new TestJob(daemon.client, daemon.memory);
+    const { host: bucket, pathname } = new URL(`${job.destination}/old`);
+    await daemon.memory.put({ bucket, key: pathname.slice(1) }, Buffer.from('old'), {});
+    await job.setup({ conflictMode: 'CONFLICT_MODE_REPLACE' });
+    await job.runTask(0, { a: 'a' });
+    daemon.faults.watch(({ op, key }) => {
+      const kind = op === request && key.endsWith(name) ? kinds.shift() : undefined;
+      return kind && { fail: 'before', kind };
+    });
+    return job;
+  }
+
+  it.each([
+    ['after conflicts', [...conflicts, late, late]],
+    ['before conflicts', [late, late, ...conflicts]],
+  ] as const)('is signed again where it came too late %s', async (_when, kinds) => {
+    const left = [...kinds];
+    const job = await overwriteThatMeets(left);
+    await job.commit();
+    expect(left).toEqual([]);
+    expect(job.visible()).toEqual({ a: 'a' });
+  });
+
+  it('is denied at the third refusal', async () => {
+    const job = await overwriteThatMeets([late, 'conflict', late, late]);
+    await expectError(job.commit(), 'STORE_ACCESS_DENIED');
+  });
+});
