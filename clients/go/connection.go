@@ -22,6 +22,8 @@ const (
 	callTimeout = time.Minute
 	// jobTimeout is for CommitJob and AbortJob, which answer when all is done.
 	jobTimeout = time.Hour
+	// telling is how long a try must last for its end by the caller's deadline to say something of the daemon.
+	telling = 2 * time.Second
 )
 
 // connection is what the generated clients call. It repeats a call where the contract says that it may be repeated, which
@@ -49,6 +51,8 @@ func (c *connection) NewStream(ctx context.Context, description *grpc.StreamDesc
 
 func (c *connection) repeat(ctx context.Context, method string, timeout time.Duration, try func(context.Context, grpc.ClientConnInterface) error) error {
 	var waits backoffs
+	var told failure
+	var toldBy string
 	for {
 		turn := c.turn.Load()
 		channel := c.channels[int(turn)%len(c.channels)]
@@ -61,12 +65,15 @@ func (c *connection) repeat(ctx context.Context, method string, timeout time.Dur
 		if time.Since(started) > patience {
 			waits = backoffs{} // it got so far that this is another trouble than the one before
 		}
-		if ctx.Err() != nil {
-			failure.cause = errors.Join(ctx.Err(), err)
-			return failure.err(path.Base(method), channel.Target(), waits.failures)
+		isCutShort := failure.code == codes.DeadlineExceeded && time.Since(started) < telling
+		if waits.failures == 0 || !isCutShort {
+			told, toldBy = failure, channel.Target()
 		}
-		if !failure.mayRepeat() || !waits.wait(ctx, failure.delay) {
-			return failure.err(path.Base(method), channel.Target(), waits.failures)
+		if ctx.Err() != nil || !failure.mayRepeat() || !waits.wait(ctx, failure.delay) {
+			if ctx.Err() != nil {
+				told.cause = errors.Join(ctx.Err(), err)
+			}
+			return told.err(path.Base(method), toldBy, waits.failures)
 		}
 		if failure.isOfEndpoint() {
 			c.turn.CompareAndSwap(turn, turn+1)
