@@ -18,6 +18,12 @@ import java.util.List;
 final class PartBuffer {
   private static final int FIRST_PIECE = 8 * 1024;
   private static final int LARGEST_PIECE = 1024 * 1024;
+  /**
+   * The first pieces, which hold a small file, stay small: many such files are under way, and G1
+   * gives a large array whole regions of the heap.
+   */
+  private static final int SMALL_PIECES = 12;
+  private static final int LARGEST_SMALL_PIECE = 128 * 1024;
   private static final int LARGEST_SLICE = 256 * 1024;
 
   private final List<byte[]> pieces = new ArrayList<>();
@@ -55,7 +61,8 @@ final class PartBuffer {
     }
     int size = FIRST_PIECE;
     if (count > 0) {
-      size = Math.min(LARGEST_PIECE, pieces.get(count - 1).length * 2);
+      int largest = count < SMALL_PIECES ? LARGEST_SMALL_PIECE : LARGEST_PIECE;
+      size = Math.min(largest, pieces.get(count - 1).length * 2);
     }
     byte[] piece = new byte[size];
     pieces.add(piece);
