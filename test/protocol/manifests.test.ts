@@ -80,6 +80,19 @@ it('appends that commit at the same time are all named', async () => {
   expectNamed(...names);
 });
 
+it('a signature that came too late is not counted as another job’s change', async () => {
+  const job = await prepare(['a']);
+  const kinds = ['access-denied', 'access-denied', ...Array<'conflict'>(19).fill('conflict')] as const;
+  let met = 0;
+  daemon.faults.watch(({ op, key }) => {
+    const kind = op === 'sendPut' && key.endsWith('_manifest.json') ? kinds[met++] : undefined;
+    return kind && { fail: 'before', kind };
+  });
+  await job.commit();
+  expect(met).toBe(kinds.length + 1);
+  expectNamed('a');
+});
+
 it('no file of a job that is half published is named', async () => {
   const half = await prepare(['a', 'b']);
   daemon.faults.watch(({ op, key }) =>

@@ -85,7 +85,7 @@ export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Pr
     } catch (cause) {
       if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, ++refusals))
         throw cause;
-      if (tries < maxTries) continue;
+      if (tries - refusals < maxTries) continue;
       const text = `other jobs keep changing the manifests of ${job.record.destination}: commit the job again`;
       throw new CommitterError('CONCURRENT_OPERATION', text, { cause });
     }
