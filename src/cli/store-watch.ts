@@ -1,4 +1,5 @@
 import type { RootConfig } from '../config/config.js';
+import { formatPlace } from '../core/uri.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
@@ -27,7 +28,7 @@ export class StoreWatch {
     this.unknown = new Map(
       distinctStagings(deps.roots).map((root) => [
         nameOf(root),
-        `store ${root.store} has not answered yet for bucket ${root.staging.bucket}`,
+        `store ${root.store} has not answered yet for ${placeOf(root)}`,
       ]),
     );
   }
@@ -64,7 +65,7 @@ export class StoreWatch {
         this.deps.logger.warn('store does not answer', { store: root.store, bucket, why });
       }
       this.unknown.delete(name);
-      this.down.set(name, `store ${root.store} does not answer for bucket ${bucket}`);
+      this.down.set(name, `store ${root.store} does not answer for ${placeOf(root)}`);
     }
     this.deps.metrics.gauge('commitbridge_store_up', this.isUp(root.store) ? 1 : 0, { store: root.store });
   }
@@ -73,6 +74,10 @@ export class StoreWatch {
   private isUp(store: string): boolean {
     return !this.deps.roots.some((root) => root.store === store && this.down.has(nameOf(root)));
   }
+}
+
+function placeOf({ staging }: RootConfig): string {
+  return staging.scheme === 'file' ? formatPlace(staging) : `bucket ${staging.bucket}`;
 }
 
 function nameOf({ store, staging }: RootConfig): string {

@@ -87,6 +87,11 @@ export function formatUri(uri: StoreUri): string {
   return uri.key === '' ? `${uri.scheme}://${uri.bucket}` : `${uri.scheme}://${uri.bucket}/${uri.key}`;
 }
 
+/** As operators are shown a staging root: `bucket/key`, and on a disk its path. */
+export function formatPlace({ scheme, bucket, key }: StoreUri): string {
+  return scheme === 'file' ? `/${key}` : joinKey(bucket, key);
+}
+
 /** True where `uri` is `parent` or below it. */
 export function isWithin(parent: StoreUri, uri: StoreUri): boolean {
   return parent.scheme === uri.scheme && parent.bucket === uri.bucket && isKeyWithin(parent.key, uri.key);

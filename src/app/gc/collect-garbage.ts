@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { storeNowMs } from '../records/store-clock.js';
@@ -12,7 +12,7 @@ import { JobAttempt } from '../records/job-attempt.js';
 import { forgetJob } from './forget-job.js';
 import { forgetMetadata } from './forget-metadata.js';
 import { eachLimit } from '../support/map-limit.js';
-import type { Root } from '../records/roots.js';
+import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { abortOpenUploads, type AbortedUploads } from '../uploads/open-uploads.js';
 
@@ -125,7 +125,7 @@ class StagingRun {
     // Running, or ended not long ago and clean: nothing is asked about it.
     if (!isOld && !isExpired && !staged.hasRecords) return undefined;
     const { token, jobAttempts } = staged;
-    const base = { token, jobAttempts, staging: joinKey(root.staging.bucket, root.staging.key) };
+    const base = { token, jobAttempts, staging: stagingName(root) };
     let destination = '';
     try {
       destination = await this.#destination(staged);

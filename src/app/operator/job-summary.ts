@@ -2,8 +2,8 @@ import { isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { hasEnded, type JobState } from '../../core/job-state.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import { joinKey } from '../../core/uri.js';
 import type { JobAttempt } from '../records/job-attempt.js';
+import { stagingName } from '../records/roots.js';
 
 /** What an operator sees of a job. */
 export interface JobSummary {
@@ -73,17 +73,14 @@ export function summaryOf(attempt: JobAttempt, job: JobRecord | undefined, state
   return { ...factsOf(attempt, job), state: state.state, ...sizeOf(state), ...reasonOf(state) };
 }
 
-function factsOf(
-  { root: { staging }, token, number }: JobAttempt,
-  job: JobRecord | undefined,
-): Omit<JobSummary, 'state'> {
+function factsOf({ root, token, number }: JobAttempt, job: JobRecord | undefined): Omit<JobSummary, 'state'> {
   return {
     token,
     jobAttempt: number,
     destination: job?.destination ?? '',
     description: job?.description ?? '',
     createdAt: job?.createdAt ?? '',
-    root: joinKey(staging.bucket, staging.key),
+    root: stagingName(root),
   };
 }
 

@@ -1,9 +1,8 @@
 import type { JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/push-all.js';
-import { joinKey } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import type { Root } from '../records/roots.js';
+import { stagingName, type Root } from '../records/roots.js';
 import { type StagedJob, stagedJobs } from '../records/staged-jobs.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -88,8 +87,7 @@ class WatchedStaging {
     private readonly root: Root,
     private readonly ctx: AppContext,
   ) {
-    const name = joinKey(root.staging.bucket, root.staging.key);
-    this.seen = { name, listedAtMs: undefined, jobs: [], unread: 0 };
+    this.seen = { name: stagingName(root), listedAtMs: undefined, jobs: [], unread: 0 };
   }
 
   async look(): Promise<void> {

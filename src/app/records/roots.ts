@@ -1,5 +1,5 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import { formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
+import { formatPlace, formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
 import { signsParts, type ObjectStore } from '../../ports/object-store.js';
 
 /** A URI prefix that the configuration opens for output. */
@@ -20,6 +20,11 @@ export interface Root {
 /** Whether writers may send parts to the store themselves. Through the daemon they always may. */
 export function isDirect({ dataPlane, store }: Root): boolean {
   return dataPlane !== 'stream' && signsParts(store.capabilities);
+}
+
+/** For operators. It lies on the store of its root. */
+export function stagingName({ uri, staging }: Root): string {
+  return formatPlace({ ...staging, scheme: uri.scheme });
 }
 
 /** Finds the root of a URI: the longest one that holds it. */

@@ -19,7 +19,7 @@ import {
   parseJobAttempts,
   parseTokens,
 } from '../../../src/core/staging-layout.js';
-import { formatUri, isWithin, parentKey, parseUri } from '../../../src/core/uri.js';
+import { formatPlace, formatUri, isWithin, parentKey, parseUri } from '../../../src/core/uri.js';
 import { compareUtf8, sortUtf8, utf8Length } from '../../../src/core/utf8.js';
 import { reasonOf } from '../../support/reason-of.js';
 
@@ -123,6 +123,13 @@ describe('parseUri', () => {
         expect(parseUri(formatUri(uri), 'uri')).toEqual(uri);
       }),
     );
+  });
+
+  it.each([
+    ['s3a://lake/.commitbridge/jobs', 'lake/.commitbridge/jobs'],
+    ['file:///data/lake/.commitbridge/jobs', '/data/lake/.commitbridge/jobs'],
+  ])('shows the place of %s as %s', (text, place) => {
+    expect(formatPlace(parseUri(text, 'uri'))).toBe(place);
   });
 
   it('keeps siblings apart whose names begin alike', () => {
