@@ -3,7 +3,7 @@
 `write.py [--mib 1024] [--rounds 3] [--writers commitbridge,s3fs,pyarrow]` prints medians, a line
 for each, and the ratio of its throughput to that of the first. `commitbridge:32` asks for parts of
 32 MiB. The store is the light double of S3 that docs/performance.md describes. Needs Go, and what
-`npm test -- --only python` has built.
+`npm test -- --only python` has built: run it by `.cache/python-package-venv/bin/python`.
 """
 
 from __future__ import annotations
@@ -22,7 +22,8 @@ from statistics import median
 from types import SimpleNamespace
 from typing import Any, BinaryIO
 
-sys.path.append(str(Path(__file__).parents[1] / "tests"))
+PACKAGE = Path(__file__).resolve().parents[1]
+sys.path += [str(PACKAGE / "tests"), str(PACKAGE.parents[1] / ".cache/python-package-installed")]
 
 MIB = 1024 * 1024
 PIECE = os.urandom(MIB)
