@@ -63,9 +63,9 @@ export interface GcReport {
 const jobConcurrency = 8;
 
 /**
- * Ends abandoned jobs, processes what came too late for the end of others, and forgets those that ended long ago. Any
- * number may run at once, beside running jobs: everything that matters is decided by the one-shot facts, as it is
- * between daemons.
+ * Ends abandoned jobs, processes what came too late for the end of others, and forgets those that ended long ago; removes
+ * old probes and the metadata that no job needs; with a prefix, aborts old uploads there. Any number may run at once,
+ * beside running jobs: everything that matters is decided by the one-shot facts, as it is between daemons.
  */
 export async function collectGarbage(ctx: AppContext, options: GcOptions): Promise<GcReport> {
   const prefix = options.prefix === undefined ? undefined : parseUri(options.prefix, '--prefix');
