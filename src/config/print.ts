@@ -36,6 +36,7 @@ export function renderConfigDocs(): string {
     '',
     'Environment variables: lists take commas, `COMMITBRIDGE_ROOTS` takes YAML or JSON. In names of stores `_`',
     'stands for `-`. Flags: `--log-level debug` for `log.level`, and `--set KEY=VALUE` for any key.',
+    'Where `COMMITBRIDGE_ENDPOINTS` is set, [the variables of clients](../clients/python/README.md#the-environment) are passed over.',
     '',
     '| key | environment variable | takes | default | meaning |',
     '|---|---|---|---|---|',

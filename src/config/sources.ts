@@ -8,6 +8,8 @@ export const envPrefix = 'COMMITBRIDGE_';
 
 /** Path of the file itself, and variables that tests use: not keys of the schema. */
 const otherVariables = /^COMMITBRIDGE_(CONFIG$|TEST_)/;
+/** By which the packages for Python, Go and Rust find a daemon: whoever has set them runs commands in the same shell. */
+const ofClients = /^COMMITBRIDGE_(ENDPOINTS|AUTH_TOKEN_FILE|TLS_(ENABLED|CA_FILE|CERT_FILE|KEY_FILE))$/;
 /** Kubernetes sets these in every pod of a namespace that has a Service called `commitbridge`. */
 const serviceLinks = /^COMMITBRIDGE_(SERVICE_HOST|SERVICE_PORT\w*|PORT|PORT_\d+\w*)$/;
 
@@ -61,9 +63,11 @@ export function putEnv(
 ): void {
   const fixed = new Map(fixedKeys().map(([path]) => [envName(path), path]));
   const stores = settings.storeNames();
+  // Without endpoints such a name is a slip for one of the daemon's, which would then serve without tokens or TLS.
+  const isClients = env['COMMITBRIDGE_ENDPOINTS'] !== undefined;
   for (const [name, text] of Object.entries(env)) {
     if (!name.startsWith(envPrefix) || text === undefined) continue;
-    if (otherVariables.test(name) || serviceLinks.test(name)) continue;
+    if (otherVariables.test(name) || serviceLinks.test(name) || (isClients && ofClients.test(name))) continue;
     const path = fixed.get(name) ?? storePath(name, stores);
     if (path === undefined) {
       const hint = nearest(name, fixed.keys());

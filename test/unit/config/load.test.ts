@@ -134,6 +134,15 @@ describe('precedence', () => {
     };
     expect(problemsOf({ env })).toEqual([]);
   });
+
+  it.each(['AUTH_TOKEN_FILE', 'TLS_ENABLED', 'TLS_CA_FILE', 'TLS_CERT_FILE', 'TLS_KEY_FILE'])(
+    'takes COMMITBRIDGE_%s for a client’s beside endpoints, and for a slip without them',
+    (name) => {
+      const env = { [`COMMITBRIDGE_${name}`]: 'x' };
+      expect(problemsOf({ env: { ...env, COMMITBRIDGE_ENDPOINTS: '127.0.0.1:7420' } })).toEqual([]);
+      expect(problemsOf({ env })).toEqual([expect.stringContaining(`COMMITBRIDGE_${name} names no key`)]);
+    },
+  );
 });
 
 describe('secrets', () => {
