@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pickle
+import random
 from typing import Any
 
 import pytest
@@ -29,6 +30,19 @@ def test_files_appear_together_when_the_job_commits(lake: Lake, destination: str
     found = lake.read(destination)
     assert found.pop("_SUCCESS")
     assert found == contents
+
+
+def test_no_file_has_bytes_of_parts_whose_memory_it_was_given(lake: Lake, destination: str) -> None:
+    part = 5 * 1024 * 1024
+    # Each job begins when the parts of the one before are stored, so that their memory is kept.
+    for seed, size in enumerate([3 * part, 2 * part + 1, 3 * part - 1, 2 * part, 4 * part + 7]):
+        content = random.Random(seed).randbytes(size)
+        directory = f"{destination}/{seed}"
+        with commitbridge.job(directory, success_marker=False) as job:
+            with job.open("file", part_bytes=part) as file:
+                for start in range(0, size, 999_983):
+                    file.write(content[start : start + 999_983])
+        assert lake.read(directory) == {"file": content}
 
 
 def test_parts_go_through_the_daemon_where_the_root_says_so(lake: Lake) -> None:

@@ -61,6 +61,8 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         self._inline = inline
         self._content: bytes | None = None
         self._buffer = bytearray()
+        self._filled = 0
+        """Beyond it the buffer holds bytes of an earlier part, of any file."""
         self._part_bytes = _FIRST_PART_BYTES
         self._next_part = 1
         self._sent: list[Future[list[UploadedPart]]] = []
@@ -90,10 +92,10 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         view = view.cast("B")
         start = 0
         while start < len(view):
-            end = start + self._part_bytes - len(self._buffer)
-            self._buffer += view[start:end]
+            end = start + self._part_bytes - self._filled
+            self._fill(view[start:end])
             start = end
-            if len(self._buffer) >= self._part_bytes:
+            if self._filled >= self._part_bytes:
                 self._send_full_parts()
         self._length += len(view)
         return len(view)
@@ -182,21 +184,38 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         parts = [part for sent in self._sent for part in sent.result()]
         return ClosedFile(pending=self._upload.pending, parts=parts)
 
+    def _fill(self, piece: memoryview) -> None:
+        end = self._filled + len(piece)
+        if end > len(self._buffer):
+            self._buffer += piece
+        else:
+            # The array's own slices would copy it twice.
+            memoryview(self._buffer)[self._filled : end] = piece
+        self._filled = end
+
     def _send_full_parts(self) -> None:
         while True:
             self._part_bytes = self._upload.part_bytes(self._next_part)
-            if len(self._buffer) < self._part_bytes:
-                return
+            if self._filled < self._part_bytes:
+                break
             part = self._buffer
             # Nothing is left but where the daemon's first part is smaller than ours.
             self._buffer = part[self._part_bytes :]
-            del part[self._part_bytes :]
-            self._send(part)
+            self._filled -= self._part_bytes
+            self._send(part[: self._part_bytes] if self._filled else part)
+        if self._filled == 0:
+            self._buffer = transfers().spare(self._part_bytes)
 
     def _send(self, part: bytearray) -> None:
         number = self._next_part
         self._next_part += 1
-        self._sent.append(transfers().submit(len(part), lambda: [self._upload.send(number, part)]))
+
+        def send() -> list[UploadedPart]:
+            stored = self._upload.send(number, part)
+            transfers().keep(part)
+            return [stored]
+
+        self._sent.append(transfers().submit(len(part), send))
 
     def _finish(self) -> None:
         if self._upload.failure is not None:
@@ -210,6 +229,8 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
             )
             return
         rest, self._buffer = self._buffer, bytearray()
+        if self._filled < len(rest):
+            rest = rest[: self._filled]
         first = self._next_part
         if first == 1 and self._inline.take(len(rest)):
             self._content = bytes(rest)
