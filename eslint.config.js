@@ -60,6 +60,19 @@ const bannedSpread = {
   selector: "CallExpression[callee.property.name='push'] > SpreadElement",
   message: 'A large job overflows the stack: use pushAll of src/core/push-all.ts.',
 };
+/** Of Node 20, where each such object gets a hidden class of its own: garbage in the old generation, and slow reads. */
+const bannedExtension = {
+  selector: 'ObjectExpression[properties.length>1] > SpreadElement:first-child',
+  message: 'Each file comes this way: put the spread last, or use Object.assign({}, …).',
+};
+const wayOfEachFile = [
+  'src/adapters/decorators/deadline.ts',
+  'src/adapters/rest/{dialect,header-signer,rest-connection,rest-object-store}.ts',
+  'src/adapters/{s3/s3,oss/oss}-signer.ts',
+  'src/app/publication/{complete-file,make-visible}.ts',
+  'src/app/requests/*.ts',
+  'src/app/task/{open-file,sign-parts}.ts',
+];
 const vacuousMatch = ['Property', 'ArrayExpression'].map((parent) => ({
   selector: `CallExpression[callee.property.name='toMatchObject'] ${parent} > Literal[regex]`,
   message: 'toMatchObject takes a bare RegExp to match anything: use expect.stringMatching.',
@@ -159,6 +172,10 @@ export default tseslint.config(
       'no-restricted-imports': importBansWithout(),
       'max-lines': ['error', { max: 300 }],
     },
+  },
+  {
+    files: wayOfEachFile,
+    rules: { 'no-restricted-syntax': ['error', ...bannedSyntax, bannedSpread, bannedExtension] },
   },
   { files: ['src/rpc/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('grpc') } },
   { files: ['src/adapters/s3/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('aws') } },

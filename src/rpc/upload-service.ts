@@ -27,7 +27,7 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
       };
       const { file, streamed, signedParts } = await openFile(ctx, input, principal);
       return {
-        file: { ...encode.pendingFile(file), partBytes, streamed },
+        file: { partBytes, streamed, ...encode.pendingFile(file) },
         signedParts: signedParts.map(encode.signedPart),
       };
     }),

@@ -1,3 +1,4 @@
+import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import { StoreError } from '../../ports/object-store.js';
@@ -14,14 +15,11 @@ export function withDeadline<T>(
   run: (call: CallOptions) => Promise<T>,
 ): Promise<T> {
   const signal = new Cancellation();
-  const callers = call.signal;
-  const abort = (): void => signal.abort(callers?.reason);
-  if (callers?.aborted === true) abort();
-  else callers?.addEventListener('abort', abort, { once: true });
+  const stopPassingOn = call.signal && passOn(call.signal, signal);
   return new Promise((resolve, reject) => {
     const ended = (): void => {
       callOff();
-      callers?.removeEventListener('abort', abort);
+      stopPassingOn?.();
     };
     const callOff = clock.after(ms, () => {
       ended();
@@ -29,16 +27,26 @@ export function withDeadline<T>(
       reject(timedOut);
       signal.abort(timedOut);
     });
-    // What comes after the deadline finds nobody waiting.
-    (async () => run({ ...call, signal }))().then(
-      (value) => {
+    const fail = (error: unknown): void => {
+      ended();
+      reject(error instanceof Error ? error : new Error(String(error)));
+    };
+    try {
+      // What comes after the deadline finds nobody waiting.
+      run(Object.assign({}, call, { signal })).then((value) => {
         ended();
         resolve(value);
-      },
-      (error: unknown) => {
-        ended();
-        reject(error instanceof Error ? error : new Error(String(error)));
-      },
-    );
+      }, fail);
+    } catch (error) {
+      fail(error);
+    }
   });
+}
+
+/** @returns what ends it. */
+function passOn(from: CallSignal, to: Cancellation): () => void {
+  const abort = (): void => to.abort(from.reason);
+  if (from.aborted) abort();
+  else from.addEventListener('abort', abort, { once: true });
+  return () => from.removeEventListener('abort', abort);
 }

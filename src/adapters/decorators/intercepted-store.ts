@@ -53,10 +53,15 @@ export interface StoreRequest {
   readonly at: ObjectRef | undefined;
 }
 
-/** Sends the request to the store below, with other options if need be. May be called again. */
+/** Sends the request to the store below, with other options if need be. May be called again; never throws, but rejects. */
 export type Send<T> = (call: CallOptions) => Promise<T>;
 
-/** A store whose every request goes through one method, whatever the request is. What decorators extend. */
+/**
+ * A store whose every request goes through one method, whatever the request is. What decorators extend.
+ *
+ * They wait for an answer by `then`, which holds half of what an `async` function does: what the hundreds of requests under
+ * way hold is copied by each collection of the young generation, while all calls wait.
+ */
 export abstract class InterceptedStore implements ObjectStore {
   constructor(protected readonly inner: ObjectStore) {}
 

@@ -28,21 +28,29 @@ export class LimitedStore extends InterceptedStore {
     this.transfers = new Slots(options.transfers);
   }
 
-  protected async around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+  protected around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const slots = kind === 'part' ? this.transfers : this.requests;
-    await slots.take(kind === 'complete', call.signal);
-    const { generation } = slots;
-    try {
-      const answer = await send(call);
-      slots.grow();
-      return answer;
-    } catch (error) {
-      if (isStoreError(error, 'throttled')) slots.shrink(generation);
-      throw error;
-    } finally {
-      slots.give();
-    }
+    if (call.signal?.aborted === true) return Promise.reject(cancelled(call.signal));
+    if (slots.tryToTake()) return inSlot(slots, send(call));
+    return slots.waitFor(kind === 'complete', call.signal).then(() => inSlot(slots, send(call)));
   }
+}
+
+/** Gives the slot back with the answer. */
+function inSlot<T>(slots: Slots, sent: Promise<T>): Promise<T> {
+  const { generation } = slots;
+  return sent.then(
+    (answer) => {
+      slots.grow();
+      slots.give();
+      return answer;
+    },
+    (error: unknown) => {
+      if (isStoreError(error, 'throttled')) slots.shrink(generation);
+      slots.give();
+      throw error;
+    },
+  );
 }
 
 const keptWhenThrottled = 0.9;
@@ -62,14 +70,16 @@ class Slots {
     this.limit = count;
   }
 
-  async take(isComplete: boolean, signal: CallSignal | undefined): Promise<void> {
-    if (signal?.aborted === true) throw cancelled(signal);
-    if (this.hasFree) {
-      this.used += 1;
-      return;
-    }
+  tryToTake(): boolean {
+    if (!this.hasFree) return false;
+    this.used += 1;
+    return true;
+  }
+
+  /** Where none is free. */
+  waitFor(isComplete: boolean, signal: CallSignal | undefined): Promise<void> {
     const waiting = isComplete ? this.completes : this.others;
-    await new Promise<void>((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const onAbort = (): void => {
         waiting.delete(proceed);
         reject(cancelled(signal));

@@ -21,18 +21,20 @@ export class MeteredStore extends InterceptedStore {
     super(inner);
   }
 
-  protected async around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+  protected around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const startedMs = this.parts.clock.monotonicMs();
-    try {
-      const answer = await send(call);
-      // An answer, not a failure; but who reads the numbers wants to tell the two apart.
-      const isAbsent = kind === 'get' && answer === undefined;
-      this.record(kind, isAbsent ? 'not-found' : 'ok', startedMs);
-      return answer;
-    } catch (error) {
-      this.record(kind, error instanceof StoreError ? error.kind : 'error', startedMs);
-      throw error;
-    }
+    return send(call).then(
+      (answer) => {
+        // An answer, not a failure; but who reads the numbers wants to tell the two apart.
+        const isAbsent = kind === 'get' && answer === undefined;
+        this.record(kind, isAbsent ? 'not-found' : 'ok', startedMs);
+        return answer;
+      },
+      (error: unknown) => {
+        this.record(kind, error instanceof StoreError ? error.kind : 'error', startedMs);
+        throw error;
+      },
+    );
   }
 
   private record(op: RequestKind, result: string, startedMs: number): void {

@@ -49,13 +49,24 @@ export class RetryingStore extends InterceptedStore {
     return withDeadline(this.parts.clock, withinMs, call, (limited) => this.attempts(request, limited, send));
   }
 
-  private async attempts<T>(request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+  private attempts<T>(request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const startedMs = this.parts.clock.monotonicMs();
+    const first = send(call);
+    return first.catch(() => this.repeat(request, call, send, first, startedMs));
+  }
+
+  private async repeat<T>(
+    request: StoreRequest,
+    call: CallOptions,
+    send: Send<T>,
+    first: Promise<T>,
+    startedMs: number,
+  ): Promise<T> {
     let isAmbiguous = false;
     let isRefreshed = false;
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await send(call);
+        return await (attempt === 1 ? first : send(call));
       } catch (thrown) {
         if (!(thrown instanceof StoreError)) throw thrown;
         const error = isAmbiguous ? afterAmbiguousAttempt(thrown) : thrown;

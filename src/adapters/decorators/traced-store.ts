@@ -14,7 +14,7 @@ export class TracedStore extends InterceptedStore {
     super(inner);
   }
 
-  protected around<T>({ kind, at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+  protected async around<T>({ kind, at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const attributes = {
       'commitbridge.store': this.store,
       'commitbridge.store.bucket': at?.bucket,

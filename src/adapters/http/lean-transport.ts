@@ -30,13 +30,17 @@ export class LeanTransport {
     private readonly clock: Pick<Clock, 'after' | 'monotonicMs'>,
   ) {}
 
-  async send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
+  send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
+    const fail = (error: unknown): Promise<never> =>
+      Promise.reject(
+        signal?.aborted === true
+          ? new StoreError('cancelled', 'the call was cancelled', { cause: signal.reason })
+          : connectionFailed(error as Error),
+      );
     try {
-      if (this.isClosed) throw new ClientClosed();
-      return await this.pool(request.origin).send(request, signal, onHead);
+      return this.pool(request.origin).send(request, signal, onHead).catch(fail);
     } catch (error) {
-      if (signal?.aborted !== true) throw connectionFailed(error as Error);
-      throw new StoreError('cancelled', 'the call was cancelled', { cause: signal.reason });
+      return fail(error);
     }
   }
 
@@ -46,6 +50,7 @@ export class LeanTransport {
   }
 
   private pool(origin: string): Http1Pool {
+    if (this.isClosed) throw new ClientClosed();
     let pool = this.pools.get(origin);
     if (pool === undefined) {
       const { maxSockets = defaultMaxSockets, connectTimeoutMs = defaultConnectTimeoutMs } = this.options;

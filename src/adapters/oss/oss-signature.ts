@@ -39,7 +39,7 @@ export class OssSignature {
   sign(request: RequestToSign, accessKey: OssAccessKey, nowMs: number): Record<string, string> {
     const { accessKeyId, accessKeySecret, securityToken } = accessKey;
     const { method, bucket, key, query } = request;
-    const headers: Record<string, string> = { ...request.headers };
+    const headers: Record<string, string> = Object.assign({}, request.headers);
     if (securityToken !== undefined) headers['x-oss-security-token'] = securityToken;
     if (this.version === 'v1') {
       headers['x-oss-date'] = new Date(nowMs).toUTCString();
@@ -47,7 +47,8 @@ export class OssSignature {
       const signed = { headers, parameters: withoutEmpty(Object.fromEntries(subresources)) };
       const text = signUtils.buildCanonicalString(method, `/${bucket}/${key}`, signed);
       const signature = signUtils.computeSignature(accessKeySecret, text);
-      return { ...headers, authorization: `OSS ${accessKeyId}:${signature}` };
+      headers['authorization'] = `OSS ${accessKeyId}:${signature}`;
+      return headers;
     }
     const date = basicIso(nowMs);
     headers['x-oss-date'] = date;

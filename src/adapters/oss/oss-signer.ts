@@ -37,12 +37,11 @@ export class OssSigner implements Signer<OssCredentials> {
   sign(request: RestRequest, credentials: OssCredentials, atMs: number): Promise<HttpRequest> {
     const { method, bucket, key = '', query = {}, body } = request;
     const { origin, basePath, host } = this.addresses.of(bucket);
-    const headers = { ...typed(request), ...(host !== undefined && { host }) };
+    const headers = Object.assign(typed(request), host === undefined ? {} : { host });
     const toSign = { method, bucket, key, query, headers };
-    return Promise.resolve({
-      ...{ origin, method, body, path: `${basePath}${encodeKey(key)}${encodeQuery(query)}` },
-      headers: this.signature.sign(toSign, credentials, atMs),
-    });
+    const path = `${basePath}${encodeKey(key)}${encodeQuery(query)}`;
+    const signed = this.signature.sign(toSign, credentials, atMs);
+    return Promise.resolve({ origin, method, path, headers: signed, body });
   }
 
   presign(
@@ -67,5 +66,5 @@ export class OssSigner implements Signer<OssCredentials> {
 /** The type is signed, so that whoever sends the body has to send it too: HTTP libraries add one of their own otherwise. */
 function typed({ method, headers }: RestRequest): Headers {
   const hasBody = method === 'PUT' || method === 'POST';
-  return { ...(hasBody && { 'content-type': 'application/octet-stream' }), ...headers };
+  return Object.assign(hasBody ? { 'content-type': 'application/octet-stream' } : {}, headers);
 }

@@ -35,9 +35,8 @@ export class ProbedStore extends InterceptedStore {
     return this.probe.capabilities;
   }
 
-  protected async around<T>(_request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
-    if (!this.probe.isDone) await this.probe.run(call.signal);
-    return send(call);
+  protected around<T>(_request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+    return this.probe.isDone ? send(call) : this.probe.run(call.signal).then(() => send(call));
   }
 
   override async put(
@@ -61,15 +60,20 @@ export class ProbedStore extends InterceptedStore {
     return super.preparePut(object, options, expiresInSeconds);
   }
 
-  override async complete(
+  override complete(
     upload: UploadRef,
     parts: readonly CompletedPart[],
     options: CompleteOptions,
     call?: CallOptions,
   ): Promise<PutResult> {
-    await this.probe.run(call?.signal);
-    if (options.ifNoneMatch !== undefined) this.require('conditionalComplete');
-    return super.complete(upload, parts, options, call);
+    const send = (): Promise<PutResult> => super.complete(upload, parts, options, call);
+    // All but the first of a commit's many.
+    if (options.ifNoneMatch === undefined || (this.probe.isDone && this.capabilities.conditionalComplete))
+      return send();
+    return this.probe.run(call?.signal).then(() => {
+      this.require('conditionalComplete');
+      return send();
+    });
   }
 
   override async delete(

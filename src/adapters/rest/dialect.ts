@@ -41,11 +41,12 @@ export function creationHeaders(
   dialect: Dialect,
   { contentType, metadata = {}, isOutput, ...conditions }: InitiateOptions & PutOptions,
 ): Headers {
-  const headers: Record<string, string> = {
-    ...dialect.creation,
-    ...(isOutput === true ? dialect.output : dialect.state),
-    ...conditionHeaders(dialect, conditions),
-  };
+  const headers: Record<string, string> = Object.assign(
+    {},
+    dialect.creation,
+    isOutput === true ? dialect.output : dialect.state,
+    conditionHeaders(dialect, conditions),
+  );
   if (contentType !== undefined) headers['content-type'] = contentType;
   for (const name in metadata) headers[`${dialect.prefix}meta-${name.toLowerCase()}`] = metadata[name] ?? '';
   return headers;
@@ -55,8 +56,7 @@ export function conditionHeaders(
   { ifAbsent, versions }: Dialect,
   { ifNoneMatch, ifMatch }: Pick<PutOptions, 'ifNoneMatch' | 'ifMatch'>,
 ): Headers {
-  return {
-    ...(ifNoneMatch === undefined ? {} : ifAbsent),
-    ...(ifMatch === undefined ? {} : (versions?.ifMatch(ifMatch) ?? { 'if-match': ifMatch })),
-  };
+  const absence = ifNoneMatch === undefined ? {} : ifAbsent;
+  if (ifMatch === undefined) return absence;
+  return Object.assign({}, absence, versions?.ifMatch(ifMatch) ?? { 'if-match': ifMatch });
 }

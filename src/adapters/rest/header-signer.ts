@@ -56,14 +56,15 @@ export class HeaderSigner {
     payload = request.body === undefined ? hashOfNothing : hash('sha256', request.body),
   ): Record<string, string> {
     const { time, scope } = this.scopeAt(atMs);
+    const { method, path, query } = request;
     const { maker, date, digest } = this.words;
     const algorithm = `${maker}-HMAC-SHA256`;
-    const headers: Record<string, string> = { ...request.headers };
+    const headers: Record<string, string> = Object.assign({}, request.headers);
     headers[date] = time;
     headers[digest] = payload;
     if (credentials.sessionToken !== undefined) headers['x-amz-security-token'] = credentials.sessionToken;
     const names = Object.keys(headers).sort();
-    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ ...request, headers }, names, payload)}`;
+    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ method, path, query, headers }, names, payload)}`;
     const signature = this.signText(toSign, credentials, scope);
     headers['authorization'] =
       `${algorithm} Credential=${credentials.accessKeyId}/${scope}, SignedHeaders=${names.join(';')}, Signature=${signature}`;
@@ -75,9 +76,9 @@ export class HeaderSigner {
     const { time, scope } = this.scopeAt(atMs);
     const { accessKeyId, sessionToken } = credentials;
     const algorithm = 'AWS4-HMAC-SHA256';
-    const names = Object.keys(request.headers).sort();
-    const query = {
-      ...request.query,
+    const { method, path, headers } = request;
+    const names = Object.keys(headers).sort();
+    const query: Record<string, string> = Object.assign({}, request.query, {
       'X-Amz-Content-Sha256': UNSIGNED,
       ...(sessionToken !== undefined && { 'X-Amz-Security-Token': sessionToken }),
       'X-Amz-Algorithm': algorithm,
@@ -85,9 +86,10 @@ export class HeaderSigner {
       'X-Amz-Date': time,
       'X-Amz-Expires': String(seconds),
       'X-Amz-SignedHeaders': names.join(';'),
-    };
-    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ ...request, query }, names, UNSIGNED)}`;
-    return { ...query, 'X-Amz-Signature': this.signText(toSign, credentials, scope) };
+    });
+    const toSign = `${algorithm}\n${time}\n${scope}\n${canonicalHash({ method, path, query, headers }, names, UNSIGNED)}`;
+    query['X-Amz-Signature'] = this.signText(toSign, credentials, scope);
+    return query;
   }
 
   scopeAt(atMs: number): { readonly time: string; readonly scope: string } {

@@ -15,12 +15,12 @@ export interface RestRequest {
   readonly method: HttpRequest['method'];
   readonly bucket: string;
   /** Missing where it is about the bucket. */
-  readonly key?: string;
-  readonly query?: Query;
+  readonly key?: string | undefined;
+  readonly query?: Query | undefined;
   readonly headers?: Headers;
-  readonly body?: Uint8Array;
+  readonly body?: Uint8Array | undefined;
   /** Its body may be large: digests of it would cost more than sending. */
-  readonly isPart?: boolean;
+  readonly isPart?: boolean | undefined;
   /** What a policy must allow for it, for the error where it is denied. */
   readonly needs?: string | undefined;
 }
@@ -77,13 +77,13 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   ): Promise<HttpAnswer> {
     const credentials = await this.signer.credentials();
     const transport = request.isPart === true ? this.parts : this.requests;
-    const sign = (): Promise<HttpRequest> => this.signer.sign(request, credentials, this.time.nowMs());
-    const signed = await sign();
-    let answer = await transport.send(signed, signal, this.time.listen());
-    const isRefused = answer.status >= 300 && isExpected?.(answer) !== true;
-    if (isRefused && this.signer.hasMoved?.(request.bucket, signed, answer) === true)
-      answer = await transport.send(await sign(), signal, this.time.listen());
-    return this.judge(answer, request, credentials, isExpected);
+    for (let hasMoved = false; ; hasMoved = true) {
+      const signed = await this.signer.sign(request, credentials, this.time.nowMs());
+      const answer = await transport.send(signed, signal, this.time.listen());
+      const isRefused = answer.status >= 300 && isExpected?.(answer) !== true;
+      if (!isRefused || hasMoved || this.signer.hasMoved?.(request.bucket, signed, answer) !== true)
+        return this.judge(answer, request, credentials, isExpected);
+    }
   }
 
   async presign(
@@ -98,7 +98,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
       throw new StoreError('expired-credentials', 'the credentials end before the signed URL could be used');
     }
     const signed = await this.signer.presign(request, credentials, this.time.nowMs(), seconds);
-    return { ...signed, signedBy: credentials, expiresAtMs: nowMs + seconds * 1_000 };
+    return Object.assign({}, signed, { signedBy: credentials, expiresAtMs: nowMs + seconds * 1_000 });
   }
 
   /** Sends what {@link presign} signed. */

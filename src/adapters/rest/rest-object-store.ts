@@ -60,7 +60,7 @@ export abstract class RestObjectStore implements ObjectStore {
 
   async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
     checkKey(this.capabilities, object.key);
-    const headers = creationHeaders(this.dialect, { ...options, isOutput: true });
+    const headers = creationHeaders(this.dialect, { isOutput: true, ...options });
     const { body } = await this.send({ method: 'POST', ...object, query: { uploads: '' }, headers }, call);
     return known(elementOf(body.toString(), 'UploadId'), 'UploadId');
   }
@@ -73,7 +73,7 @@ export abstract class RestObjectStore implements ObjectStore {
   ): Promise<PartInfo> {
     checkPartNumber(this.capabilities, partNumber);
     const answer = await this.send(
-      { ...partRequest(upload, partNumber), headers: digestOf(body), body },
+      { headers: digestOf(body), body, ...partRequest(upload, partNumber) },
       call,
     );
     return { partNumber, etag: header(answer, 'etag'), sizeBytes: body.byteLength };
@@ -89,11 +89,12 @@ export abstract class RestObjectStore implements ObjectStore {
     const headers = { 'content-type': 'application/xml', ...conditionHeaders(this.dialect, options) };
     const body = Buffer.from(completeXml(parts));
     const request = { method: 'POST', bucket, key, query: { uploadId }, headers, body } as const;
-    const answer = await this.send(request, call).catch((error: unknown) => {
+    try {
+      return { etag: completedEtag(await this.send(request, call), this.dialect) };
+    } catch (error) {
       // s3proxy answers NoSuchKey to a Complete that a concurrent abort or Complete has overtaken.
       throw isStoreError(error, 'not-found') ? as('no-such-upload', error) : error;
-    });
-    return { etag: completedEtag(answer, this.dialect) };
+    }
   }
 
   async abort({ bucket, key, uploadId }: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
@@ -122,7 +123,7 @@ export abstract class RestObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<PutResult> {
     checkPut(this.capabilities, object, options);
-    const headers = { ...creationHeaders(this.dialect, options), ...digestOf(body) };
+    const headers = Object.assign({}, creationHeaders(this.dialect, options), digestOf(body));
     return this.putResult(object, options, this.send({ method: 'PUT', ...object, headers, body }, call));
   }
 
@@ -130,7 +131,7 @@ export abstract class RestObjectStore implements ObjectStore {
     const answer = await this.send({ method: 'GET', ...object }, call, isNoSuchKey);
     if (isNoSuchKey(answer)) return undefined;
     const { body } = answer;
-    return { ...headOf(answer, this.dialect, body.byteLength), body };
+    return { body, ...headOf(answer, this.dialect, body.byteLength) };
   }
 
   async head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
@@ -189,8 +190,8 @@ export abstract class RestObjectStore implements ObjectStore {
     body: Uint8Array,
     call?: CallOptions,
   ): Promise<PutResult> {
-    const headers = { ...request?.headers, ...(this.dialect.takesUnsignedMd5 && digestOf(body)) };
-    const whole = request === undefined ? undefined : { ...request, headers };
+    const headers = Object.assign({}, request?.headers, this.dialect.takesUnsignedMd5 ? digestOf(body) : {});
+    const whole = request === undefined ? undefined : Object.assign({}, request, { headers });
     const sent = this.connection.sendPresigned('PUT', whole, body, call?.signal);
     return this.putResult(object, options, sent);
   }
@@ -230,8 +231,7 @@ export abstract class RestObjectStore implements ObjectStore {
     call: CallOptions | undefined,
     isExpected?: (answer: HttpAnswer) => boolean,
   ): Promise<HttpAnswer> {
-    const needs = neededAction(this.dialect, request);
-    return this.connection.send({ ...this.whole(request), needs }, call?.signal, isExpected);
+    return this.connection.send(this.whole(request), call?.signal, isExpected);
   }
 
   private presign(request: RestRequest, seconds: number): ReturnType<RestConnection['presign']> {
@@ -239,7 +239,9 @@ export abstract class RestObjectStore implements ObjectStore {
   }
 
   private whole(request: RestRequest): RestRequest {
-    return { ...request, headers: { ...this.dialect.always, ...request.headers } };
+    const { method, bucket, key, query, body, isPart } = request;
+    const headers = Object.assign({}, this.dialect.always, request.headers);
+    return { method, bucket, key, query, headers, body, isPart, needs: neededAction(this.dialect, request) };
   }
 
   protected ask(call: CallOptions | undefined): Ask {
@@ -274,7 +276,7 @@ function partRequest({ bucket, key, uploadId }: UploadRef, partNumber: number): 
 }
 
 function as(kind: StoreErrorKind, error: StoreError): StoreError {
-  return new StoreError(kind, error.message, { ...error.details, cause: error });
+  return new StoreError(kind, error.message, Object.assign({}, error.details, { cause: error }));
 }
 
 /** False where the store says that there is none. */

@@ -103,7 +103,7 @@ export class S3Signer implements Signer<AwsCredentials> {
     const signer = await signerOf(place);
     // TLS protects the bytes of a part already; hashing them for the signature halves the throughput.
     const isUnsigned = isPart === true && origin.startsWith('https:');
-    const toSign = { method, path, query, headers: { ...headers, host }, body };
+    const toSign = { method, path, query, headers: Object.assign({}, headers, { host }), body };
     const signed = signer.sign(toSign, credentials, atMs, isUnsigned ? UNSIGNED : undefined);
     return { origin, method, path: `${path}${encodeQuery(query)}`, headers: signed, body };
   }
@@ -118,7 +118,7 @@ export class S3Signer implements Signer<AwsCredentials> {
     const place = this.placeOf(bucket);
     const { origin, host, basePath } = await place.addresses.of(bucket);
     const path = `${basePath}${encodeKey(key)}`;
-    const toSign = { method, path, query, headers: { ...headers, host } };
+    const toSign = { method, path, query, headers: Object.assign({}, headers, { host }) };
     const signed = (await signerOf(place)).presign(toSign, credentials, atMs, seconds);
     return { url: `${origin}${path}${encodeQuery(signed)}`, headers };
   }

@@ -73,7 +73,7 @@ async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]
       const partitions = new Map<string, Directory>();
       for await (const { keys, ...place } of outputs.blocks()) {
         for (const key of keys) {
-          const uri = { ...place, key: parentKey(key) };
+          const uri = { key: parentKey(key), ...place };
           const name = formatUri(uri);
           if (!partitions.has(name))
             partitions.set(name, { uri, isShallow: name === formatUri(job.destination) });

@@ -40,7 +40,7 @@ export async function refuseObstacles(
     );
   };
   for await (const { keys: block, ...place } of keys.blocks())
-    await eachLimit(block, ctx.options.completeConcurrency, (key) => look({ ...place, key }));
+    await eachLimit(block, ctx.options.completeConcurrency, (key) => look({ key, ...place }));
   const last = [
     ...(options.successMarker ? [successMarkerName] : []),
     ...(options.publishManifest === true ? manifestFormats.map(({ name }) => name) : []),

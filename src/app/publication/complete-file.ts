@@ -40,7 +40,7 @@ export async function completeFile(
   const { absence, replaces, isRepeated } = how;
   const store = ctx.roots.storeOf(file);
   let mayBeUnderWay = isRepeated;
-  const call = { ...patiently(ctx), onRepeat: () => void (mayBeUnderWay = true) };
+  const call = { onRepeat: () => void (mayBeUnderWay = true), ...patiently(ctx) };
   const { conditionalComplete, dearConditionalComplete } = store.capabilities;
   const isWorthIt = absence === 'must' || (absence === 'cheaply' && !dearConditionalComplete);
   const conditional = isWorthIt && conditionalComplete;

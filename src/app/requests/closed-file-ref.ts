@@ -47,5 +47,5 @@ export function parseClosedFile(
     }
     lengthBytes += part.sizeBytes;
   });
-  return { ...identity, lengthBytes, etags: parts.map(({ etag }) => etag) };
+  return { lengthBytes, etags: parts.map(({ etag }) => etag), ...identity };
 }

@@ -95,7 +95,7 @@ function refuseBesideManifests(destination: StoreUri, uri: StoreUri): void {
 /** @throws CommitterError FORGED_HANDLE besides those of {@link parseFileUri} */
 export function parseFile(roots: Roots, job: Job, attempt: TaskAttempt, file: FileRef): UploadIdentity {
   const { uri } = parseFileUri(roots, job, file.uri);
-  const identity = { ...uri, uploadId: file.uploadId, commitbridgeId: file.commitbridgeId };
+  const identity = { uploadId: file.uploadId, commitbridgeId: file.commitbridgeId, ...uri };
   const claims = { token: job.token, jobAttempt: job.number, attempt, ...identity };
   if (!verifyHandle(job.hmacKey, claims, file.handle)) {
     throw new CommitterError(

@@ -49,7 +49,7 @@ export async function openFile(
     ...(streamed && { partBytes: plan.sizeOf(1) }),
     ...(input.contentType === '' ? {} : { contentType: input.contentType }),
   });
-  const identity = { ...uri, uploadId, commitbridgeId };
+  const identity = { uploadId, commitbridgeId, ...uri };
   ctx.ledger.add(job, identity);
   const handle = signHandle(job.hmacKey, {
     token: job.token,
@@ -57,7 +57,7 @@ export async function openFile(
     attempt,
     ...identity,
   });
-  const signedParts = await signParts(ctx, store, plan, { ...identity, streamed }, 1, input.partsToSign);
+  const signedParts = await signParts(ctx, store, plan, { streamed, ...identity }, 1, input.partsToSign);
   const file = { uri: formatUri(uri), uploadId, commitbridgeId, handle };
   return { file, streamed, signedParts };
 }

@@ -64,7 +64,7 @@ export async function signMoreParts(
     ctx,
     store,
     plan,
-    { ...upload, streamed },
+    { streamed, ...upload },
     firstPartNumber,
     Math.min(count, maxParts - firstPartNumber + 1),
   );

@@ -260,7 +260,8 @@ export function uriOf(file: {
   readonly bucket: string;
   readonly key: string;
 }): string {
-  return formatUri({ ...file, scheme: file.scheme === 's3' ? 's3a' : file.scheme });
+  const { scheme, bucket, key } = file;
+  return formatUri({ scheme: scheme === 's3' ? 's3a' : scheme, bucket, key });
 }
 
 export function identityJson({ scheme, bucket, key, uploadId, commitbridgeId }: UploadIdentity): Json {

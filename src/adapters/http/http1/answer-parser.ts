@@ -29,7 +29,7 @@ export class AnswerParser {
 
   constructor(
     private readonly method: string,
-    private readonly onHead: (parser: AnswerParser) => void,
+    private readonly onHead?: (parser: AnswerParser) => void,
   ) {}
 
   /** By rule, whatever its headers say. */
@@ -127,7 +127,7 @@ export class AnswerParser {
     this.headers = headersOf(lines);
     this.keepsAlive = this.isKept(status[1] === '1');
     this.expected = this.lengthOfBody();
-    this.onHead(this);
+    this.onHead?.(this);
   }
 
   private isKept(byDefault: boolean): boolean {

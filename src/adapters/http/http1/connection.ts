@@ -1,17 +1,7 @@
 import type { Socket } from 'node:net';
 import { AnswerParser } from './answer-parser.js';
-import type { HttpAnswer, OnHead } from './http.js';
+import type { Exchange } from './exchange.js';
 import { afterNextPoll } from './next-poll.js';
-
-/** A request that waits for its answer. */
-export interface Exchange {
-  readonly method: string;
-  readonly head: string;
-  readonly body: Uint8Array | undefined;
-  readonly onHead: OnHead | undefined;
-  readonly resolve: (answer: HttpAnswer) => void;
-  readonly reject: (error: Error) => void;
-}
 
 /** A body up to this size is copied behind the head: both take one system call. */
 const maxCopiedBytes = 64 * 1024;
@@ -49,10 +39,10 @@ export class Http1Connection {
 
   send(exchange: Exchange): void {
     this.exchange = exchange;
-    this.parser = new AnswerParser(exchange.method, (parser) => exchange.onHead?.(parser));
+    this.parser = new AnswerParser(exchange.method, exchange.onHead);
     if (this.isResting) this.socket.ref();
     this.isResting = false;
-    const { head, body } = exchange;
+    const { head, body } = exchange.takeRequest();
     if (body === undefined || body.byteLength === 0) {
       this.socket.write(head, 'latin1');
     } else if (body.byteLength <= maxCopiedBytes) {

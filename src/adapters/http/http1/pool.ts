@@ -1,6 +1,7 @@
 import type { CallSignal } from '../../../ports/call-signal.js';
 import type { Clock } from '../../../ports/clock.js';
-import { Http1Connection, type Exchange } from './connection.js';
+import { Http1Connection } from './connection.js';
+import { Exchange } from './exchange.js';
 import { headText, type HttpAnswer, type HttpRequest, type OnHead } from './http.js';
 import { afterNextPoll } from './next-poll.js';
 import { Sockets, type SocketOptions } from './sockets.js';
@@ -22,12 +23,6 @@ export class ConnectTimeout extends Error {
   readonly code = 'CONNECT_TIMEOUT';
 }
 
-interface Pending extends Exchange {
-  /** Once one is chosen. */
-  connection: Http1Connection | undefined;
-  isOver: boolean;
-}
-
 /** Idle connections are closed by us this long before the peer does: no request should meet that. */
 const idleMarginMs = 1_000;
 const maxIdleMs = 4_000;
@@ -40,7 +35,7 @@ export class Http1Pool {
   private readonly idle: Http1Connection[] = [];
   private readonly all = new Set<Http1Connection>();
   /** In the order of arrival, as sets are. */
-  private readonly waiting = new Set<Pending>();
+  private readonly waiting = new Set<Exchange>();
   private readonly sockets: Sockets;
   private callOffSweep: (() => void) | undefined;
   private isClosed = false;
@@ -58,28 +53,9 @@ export class Http1Pool {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.isClosed) throw new ClientClosed();
-      let stopListening = (): void => undefined;
-      const pending: Pending = {
-        method: request.method,
-        head: this.headOf(request),
-        body: request.body,
-        onHead,
-        connection: undefined,
-        isOver: false,
-        resolve: (answer) => {
-          stopListening();
-          resolve(answer);
-        },
-        reject: (error) => {
-          stopListening();
-          reject(error);
-        },
-      };
-      if (signal !== undefined) {
-        const abort = (): void => this.cancel(pending, signal.reason as Error);
-        signal.addEventListener('abort', abort, { once: true });
-        stopListening = () => signal.removeEventListener('abort', abort);
-      }
+      const wire = { head: this.headOf(request), body: request.body };
+      const pending = new Exchange(request.method, wire, onHead, resolve, reject);
+      if (signal !== undefined) this.cancelBy(signal, pending);
       // Only who waits goes into the set: V8 keeps what was in one until it collects the old generation.
       if (this.waiting.size > 0 || !this.tryToBegin(pending)) this.waiting.add(pending);
     });
@@ -105,8 +81,11 @@ export class Http1Pool {
     return headText({ ...request, headers }).replace(' ', () => ` ${request.origin}`);
   }
 
-  private cancel(pending: Pending, error: Error): void {
-    pending.isOver = true;
+  private cancelBy(signal: CallSignal, pending: Exchange): void {
+    pending.listenTo(signal, () => this.cancel(pending, signal.reason as Error));
+  }
+
+  private cancel(pending: Exchange, error: Error): void {
     this.waiting.delete(pending);
     pending.connection?.destroy(error);
     pending.reject(error);
@@ -120,7 +99,7 @@ export class Http1Pool {
   }
 
   /** @returns false where no connection is free. */
-  private tryToBegin(pending: Pending): boolean {
+  private tryToBegin(pending: Exchange): boolean {
     try {
       const connection = this.takeIdle() ?? this.open();
       if (connection === undefined) return false;
@@ -146,7 +125,7 @@ export class Http1Pool {
     return isOld;
   }
 
-  private begin(connection: Http1Connection, pending: Pending): void {
+  private begin(connection: Http1Connection, pending: Exchange): void {
     pending.connection = connection;
     const { idleSinceMs } = connection;
     if (idleSinceMs === undefined || this.clock.monotonicMs() - idleSinceMs <= maxUnseenMs) {
