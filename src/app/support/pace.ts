@@ -2,11 +2,11 @@ import type { Clock } from '../../ports/clock.js';
 
 /** Less than a millisecond of work. */
 const perTurn = 4;
-/** For so long after a call, since more may come, a turn has one request. */
+/** For so long after a call, since more may come, turns have a rest between them. */
 const givesWayMs = 100;
 /** Of work without a request in between. */
 const longestMs = 0.5;
-/** For a call's answer to leave, which takes several turns. */
+/** With it a commit sends some 3,000 requests a second, about what S3 takes for a prefix, and leaves the cores to calls. */
 const restMs = 1;
 
 /**
@@ -19,16 +19,15 @@ export class Pace {
   #begunThisTurn = 0;
   #workedThisTurnMs = 0;
   #isTurnAwaited = false;
-  #mustRest = false;
+  #usedMs = -Infinity;
   #calledMs = -Infinity;
-  #allowed = perTurn;
 
   constructor(private readonly clock: Clock) {}
 
   /** Resolves when the caller may send its request, in the order of the calls. */
   turn(): Promise<void> {
     this.#awaitNextTurn();
-    if (this.#begunThisTurn >= this.#allowed) return new Promise((resolve) => this.#waiting.push(resolve));
+    if (this.#begunThisTurn >= perTurn) return new Promise((resolve) => this.#waiting.push(resolve));
     this.#begunThisTurn++;
     return Promise.resolve();
   }
@@ -46,10 +45,10 @@ export class Pace {
     }
   }
 
-  /** A call's answer is ready: the next turn comes after a rest. It does come, however many ask. */
+  /** A call was answered. Beside a commit that is a sign of more to come; a job's last one before its commit isn't. */
   giveWay(): void {
-    this.#calledMs = this.clock.monotonicMs();
-    this.#mustRest = this.#isTurnAwaited;
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs - this.#usedMs < givesWayMs) this.#calledMs = nowMs;
   }
 
   get #hasTime(): boolean {
@@ -59,19 +58,15 @@ export class Pace {
   #awaitNextTurn(): void {
     if (this.#isTurnAwaited) return;
     this.#isTurnAwaited = true;
-    this.clock.after(0, () => {
-      if (this.#mustRest) this.clock.after(restMs, () => this.#beginTurn());
-      else this.#beginTurn();
-    });
+    this.#usedMs = this.clock.monotonicMs();
+    const givesWay = this.#usedMs - this.#calledMs < givesWayMs;
+    this.clock.after(givesWay ? restMs : 0, () => this.#beginTurn());
   }
 
   #beginTurn(): void {
-    // After a rest a whole turn, or a commit would starve where each turn has calls.
-    const isShort = !this.#mustRest && this.clock.monotonicMs() - this.#calledMs < givesWayMs;
-    this.#allowed = isShort ? 1 : perTurn;
-    this.#isTurnAwaited = this.#mustRest = false;
+    this.#isTurnAwaited = false;
     this.#workedThisTurnMs = 0;
-    const next = this.#waiting.splice(0, this.#allowed);
+    const next = this.#waiting.splice(0, perTurn);
     this.#begunThisTurn = next.length;
     if (next.length > 0) this.#awaitNextTurn();
     for (const begin of next) begin();

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { Pace } from '../../../src/app/support/pace.js';
 import { settle, VirtualClock } from '../adapters/virtual-clock.js';
 
@@ -32,31 +32,41 @@ it('has few begin in each turn of the event loop, in the order in which they cam
   expect(begun).toHaveLength(11);
 });
 
-it('after a call rests once, makes up for it, and has one begin in each turn until calls have ceased', async () => {
+/** How many requests begin in the next turns, while no time passes. */
+async function inNextTurns(clock: VirtualClock, begun: () => number, turns: number): Promise<number> {
+  await settle();
+  const before = begun();
+  for (let turn = 0; turn < turns; turn++) {
+    clock.turn();
+    await settle();
+  }
+  return begun() - before;
+}
+
+it('rests a millisecond between turns until calls have ceased for 100 ms', async () => {
   const clock = new VirtualClock();
   const pace = new Pace(clock);
   let begun = 0;
   for (let count = 0; count < 1_000; count++) void pace.turn().then(() => begun++);
-  const inNextTurn = async () => {
-    await settle();
-    begun = 0;
-    clock.turn();
-    await settle();
-    return begun;
-  };
-  let laterMs = 0;
-  clock.monotonicMs = () => laterMs;
-  const after = vi.spyOn(clock, 'after');
   pace.giveWay();
-  expect(await inNextTurn()).toBe(0);
-  const [ms, wake] = after.mock.lastCall!;
-  expect(ms).toBe(1);
-  wake();
-  await settle();
-  expect(begun).toBe(4);
-  expect([await inNextTurn(), await inNextTurn()]).toEqual([1, 1]);
-  laterMs = 100;
-  expect(await inNextTurn()).toBe(4);
+  // The one that was awaited already.
+  expect(await inNextTurns(clock, () => begun, 3)).toBe(4);
+  await clock.advance(50);
+  expect(begun).toBe(8 + 50 * 4);
+  pace.giveWay();
+  await clock.advance(99);
+  expect(begun).toBe(8 + 149 * 4);
+  await clock.advance(1);
+  expect(begun).toBe(1_000);
+});
+
+it('does not rest for the last call before a commit', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock);
+  pace.giveWay();
+  let begun = 0;
+  for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
+  expect(await inNextTurns(clock, () => begun, 3)).toBe(12);
 });
 
 it('does as many pieces of work in a turn as fit, and goes on after one that fails', async () => {
