@@ -6,6 +6,7 @@ import { batchLimits, type AppContext, type AppOptions, type TryOutput } from '.
 import { abortUploadsOfEndedJob } from './cleanup/ended-job-uploads.js';
 import { clearLateGroups } from './cleanup/late-groups.js';
 import { JobAdmin } from './operator/job-admin.js';
+import { filesOf } from './records/files-of.js';
 import { JobDirectory } from './records/job-directory.js';
 import type { Job } from './records/job.js';
 import { LateLooks } from './records/late-looks.js';
@@ -40,7 +41,7 @@ export class CommitterApp {
     const { clock, random, logger, metrics, options } = dependencies;
     const roots = new Roots(dependencies.roots);
     const background = new Background(logger);
-    const written = new WrittenRecords(options.heldBytes / 2);
+    const written = new WrittenRecords(options.heldBytes);
     const lateGroups = new LateLooks<WrittenGroup>(
       clock,
       background,
@@ -55,12 +56,17 @@ export class CommitterApp {
       metrics,
       options,
       jobs: new JobDirectory(roots, clock, undefined, dependencies.onJob),
-      ledger: new Ledger(clock, random, logger, options.ledgerIntervalMs, (...job) =>
-        abortUploadsOfEndedJob(this.context, ...job),
+      ledger: new Ledger(
+        clock,
+        random,
+        logger,
+        options.ledgerIntervalMs,
+        (...job) => abortUploadsOfEndedJob(this.context, ...job),
+        (...segment) => written.addSegment(...segment),
       ),
       written,
       groups: new RecordGroups(clock, random, (job, group) => {
-        written.addGroup(job, group);
+        written.addSegment(job, group.key, [...filesOf(group.sets)]);
         lateGroups.add(job, group);
       }),
       lateLooks: new LateLooks(clock, background, options.ledgerIntervalMs, (...answered) =>

@@ -61,7 +61,8 @@ describe('jobs abort --force', () => {
     await expectError(late.setup(), 'JOB_ABORTED');
     expect(await force(job.token)).toEqual({ published: false, keys: [], unreadable: [] });
     scene.later(8 * day);
-    expect((await scene.gc()).jobs).toMatchObject([{ state: 'rolled-back', collected: 4 }]);
+    // With the plan for a destination where it would have met nothing.
+    expect((await scene.gc()).jobs).toMatchObject([{ state: 'rolled-back', collected: 5 }]);
   });
 
   it('ends a job one of whose keys another writer replaced, and leaves that object', async () => {

@@ -2,13 +2,14 @@ import { isDataFile } from '../../core/data-objects.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job-state.js';
 import { uriOf } from '../../core/records/attempt-record.js';
-import type { Plan } from '../../core/records/plan.js';
+import { DeletionList, type Plan } from '../../core/records/plan.js';
 import { parseUri } from '../../core/uri.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
 import type { Known } from '../publication/publication.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
+import { allDone } from '../support/map-limit.js';
 import { judgeConflicts } from './conflicts.js';
 import { existingKeys, existingKeysWithoutSeeking } from './existing-keys.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
@@ -30,9 +31,12 @@ export async function decide(ctx: AppContext, job: Job, named: NamedWinners): Pr
     return decidedByOthers(job, error);
   }
   const { list, files, bytes, sets, keys, records } = winners;
+  const planOf = (met: Met): Plan => ({ token: job.token, jobAttempt: job.number, winners: list, ...met });
+  // A plan that no decision names means nothing.
+  const likely = meetsNothingMostly(job, winners) ? job.writePlan(planOf(nothing())) : undefined;
   let plan: Plan;
   try {
-    plan = { token: job.token, jobAttempt: job.number, winners: list, ...(await judge(ctx, job, winners)) };
+    plan = planOf((await allDone(judge(ctx, job, winners), likely))[0]);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
     if (!isCommitterError(error, 'DUPLICATE_KEY', 'DESTINATION_EXISTS')) throw error;
@@ -41,7 +45,8 @@ export async function decide(ctx: AppContext, job: Job, named: NamedWinners): Pr
   // The plan of a large job is the most that it takes at once.
   keys.clear();
   if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
-  const hash = await job.writePlan(plan);
+  const isLikely = likely !== undefined && plan.deletions.length + plan.overwrites.length === 0;
+  const hash = await (isLikely ? likely : job.writePlan(plan));
   const { status, value: decision } = await job.createDecision({
     decision: 'commit',
     plan: hash,
@@ -73,15 +78,24 @@ async function decidedByOthers(job: Job, error: CommitterError): Promise<Decided
 }
 
 /** What the new files meet at the destination. */
-async function judge(
-  ctx: AppContext,
-  job: Job,
-  winners: Winners,
-): Promise<Pick<Plan, 'deletions' | 'overwrites' | 'overwrittenEtags'>> {
+type Met = Pick<Plan, 'deletions' | 'overwrites' | 'overwrittenEtags'>;
+
+function nothing(): Met {
+  return { deletions: new DeletionList(), overwrites: [], overwrittenEtags: new Map() };
+}
+
+/** The plan of more is too large to be held beside the keys, or to be sent in vain. */
+const maxEarlyWinners = 10_000;
+
+/** Then the plan for that case is written while the destination is looked at. */
+function meetsNothingMostly({ record }: Job, { list }: Winners): boolean {
+  return record.options.conflictMode !== 'replace' && list.length <= maxEarlyWinners;
+}
+
+async function judge(ctx: AppContext, job: Job, winners: Winners): Promise<Met> {
   const { keys } = winners;
-  await keys.refuseClashes();
-  const deletions = await judgeConflicts(ctx, job, keys);
-  const found = await findOverwrites(ctx, keys);
+  const looks = allDone(judgeConflicts(ctx, job, keys), findOverwrites(ctx, keys));
+  const [, [deletions, found]] = await allDone(keys.refuseClashes(), looks);
   refuseOverwrites(job, found.overwrites);
   await refuseObstacles(ctx, job, winners, new Set(found.overwrites));
   return { deletions, ...found };

@@ -12,6 +12,7 @@ import { byteCount, fileCount, outputsOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { loadRecord } from '../records/load-records.js';
 import { Limit } from '../support/limit.js';
+import { begun } from '../support/list-all.js';
 import { eachInOrder } from '../support/map-limit.js';
 import { readGroupedWinners } from './grouped-winners.js';
 import { OutputKeys } from './output-keys.js';
@@ -26,6 +27,18 @@ export interface NamedWinners {
   readonly handedOver?: readonly DriverPendingset[];
   /** The caller is an operator, not the driver: whether the committed tasks are all of the job's, nobody knows. */
   readonly byHand?: true;
+  /** By {@link listRecordsEarly}. */
+  readonly listing?: AsyncIterable<ListedRecord> | undefined;
+}
+
+/**
+ * Begins the listing that {@link findWinners} would make, before it is known whether the job is still to be decided. A
+ * driver's tasks have all committed before its call; beside an operator's they may still do so, and more would be left out.
+ */
+export function listRecordsEarly(job: Job, { handedOver, byHand }: NamedWinners): NamedWinners['listing'] {
+  const { adopts, options } = job.record;
+  const isOfUse = adopts === undefined && handedOver === undefined && options.taskRecords !== 'driver';
+  return isOfUse && byHand === undefined ? begun(job.listRecords()) : undefined;
 }
 
 /** What a decision publishes, gathered attempt by attempt: of a large job no more than fits memory is held. */
@@ -47,7 +60,10 @@ export class Winners {
   }
 
   /** @returns what is to be added to {@link list}, in the order of tasks. */
-  take(set: PendingSet, claim?: string): Winner {
+  take(
+    set: PendingSet,
+    { claim, digest = pendingSetDigest(set) }: Partial<Pick<Winner, 'claim' | 'digest'>>,
+  ): Winner {
     for (const file of outputsOf([set])) this.keys.add(file);
     this.sets.add(set);
     const files = fileCount(set);
@@ -55,7 +71,7 @@ export class Winners {
     this.files += files;
     this.bytes += bytes;
     const { number: jobAttempt } = this.job;
-    return { jobAttempt, attempt: set.attempt, files, bytes, digest: pendingSetDigest(set), claim };
+    return { jobAttempt, attempt: set.attempt, files, bytes, digest, claim };
   }
 }
 
@@ -63,7 +79,7 @@ export class Winners {
 export async function findWinners(
   ctx: AppContext,
   job: Job,
-  { exact, handedOver, byHand }: NamedWinners,
+  { exact, handedOver, byHand, listing }: NamedWinners,
 ): Promise<Winners> {
   if (handedOver !== undefined) return claimWinners(ctx, job, handedOver);
   if (job.record.options.recordGroups === true)
@@ -80,15 +96,15 @@ export async function findWinners(
     for (const candidate of choice.candidates(listed)) {
       const written = ctx.written.take(job, candidate);
       const loaded =
-        written === undefined ? await loadRecord(ctx, job, candidate) : { ...candidate, record: written };
+        written === undefined ? await loadRecord(ctx, job, candidate) : { record: written.set, ...candidate };
       if (loaded === undefined || !choice.isWinner(loaded.record)) continue;
       const { record } = loaded;
       winners.records.add(loaded);
-      return ctx.pace.run(() => winners.take(record));
+      return ctx.pace.run(() => winners.take(record, written ?? {}));
     }
     return undefined;
   };
-  await eachInOrder(byTask(job.listRecords()), ctx.options.recordConcurrency, find, (winner) => {
+  await eachInOrder(byTask(listing ?? job.listRecords()), ctx.options.recordConcurrency, find, (winner) => {
     if (winner !== undefined) winners.list.add(winner);
   });
   choice.refuseMissing();
@@ -109,7 +125,7 @@ async function claimWinners(
     const read = each.claimed === undefined ? undefined : await readClaimed(job, each.claimed);
     return oneByOne.run(async () => {
       await winners.keys.settled();
-      return ctx.pace.run(() => winners.take(read ?? carriedSet(each), claims[index]));
+      return ctx.pace.run(() => winners.take(read ?? carriedSet(each), { claim: claims[index] }));
     });
   };
   await eachInOrder(handedOver.entries(), ctx.options.recordConcurrency, take, (winner) => {

@@ -7,15 +7,18 @@ const unpack = promisify(inflateRaw);
 
 /** Sorted at a time, which takes 2 to 3 ms. */
 const defaultRunLength = 4_096;
+/** Most jobs have no more, and packing would take longer than a request. */
+const maxPlainRuns = 3;
 /** Of a run, unpacked at a time. */
 const blockLength = 256;
 
 /**
- * Keys of one bucket in the order of its listings, of a job of any size: what doesn't fit one run is packed, to some 15
+ * Keys of one bucket in the order of its listings, of a job of any size: what doesn't fit a few runs is packed, to some 15
  * bytes a key, and merged when it is read.
  */
 export class SortedKeys {
   #open: string[] = [];
+  readonly #plainRuns: (readonly string[])[] = [];
   readonly #runs: Promise<readonly Buffer[]>[] = [];
   #size = 0;
   #commonPrefix: string | undefined;
@@ -36,10 +39,15 @@ export class SortedKeys {
     this.#open.push(key);
     this.#size++;
     if (this.#open.length < this.runLength) return;
-    const run = packed(sortUtf8(this.#open));
+    const sorted = sortUtf8(this.#open);
+    this.#open = [];
+    if (this.#plainRuns.length < maxPlainRuns) {
+      this.#plainRuns.push(sorted);
+      return;
+    }
+    const run = packed(sorted);
     run.catch(() => undefined);
     this.#runs.push(run);
-    this.#open = [];
   }
 
   /** Until what was added is packed. Whoever adds many keys at once waits for it, or all of them are packed at once. */
@@ -49,12 +57,10 @@ export class SortedKeys {
 
   /** All keys in order, as often as they are asked for once none is added any more. */
   async *blocks(): AsyncGenerator<readonly string[]> {
-    const open = sortUtf8(this.#open);
-    if (this.#runs.length === 0) {
-      if (open.length > 0) yield open;
-      return;
-    }
-    const runs = [new Run([], open), ...(await Promise.all(this.#runs)).map((run) => new Run(run))];
+    const runs = [
+      ...[...this.#plainRuns, sortUtf8(this.#open)].map((keys) => new Run([], keys)),
+      ...(await Promise.all(this.#runs)).map((run) => new Run(run)),
+    ];
     for (;;) {
       await Promise.all(runs.map((run) => run.fill()));
       // Up to there every run is unpacked.

@@ -10,7 +10,7 @@ import { abortLeftovers } from '../cleanup/abort-losers.js';
 import type { AppContext } from '../context.js';
 import { decide, type Decided } from '../decision/decide.js';
 import { refuseOtherWinners } from '../decision/driver-pendingsets.js';
-import type { NamedWinners } from '../decision/find-winners.js';
+import { listRecordsEarly, type NamedWinners } from '../decision/find-winners.js';
 import { Publication } from '../publication/publication.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
@@ -78,8 +78,11 @@ export async function commitSetUpJob(
  * 3. The way from the decision to `done` ({@link Publication}).
  */
 async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise<CommitDecision> {
+  const early = listRecordsEarly(found, named);
   const { job, state: seen } = await readAnew(found);
-  const { publication, state } = await beginPublication(ctx, job, seen, named);
+  // Of a token's next use it may have been made too soon.
+  const listing = job.record.hmacKey === found.record.hmacKey ? early : undefined;
+  const { publication, state } = await beginPublication(ctx, job, seen, { ...named, listing });
   const decision = await publication.run(state);
   // Not before it is published: the abortJob that follows a failure would undo it.
   const exact = named.exact ?? named.handedOver?.map(({ attempt }) => attempt);

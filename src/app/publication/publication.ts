@@ -140,7 +140,7 @@ export class Publication {
     const { ctx, job } = this;
     const planned = await this.#read(decision, 'published');
     if (planned === undefined) return this.#deciding.readState();
-    const { plan, sets, records } = planned;
+    const { plan, sets } = planned;
     const { decidedHere } = this.#known;
     const record = await this.#readJob();
     if (record?.options.publishManifest === true && !(await switchManifests(ctx, job, plan)))
@@ -152,7 +152,7 @@ export class Publication {
       record?.options.successMarker === true
         ? writeMarker(this.#deciding, record, decision, sets, this.#outcome)
         : Promise.resolve(this.#outcome?.stored),
-      this.#losers ?? abortLosers(leniently(ctx), job, sets.uploads, records),
+      this.#losers ?? this.#abortLosers(planned),
     );
     // What was seen is good for once.
     this.#outcome = undefined;
@@ -184,11 +184,15 @@ export class Publication {
   }
 
   /** What of step 4 may go on beside step 2. */
-  #prepareEnd({ sets, records }: Planned): Promise<SendPut> | undefined {
-    const { ctx, job } = this;
-    this.#losers = abortLosers(leniently(ctx), job, sets.uploads, records);
+  #prepareEnd(planned: Planned): Promise<SendPut> | undefined {
+    const { job } = this;
+    this.#losers = this.#abortLosers(planned);
     this.#losers.catch(() => undefined);
     return job.record.options.successMarker ? signMarker(job.root, job.record) : undefined;
+  }
+
+  async #abortLosers({ sets, records }: Planned): Promise<Processed> {
+    return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);
   }
 
   /** The job attempt decides for itself. */

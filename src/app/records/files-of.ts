@@ -32,7 +32,7 @@ export function withoutContent(set: PendingSet): PendingSet {
 
 /** What they take in memory, without content. */
 const bytesOfSet = 500;
-const bytesOfFile = 840;
+export const bytesOfFile = 840;
 const bytesOfEtag = 60;
 
 /** What it takes in memory; a set whose content was left out is never to be held as a whole one. */

@@ -73,6 +73,7 @@ export class Ledger {
     private readonly logger: Logger,
     private readonly intervalMs: number,
     private readonly sweep: EndOfJob,
+    private readonly onSegment: (job: Job, key: string, uploads: readonly UploadIdentity[]) => void,
   ) {
     this.#start = Buffer.from(random.bytes(8)).toString('hex');
   }
@@ -185,7 +186,9 @@ export class Ledger {
     ledger.isFlushing = true;
     try {
       const uploads = fresh.map(({ upload }) => upload);
-      ledger.segments.push(await ledger.job.writeLedgerSegment(this.#start, this.#sequence++, uploads));
+      const key = await ledger.job.writeLedgerSegment(this.#start, this.#sequence++, uploads);
+      ledger.segments.push(key);
+      this.onSegment(ledger.job, key, uploads);
       for (const open of fresh) open.written = true;
     } finally {
       ledger.isFlushing = false;

@@ -19,14 +19,17 @@ export interface InlineSource {
 
 /** Files of sets that were read ahead of their publication. */
 const maxFilesAhead = 10_000;
+/** Uploads, which takes a fraction of a millisecond. */
+const notedAtOnce = 100;
 
 /**
  * The pendingsets that are published, of a job of any size: they are held where {@link AppOptions.heldBytes} allows it for
  * all, otherwise they are read again where they are needed. Records are immutable while they are winners of a decision.
  */
 export class WinnerSets {
-  /** All that they publish by a Complete. */
-  readonly uploads = new UploadSet();
+  readonly #uploads = new UploadSet();
+  /** Whose uploads aren't in it yet: the decision, which doesn't need them, goes first where the sets are held anyway. */
+  readonly #unnoted: PendingSet['files'][] = [];
   readonly #held = new Map<TaskName, PendingSet>();
   #heldFiles = 0;
   /** Bytes that may be held besides. */
@@ -65,7 +68,6 @@ export class WinnerSets {
   add(set: PendingSet): void {
     const files = fileCount(set);
     if (files === 0) return;
-    for (const file of set.files) this.uploads.add(file);
     const { task } = set.attempt;
     if (set.inline.length > 0) this.#inlineFiles.set(task, set.inline.length);
     const bytes = heldBytesOf(set);
@@ -75,6 +77,25 @@ export class WinnerSets {
       this.#heldFiles += files;
       this.#held.set(task, set);
     } else if (this.#holdsUploads && set.files.length > 0) this.#release();
+    if (set.files.length > 0) this.#unnoted.push(set.files);
+    // These, and some of those that were held.
+    if (!this.#holdsUploads) this.#note(set.files.length + notedAtOnce);
+  }
+
+  /** All that they publish by a Complete. */
+  async uploads(): Promise<UploadSet> {
+    while (this.#unnoted.length > 0) await this.ctx.pace.run(() => this.#note(notedAtOnce));
+    return this.#uploads;
+  }
+
+  /** So many, or a set more; the newest first. */
+  #note(count: number): void {
+    for (let left = count; left > 0;) {
+      const files = this.#unnoted.pop();
+      if (files === undefined) return;
+      for (const file of files) this.#uploads.add(file);
+      left -= files.length;
+    }
   }
 
   /** Keeps the names for the marker: a few reads cost less than what would be on the heap until the job is published. */

@@ -1,66 +1,80 @@
-import type { PendingSet } from '../../core/records/attempt-record.js';
-import { heldBytesOf } from './files-of.js';
+import { pendingSetDigest, type PendingSet, type UploadIdentity } from '../../core/records/attempt-record.js';
+import { bytesOfFile, heldBytesOf } from './files-of.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
-import type { WrittenGroup } from './record-groups.js';
 import { sameEtag } from './record-set.js';
 
-interface Written {
-  readonly sets: readonly PendingSet[];
-  /** Of what may be overwritten. */
-  readonly etag?: string;
+export interface WrittenSet {
+  readonly set: PendingSet;
+  /** Made while tasks run side by side, not in the commit that all wait for. */
+  readonly digest: string;
+  readonly etag: string;
 }
 
 /**
- * Pendingsets that this daemon wrote, for the commit of their job, which may be its own as well. A listing tells each
- * record's ETag: where that is still the one that was written, the record needs no GET. What nobody takes makes room for
- * what comes later.
+ * Pendingsets and ledger segments that this daemon wrote, for the commit of their job, which may be its own as well. A
+ * listing tells each record's ETag: where that is still the one that was written, the record needs no GET. What nobody takes
+ * makes room for what comes later.
  */
 export class WrittenRecords {
+  readonly #sets: Held<WrittenSet>;
+  readonly #segments: Held<readonly UploadIdentity[]>;
+
+  /** @param maxBytes of both kinds: each has half. */
+  constructor(maxBytes: number) {
+    this.#sets = new Held(maxBytes / 2);
+    this.#segments = new Held(maxBytes / 2);
+  }
+
+  add(job: JobAttempt, set: PendingSet, etag: string): void {
+    if (etag === '') return;
+    const name = nameOf(job, job.layout.record(set.attempt.task, set.attempt.number));
+    this.#sets.add(name, heldBytesOf(set), () => ({ set, digest: pendingSetDigest(set), etag }));
+  }
+
+  /** Gives it away; `undefined` where it isn't known, or another record is there by now. */
+  take(job: JobAttempt, { key, etag }: ListedRecord): WrittenSet | undefined {
+    const written = this.#sets.take(nameOf(job, key));
+    return sameEtag(written?.etag, etag) ? written : undefined;
+  }
+
+  /** A record group is one too. */
+  addSegment(job: JobAttempt, key: string, uploads: readonly UploadIdentity[]): void {
+    // One without uploads has its name.
+    this.#segments.add(nameOf(job, key), (uploads.length + 1) * bytesOfFile, () => uploads);
+  }
+
+  /** Gives away the uploads that a segment names, which never changes; `undefined` where it isn't known. */
+  takeUploads(job: JobAttempt, key: string): readonly UploadIdentity[] | undefined {
+    return this.#segments.take(nameOf(job, key));
+  }
+}
+
+/** The newest values that fit. */
+class Held<T> {
   /** Oldest first. */
-  readonly #held = new Map<string, Written & { readonly bytes: number }>();
+  readonly #held = new Map<string, { readonly value: T; readonly bytes: number }>();
   #bytes = 0;
 
   constructor(private readonly maxBytes: number) {}
 
-  add(job: JobAttempt, set: PendingSet, etag: string): void {
-    const { task, number } = set.attempt;
-    this.#hold(nameOf(job, job.layout.record(task, number)), { sets: [set], etag });
-  }
-
-  /** Gives it away; `undefined` where it isn't known, or another record is there by now. */
-  take(job: JobAttempt, { key, etag }: ListedRecord): PendingSet | undefined {
-    const written = this.#remove(nameOf(job, key));
-    return sameEtag(written?.etag, etag) ? written?.sets[0] : undefined;
-  }
-
-  /** Only its uploads will be asked for. */
-  addGroup(job: JobAttempt, { key, sets }: WrittenGroup): void {
-    this.#hold(nameOf(job, key), { sets: sets.map((set) => ({ ...set, inline: [] })) });
-  }
-
-  /** Gives away the uploads that a group names, which never changes; `undefined` where it isn't known. */
-  takeUploads(job: JobAttempt, key: string): PendingSet['files'] | undefined {
-    return this.#remove(nameOf(job, key))?.sets.flatMap(({ files }) => files);
-  }
-
-  #hold(name: string, written: Written): void {
-    this.#remove(name);
-    const bytes = written.sets.reduce((sum, set) => sum + heldBytesOf(set), 0);
-    if (bytes > this.maxBytes || written.etag === '') return;
+  /** `make` is called where it fits. */
+  add(name: string, bytes: number, make: () => T): void {
+    this.take(name);
+    if (bytes > this.maxBytes) return;
     for (const oldest of this.#held.keys()) {
       if (this.#bytes + bytes <= this.maxBytes) break;
-      this.#remove(oldest);
+      this.take(oldest);
     }
-    this.#held.set(name, { ...written, bytes });
+    this.#held.set(name, { value: make(), bytes });
     this.#bytes += bytes;
   }
 
-  #remove(name: string): Written | undefined {
-    const written = this.#held.get(name);
-    if (written === undefined) return undefined;
+  take(name: string): T | undefined {
+    const held = this.#held.get(name);
+    if (held === undefined) return undefined;
     this.#held.delete(name);
-    this.#bytes -= written.bytes;
-    return written;
+    this.#bytes -= held.bytes;
+    return held.value;
   }
 }
 

@@ -36,3 +36,15 @@ export async function listPrefixes(store: ObjectStore, bucket: string, prefix: s
   } while (continuation !== undefined);
   return found;
 }
+
+/** The same listing, with its first page asked for at once. Only who reads it hears of a failure. */
+export function begun<T>(listing: AsyncGenerator<T>): AsyncGenerator<T> {
+  const first = listing.next();
+  first.catch(() => undefined);
+  return (async function* () {
+    const taken = await first;
+    if (taken.done === true) return;
+    yield taken.value;
+    yield* listing;
+  })();
+}

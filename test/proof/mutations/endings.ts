@@ -7,13 +7,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/publication.ts',
-        'this.#losers ?? abortLosers(leniently(ctx), job, sets.uploads, records),',
-        '{ root: job.root, keys: [], aborted: [] },',
-      ),
-      edit(
-        'app/publication/publication.ts',
-        'this.#losers = abortLosers(leniently(ctx), job, sets.uploads, records);\n    this.#losers.catch(() => undefined);',
-        'void [ctx, sets, records];',
+        'return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);',
+        'void [abortLosers, leniently, sets, records];\n    return { root: this.job.root, keys: [], aborted: [] };',
       ),
     ],
     tryFirst: ['two attempts of a task', 'abort of a committed attempt'],
@@ -35,13 +30,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/publication.ts',
-        'this.#losers ?? abortLosers(leniently(ctx), job, sets.uploads, records)',
-        'this.#losers ?? abortLosers(leniently(ctx), job)',
-      ),
-      edit(
-        'app/publication/publication.ts',
-        'this.#losers = abortLosers(leniently(ctx), job, sets.uploads, records);',
-        'this.#losers = abortLosers(leniently(ctx), job);\n    void [sets, records];',
+        'return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);',
+        'void [sets, records];\n    return abortLosers(leniently(this.ctx), this.job);',
       ),
       edit(
         'app/publication/publication.ts',

@@ -30,13 +30,41 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/decision/decide.ts',
-        'const hash = await job.writePlan(plan);',
-        `const hash = await job.writePlan(plan);
+        'const hash = await (isLikely ? likely : job.writePlan(plan));',
+        `const hash = await (isLikely ? likely : job.writePlan(plan));
   for await (const { files } of sets.withUploads()) for (const file of files.slice(0, 1)) {
     const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
     await ctx.roots.storeOf(file).complete(file, parts, {}).catch(() => undefined);
   }`,
       ),
+    ],
+    tryFirst: ['one job'],
+  },
+  {
+    name: 'the plan that was written early is decided, whatever the files meet',
+    edits: [
+      edit(
+        'app/decision/decide.ts',
+        'likely !== undefined && plan.deletions.length + plan.overwrites.length === 0',
+        'likely !== undefined',
+      ),
+    ],
+    tryFirst: ['overwrite'],
+  },
+  {
+    name: 'the decision does not wait for the plan that is written early',
+    edits: [
+      edit(
+        'app/decision/decide.ts',
+        'judge(ctx, job, winners), likely))',
+        'judge(ctx, job, winners), void likely?.catch(() => undefined)))',
+      ),
+      edit(
+        'app/decision/decide.ts',
+        'await (isLikely ? likely : job.writePlan(plan));',
+        'isLikely ? encodePlan(plan).hash : await job.writePlan(plan);',
+      ),
+      edit('app/decision/decide.ts', 'import { DeletionList,', 'import { DeletionList, encodePlan,'),
     ],
     tryFirst: ['one job'],
   },

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Job } from '../../../src/app/records/job.js';
 import { Ledger } from '../../../src/app/records/ledger.js';
 import { silent } from '../../support/silent.js';
@@ -19,10 +19,17 @@ it.each([
     token: 'job',
     writeLedgerSegment: () => Promise.resolve(`segment-${segments++}`),
   } as unknown as Job;
-  const ledger = new Ledger(clock, random, silent, 1_000, () => {
-    asked++;
-    return Promise.resolve(state);
-  });
+  const ledger = new Ledger(
+    clock,
+    random,
+    silent,
+    1_000,
+    () => {
+      asked++;
+      return Promise.resolve(state);
+    },
+    vi.fn(),
+  );
   ledger.add(job, upload);
   for (let second = 0; second < 60; second++) await clock.advance(1_000);
   expect({ segments, asked }).toEqual({ segments: 1, asked: times });
@@ -42,10 +49,17 @@ it('writes down new uploads while its look for the end of the job hangs', async 
   } as unknown as Job;
   const looks: ((state: 'ended') => void)[] = [];
   const removed: (readonly string[])[] = [];
-  const ledger = new Ledger(clock, random, silent, 1_000, (_, __, segments) => {
-    removed.push(segments);
-    return new Promise((resolve) => looks.push(resolve));
-  });
+  const ledger = new Ledger(
+    clock,
+    random,
+    silent,
+    1_000,
+    (_, __, segments) => {
+      removed.push(segments);
+      return new Promise((resolve) => looks.push(resolve));
+    },
+    vi.fn(),
+  );
   ledger.add(job, upload);
   for (let second = 0; second < 3; second++) await clock.advance(1_000);
   ledger.add(job, { ...upload, uploadId: 'V' });

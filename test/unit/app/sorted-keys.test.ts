@@ -51,7 +51,7 @@ describe('SortedKeys', () => {
 
   it('merges runs of many blocks', async () => {
     const keys = Array.from({ length: 10_000 }, (_, i) => `t/part-${(i * 7_919) % 10_000}-c000.parquet`);
-    const sorted = new SortedKeys(2_500);
+    const sorted = new SortedKeys(1_300);
     for (const each of keys) sorted.add(each);
     expect(await read(sorted)).toEqual([...keys].sort(inBytes));
   });

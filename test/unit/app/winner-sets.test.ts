@@ -61,6 +61,9 @@ async function publish(filesOfTasks: readonly number[], heldBytes: number) {
   const completed: PendingSet[] = [];
   for await (const set of loaded.withUploads()) completed.push(set);
   expect(completed).toEqual(sets.filter(({ files }) => files.length > 0));
+  const uploads = await loaded.uploads();
+  expect(sets.flatMap(({ files }) => files).filter((file) => !uploads.has(file))).toEqual([]);
+  expect(setOf(sets.length, 1).files.some((file) => uploads.has(file))).toBe(false);
   return { reads: store.reads, names: loaded.firstKeys(100) };
 }
 

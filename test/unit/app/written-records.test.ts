@@ -5,7 +5,7 @@ import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { WrittenRecords } from '../../../src/app/records/written-records.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
-import type { PendingSet } from '../../../src/core/records/attempt-record.js';
+import { pendingSetDigest, type PendingSet } from '../../../src/core/records/attempt-record.js';
 
 const token = 'job' as JobToken;
 const root: Root = {
@@ -31,21 +31,35 @@ it('gives a record away once, and only where it is still the one that was writte
   const written = new WrittenRecords(10_000);
   for (const task of [0, 1, 2]) written.add(job, setOf(task), `"${task}"`);
   // As stores quote it in listings, or not.
-  expect(written.take(job, listed(0, '0'))).toEqual(setOf(0));
+  expect(written.take(job, listed(0, '0'))).toMatchObject({
+    set: setOf(0),
+    digest: pendingSetDigest(setOf(0)),
+  });
   expect(written.take(job, listed(0, '0'))).toBeUndefined();
   expect(written.take(job, listed(1, 'of a tombstone'))).toBeUndefined();
-  expect(written.take(job.at(1), listed(2, '2'))).toEqual(setOf(2));
+  expect(written.take(job.at(1), listed(2, '2'))?.set).toEqual(setOf(2));
   const elsewhere = new JobAttempt({ ...root, storeName: 'other' }, token, 0);
   written.add(job, setOf(3), '3');
   expect(written.take(elsewhere, listed(3, '3'))).toBeUndefined();
 });
 
 it('holds what came last, within its bytes', () => {
-  const written = new WrittenRecords(3 * heldBytesOf(setOf(0)));
+  const written = new WrittenRecords(2 * 3 * heldBytesOf(setOf(0)));
   for (const task of [0, 1, 2, 3, 4]) written.add(job, setOf(task), 'e');
   const held = [0, 1, 2, 3, 4].filter((task) => written.take(job, listed(task, 'e')) !== undefined);
   expect(held).toEqual([2, 3, 4]);
   const none = new WrittenRecords(0);
   none.add(job, setOf(0), 'e');
   expect(none.take(job, listed(0, 'e'))).toBeUndefined();
+});
+
+it('gives the uploads of a segment away once; segments take no room from records', () => {
+  const written = new WrittenRecords(10_000);
+  written.add(job, setOf(0), 'e');
+  const upload = { scheme: 's3', bucket: 'b', key: 'k', uploadId: 'u', commitbridgeId: 'id' };
+  for (let segment = 0; segment < 100; segment++) written.addSegment(job, `opened/${segment}`, [upload]);
+  expect(written.takeUploads(job, 'opened/0')).toBeUndefined();
+  expect(written.takeUploads(job, 'opened/99')).toEqual([upload]);
+  expect(written.takeUploads(job, 'opened/99')).toBeUndefined();
+  expect(written.take(job, listed(0, 'e'))?.set).toEqual(setOf(0));
 });
