@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { serviceDefinition, serviceNames } from '../../src/rpc/proto.js';
 import {
@@ -9,10 +8,8 @@ import {
   type DaemonClient,
   type MemoryDaemon,
 } from '../support/memory-daemon/index.js';
+import fc, { seed } from '../support/fast-check.js';
 
-/** One and the same, but for `npm run test:all`, which takes another each time; COMMITBRIDGE_SEED replays it. */
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-const seed = Number(process.env['COMMITBRIDGE_SEED'] ?? (isAll ? Date.now() % 2 ** 31 : 1));
 const messages = 10_000;
 /** What a caller's own fault, or the state that it meets, may be answered with. */
 const proper = new Set([

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OssDouble } from '../../support/oss-double/index.js';
 import { SortedMap } from '../../support/oss-double/sorted-map.js';
 import { combineCrc64, crc64 } from '../../support/oss-double/crc64.js';
 import { RawClient, texts } from './raw-client.js';
+import fc from '../../support/fast-check.js';
 
 const keys = ['a', 'd/1', 'd/2', 'd/e/3', 'd.x', 'z\u{ffff}', 'z\u{10000}', 'ü'];
 // UTF-16 would put U+10000 before U+FFFF.

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { OutputKeys } from '../../../src/app/decision/output-keys.js';
 import { OwnKeys } from '../../../src/app/decision/own-keys.js';
 import type { ObjectStore } from '../../../src/ports/object-store.js';
+import fc from '../../support/fast-check.js';
 
 const key = fc.string({
   unit: fc.constantFrom('a', 'b', '/', '-', '\uffff', '😀'),

@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SortedKeys } from '../../../src/app/decision/sorted-keys.js';
+import fc from '../../support/fast-check.js';
 
 const key = fc.string({
   unit: fc.constantFrom('a', 'b', '/', '0', '"', '\\', 'é', '\uffff', '😀', '💣'),

@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../src/core/canonical-json.js';
 import { signHandle, verifyHandle, type HandleClaims } from '../../../src/core/handle.js';
@@ -22,6 +21,7 @@ import {
 import { formatPlace, formatUri, isWithin, parentKey, parseUri } from '../../../src/core/uri.js';
 import { compareUtf8, sortUtf8, utf8Length } from '../../../src/core/utf8.js';
 import { reasonOf } from '../../support/reason-of.js';
+import fc from '../../support/fast-check.js';
 
 const MiB = 1024 ** 2;
 describe('compareUtf8', () => {

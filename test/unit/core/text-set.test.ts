@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TextSet } from '../../../src/core/text-set.js';
+import fc from '../../support/fast-check.js';
 
 describe('TextSet', () => {
   it('has what was added, and nothing else', () => {

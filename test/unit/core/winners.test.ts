@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { abortableBeforeDecision, losers, UploadSet } from '../../../src/core/abort-rule.js';
 import type { JobToken, TaskAttempt, TaskName } from '../../../src/core/ids.js';
@@ -6,6 +5,7 @@ import { refuseDuplicateKeys } from '../../../src/core/key-clash.js';
 import type { AttemptRecord, PendingSet } from '../../../src/core/records/attempt-record.js';
 import { WinnerChoice } from '../../../src/core/winners.js';
 import { reasonOf } from '../../support/reason-of.js';
+import fc from '../../support/fast-check.js';
 
 const token = 'job' as JobToken;
 const file = (uploadId: string, key = uploadId) => ({
