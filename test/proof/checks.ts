@@ -72,7 +72,10 @@ export class Checks {
         this.noteCompleters();
         this.nothingBeforeDecision(kind);
       }
-      if (kind === 'put') this.noMarkerBeforePublished();
+      if (kind === 'put') {
+        this.noDecisionBeforeItsPlan();
+        this.noMarkerBeforePublished();
+      }
       if (kind === 'delete' || kind === 'delete_many') this.nothingGoesBeforePublished();
     };
   }
@@ -130,6 +133,16 @@ export class Checks {
         this.violate(`G1: ${key} of ${token} is visible before any commit decision, after a ${kind}`);
       else if (!facts.some(({ decision, outcome }) => decision === 'commit' && outcome !== 'rolled-back'))
         this.violate(`G1: ${key} of ${token} is visible though the job was rolled back, after a ${kind}`);
+    }
+  }
+
+  /** Whoever finds a job half published goes on by its plan. */
+  private noDecisionBeforeItsPlan(): void {
+    for (const token of this.tokens()) {
+      if (this.collected.has(token)) continue;
+      for (const { decision, outcome, plan } of this.factsOfSync(token))
+        if (decision === 'commit' && outcome === undefined && plan === undefined)
+          this.violate(`the commit decision of ${token} is there without its plan`);
     }
   }
 
