@@ -145,7 +145,7 @@ async function receivePendingsets(
           'messages of CommitJobWithPendingsets after the first must carry a batch',
         );
       }
-      commit.add(batch.pendingsets);
+      await commit.add(batch.pendingsets);
     }
   }
   if (commit === undefined)

@@ -55,9 +55,9 @@ export class CommitWithPendingsets {
   }
 
   /** @throws CommitterError FORGED_HANDLE */
-  add(pendingsets: readonly Uint8Array[]): void {
+  async add(pendingsets: readonly Uint8Array[]): Promise<void> {
     for (const sealed of pendingsets) {
-      const opened = this.#open(sealed);
+      const opened = await this.ctx.pace.run(() => this.#open(sealed));
       const { attempt } = opened;
       // At once: one that is sent over and over must not fill the memory.
       const earlier = this.#byTask.get(attempt.task);

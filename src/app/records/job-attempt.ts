@@ -2,12 +2,13 @@ import type { TaskName, JobToken } from '../../core/ids.js';
 import { jobState, type JobState } from '../../core/job-state.js';
 import {
   decodeAttemptRecord,
+  decodeDigested,
   encodeAttemptRecord,
   type AttemptRecord,
   type PendingSet,
   type UploadIdentity,
 } from '../../core/records/attempt-record.js';
-import { decodeClaim, encodeClaim } from '../../core/records/claim.js';
+import { decodeClaim, encodeClaim, indexClaim, type IndexedClaim } from '../../core/records/claim.js';
 import { decodeClosedFile, encodeClosedFile, type ClosedFileRecord } from '../../core/records/closed-file.js';
 import { unreadable } from '../../core/records/codec.js';
 import { decodeDecision, encodeDecision, type Decision } from '../../core/records/decision.js';
@@ -20,7 +21,7 @@ import {
   type RecordGroup,
 } from '../../core/records/ledger-segment.js';
 import { decodeOutcome, encodeOutcome, type Outcome } from '../../core/records/outcome.js';
-import { decodePlan, encodePlan, type Plan } from '../../core/records/plan.js';
+import { decodePlan, encodePlan, type Plan, type Winner } from '../../core/records/plan.js';
 import { isBeingWritten, JobLayout } from '../../core/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
@@ -136,12 +137,15 @@ export class JobAttempt {
   }
 
   /** Not decoded yet. */
-  fetchRecord(
-    task: TaskName,
-    attemptNumber: number,
-    call?: CallOptions,
-  ): Promise<Stored<() => AttemptRecord> | undefined> {
-    return this.#records.fetch(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
+  fetchRecord(task: TaskName, attemptNumber: number): Promise<Stored<() => AttemptRecord> | undefined> {
+    return this.#records.fetch(this.layout.record(task, attemptNumber), decodeAttemptRecord);
+  }
+
+  /** Of one without a claim; not decoded yet, nor compared with its digest. */
+  async fetchWinner({ attempt, digest }: Winner, call?: CallOptions): Promise<() => PendingSet | undefined> {
+    const key = this.layout.record(attempt.task, attempt.number);
+    const stored = await this.#records.fetch(key, (body) => decodeDigested(body, digest, key), call);
+    return stored?.value ?? (() => undefined);
   }
 
   createRecord(record: AttemptRecord): Promise<Creation<AttemptRecord>> {
@@ -193,15 +197,27 @@ export class JobAttempt {
     return hash;
   }
 
-  async readClaim(hash: string, call?: CallOptions): Promise<readonly PendingSet[] | undefined> {
+  async readClaim(hash: string): Promise<readonly PendingSet[] | undefined> {
+    return (await this.#readClaim(hash, decodeClaim))?.sets;
+  }
+
+  /** Its records are not decoded yet. */
+  fetchClaim(hash: string, call?: CallOptions): Promise<IndexedClaim | undefined> {
+    return this.#readClaim(hash, indexClaim, call);
+  }
+
+  async #readClaim<T extends Pick<IndexedClaim, 'token' | 'jobAttempt'>>(
+    hash: string,
+    decode: (body: Uint8Array, hash: string, where: string) => T,
+    call?: CallOptions,
+  ): Promise<T | undefined> {
     const key = this.layout.claim(hash);
-    const claim = (await this.#records.read(key, (body, where) => decodeClaim(body, hash, where), call))
-      ?.value;
+    const claim = (await this.#records.read(key, (body, where) => decode(body, hash, where), call))?.value;
     const { token, jobAttempt } = this.layout;
     if (claim !== undefined && (claim.token !== token || claim.jobAttempt !== jobAttempt)) {
       throw unreadable(key, `it says that it is of job ${claim.token}, ${claim.jobAttempt}`);
     }
-    return claim?.sets;
+    return claim;
   }
 
   async hasClaims(): Promise<boolean> {

@@ -1,9 +1,5 @@
-import {
-  pendingSetDigest,
-  pendingSetIn,
-  type AttemptRecord,
-  type PendingSet,
-} from '../../core/records/attempt-record.js';
+import { decodeDigested, type AttemptRecord, type PendingSet } from '../../core/records/attempt-record.js';
+import type { IndexedClaim } from '../../core/records/claim.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
@@ -101,7 +97,7 @@ const maxClaimsHeld = 4;
 
 /** Reads winners' pendingsets from where the plan says that they are. */
 export class WinnerReader {
-  readonly #claims = new Map<string, Promise<ReadonlyMap<string, PendingSet> | undefined>>();
+  readonly #claims = new Map<string, Promise<IndexedClaim | undefined>>();
 
   constructor(
     /** Any attempt of the job. */
@@ -119,37 +115,26 @@ export class WinnerReader {
   async fetch(winner: Winner): Promise<() => Promise<PendingSet | undefined>> {
     const job = this.job.at(winner.jobAttempt);
     const decode = await this.#fetch(job, winner);
-    return async () => {
-      const set = await this.pace.run(decode);
-      if (set !== undefined && (await this.pace.run(() => pendingSetDigest(set))) !== winner.digest)
-        throw unreadable(placeOf(job, winner), 'it is not the one that the plan lists');
-      return set;
-    };
+    return () => this.pace.run(decode);
   }
 
-  async #fetch(job: JobAttempt, { attempt, claim }: Winner): Promise<() => PendingSet | undefined> {
-    if (claim === undefined) {
-      const stored = await job.fetchRecord(attempt.task, attempt.number, this.call);
-      return () => stored && pendingSetIn(stored.value());
-    }
-    const sets = await this.#claim(job, claim);
-    const set = sets?.get(nameOfAttempt(attempt));
-    if (sets !== undefined && set === undefined)
-      throw unreadable(job.layout.claim(claim), `it has no ${attempt.id}`);
-    return () => set;
+  async #fetch(job: JobAttempt, winner: Winner): Promise<() => PendingSet | undefined> {
+    const { attempt, claim, digest } = winner;
+    if (claim === undefined) return job.fetchWinner(winner, this.call);
+    const records = await this.#claim(job, claim);
+    if (records === undefined) return () => undefined;
+    const record = records.recordOf(attempt);
+    if (record === undefined) throw unreadable(placeOf(job, winner), `it has no ${attempt.id}`);
+    return () => decodeDigested(record, digest, placeOf(job, winner));
   }
 
-  #claim(job: JobAttempt, hash: string): Promise<ReadonlyMap<string, PendingSet> | undefined> {
+  #claim(job: JobAttempt, hash: string): Promise<IndexedClaim | undefined> {
     const key = job.layout.claim(hash);
     const held = this.#claims.get(key);
     if (held !== undefined) return held;
     const [oldest] = this.#claims.keys();
     if (oldest !== undefined && this.#claims.size >= maxClaimsHeld) this.#claims.delete(oldest);
-    const read = job
-      .readClaim(hash, this.call)
-      .then((sets) =>
-        sets === undefined ? undefined : new Map(sets.map((set) => [nameOfAttempt(set.attempt), set])),
-      );
+    const read = job.fetchClaim(hash, this.call);
     this.#claims.set(key, read);
     return read;
   }

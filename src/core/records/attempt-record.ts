@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { canonicalJson, sha256Hex, type Json } from '../canonical-json.js';
 import type { JobToken, TaskAttempt, TaskName } from '../ids.js';
 import { canonicalScheme, formatUri } from '../uri.js';
-import { decodeJson, encodeJson } from './codec.js';
+import { decodeJson, encodeJson, unreadable, utf8Text } from './codec.js';
 
 /** The name of our entry in an upload's metadata; the object that comes of it carries it on. */
 export const commitbridgeIdName = 'commitbridge-id';
@@ -134,6 +134,22 @@ export function decodeAttemptRecord(body: Uint8Array, where: string): AttemptRec
 
 export function decodePendingSet(body: Uint8Array, where: string): PendingSet {
   return pendingSetOf(decodeJson(pendingSetSchema, body, where));
+}
+
+/**
+ * The pendingset of this {@link pendingSetDigest}, of a record that is read again.
+ *
+ * @throws CommitterError RECORD_UNREADABLE where it holds another one.
+ */
+export function decodeDigested(body: Uint8Array, digest: string, where: string): PendingSet | undefined {
+  // Without inline files the digest is that of the record's line, whose shape was checked when it was made: a third of the time.
+  const line = body.at(-1) === 0x0a ? body.subarray(0, -1) : body;
+  if (sha256Hex(line) === digest) {
+    return pendingSetOf(JSON.parse(utf8Text(line)) as z.infer<typeof pendingSetSchema>);
+  }
+  const set = pendingSetIn(decodeAttemptRecord(body, where));
+  if (set === undefined || pendingSetDigest(set) === digest) return set;
+  throw unreadable(where, 'it is not the one that the plan lists');
 }
 
 /** The pendingset that a record holds, whichever form it has. */

@@ -5,11 +5,16 @@ import { utf8Bytes } from '../utf8.js';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
+/** @throws TypeError where it isn't UTF-8. */
+export function utf8Text(body: Uint8Array): string {
+  return decoder.decode(body);
+}
+
 /** Parses JSON of a record and checks its shape; `where` names the object in the sentence. */
 export function decodeJson<T>(schema: z.ZodType<T>, body: Uint8Array, where: string): T {
   let value: unknown;
   try {
-    value = JSON.parse(decoder.decode(body));
+    value = JSON.parse(utf8Text(body));
   } catch (cause) {
     throw unreadable(where, 'it is not JSON', cause);
   }
