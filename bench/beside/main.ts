@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Daemon } from '../../scripts/lib/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
+import type * as wire from '../../test/support/memory-daemon/wire.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { prepareJob } from '../lib/job.js';
 import { options } from '../lib/options.js';
@@ -13,8 +14,19 @@ const bucket = 'bench';
 const calls = ['setupTask', 'openFile'] as const;
 type Times = Readonly<Record<(typeof calls)[number], { readonly p50: number; readonly p99: number }>>;
 
-const chosen = options({ files: 20_000, concurrency: 256, 'latency-ms': 30, rounds: 3, 'cpu-prof': '' });
-const { files, concurrency, rounds } = chosen;
+const chosen = options({
+  files: 20_000,
+  concurrency: 256,
+  'latency-ms': 30,
+  rounds: 3,
+  records: 'listed',
+  'cpu-prof': '',
+});
+const { files, concurrency, rounds, records } = chosen;
+if (records !== 'listed' && records !== 'handed-over')
+  throw new Error(`--records takes listed or handed-over, not '${records}'.`);
+/** Of a hundred files each: a message has less than a mebibyte. */
+const pendingsetsInBatch = 20;
 
 const sink = await Sink.start();
 const daemon = await Daemon.start({
@@ -24,25 +36,16 @@ const daemon = await Daemon.start({
   nodeArgs: cpuProfile(chosen['cpu-prof']),
 });
 const client = new DaemonClient(daemon.endpoint);
-/** It has nothing to do either, but is called during the commit: what it adds to an idle one's times is the machine's. */
-const neighbour = await Daemon.start({ store: sink.access, bucket });
-const ofNeighbour = new DaemonClient(neighbour.endpoint);
 try {
   const idle: Times[] = [];
   const beside: Times[] = [];
-  const nextDoor: Times[] = [];
-  // Its code is compiled, as the other one's will be.
-  await prepareJob(ofNeighbour, {
-    token: 'warm-up',
-    destination: `s3a://${bucket}/warm-up`,
-    files: 5_000,
-    tasks: 50,
-  });
   const commitMs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     await sink.set({ latency_ms: 0 });
     const destination = `s3a://${bucket}/large-${round}`;
+    const pendingsets = records === 'listed' ? undefined : [];
     const large = await prepareJob(client, {
+      pendingsets,
       token: `large-${round}`,
       destination,
       files,
@@ -51,11 +54,7 @@ try {
     await sink.set({ latency_ms: chosen['latency-ms'] });
     await callUntil(`warm-up-${round}`, sleep(1_000));
     const started = performance.now();
-    const committed = client.commitJob({ job: large });
-    await Promise.all([
-      callUntil(`beside-${round}`, committed).then((times) => beside.push(times)),
-      callUntil(`next-door-${round}`, committed, ofNeighbour).then((times) => nextDoor.push(times)),
-    ]);
+    beside.push(await callUntil(`beside-${round}`, commit(large, pendingsets)));
     commitMs.push(performance.now() - started);
     await sink.quiet(1_500);
     // As long, so that both percentiles are of as many calls.
@@ -67,7 +66,7 @@ try {
   const figures = calls.map((call) => {
     const p50 = [of(idle, call, 'p50'), of(beside, call, 'p50')] as const;
     const p99 = [of(idle, call, 'p99'), of(beside, call, 'p99')] as const;
-    return { call, p50, p99, ratio: rounded(p99[1] / p99[0], 2), neighbour_p99: of(nextDoor, call, 'p99') };
+    return { call, p50, p99, ratio: rounded(p99[1] / p99[0], 2) };
   });
   say(
     `${files} files are completed, ${concurrency} at a time; ${chosen['latency-ms']} ms a request; median of ${rounds}`,
@@ -75,35 +74,38 @@ try {
   report(
     chosen.json,
     [
-      ['ms', 'idle p50', 'beside p50', 'idle p99', 'beside p99', 'p99 ratio', 'neighbour p99'],
-      ...figures.map(({ call, p50, p99, ratio, neighbour_p99 }) => [
-        call,
-        ...[...p50, ...p99, ratio, neighbour_p99].map(String),
-      ]),
+      ['ms', 'idle p50', 'beside p50', 'idle p99', 'beside p99', 'p99 ratio'],
+      ...figures.map(({ call, p50, p99, ratio }) => [call, ...[...p50, ...p99, ratio].map(String)]),
     ],
-    { n: files, c: concurrency, commit_s: rounded(median(commitMs) / 1_000), calls: figures },
+    { n: files, c: concurrency, records, commit_s: rounded(median(commitMs) / 1_000), calls: figures },
   );
 } finally {
   client.close();
-  ofNeighbour.close();
-  await neighbour.stop();
   await daemon.stop();
   await sink.stop();
 }
 
+function commit(job: wire.JobRef, pendingsets: readonly Buffer[] | undefined): Promise<unknown> {
+  if (pendingsets === undefined) return client.commitJob({ job });
+  const batches = Array.from({ length: Math.ceil(pendingsets.length / pendingsetsInBatch) }, (_, batch) =>
+    pendingsets.slice(batch * pendingsetsInBatch, (batch + 1) * pendingsetsInBatch),
+  );
+  return client.commitJobWithPendingsets(job, batches);
+}
+
 /** Task after task of a small job, each with one file, while something goes on. */
-async function callUntil(token: string, end: Promise<unknown>, at = client): Promise<Times> {
+async function callUntil(token: string, end: Promise<unknown>): Promise<Times> {
   const destination = `s3a://${bucket}/${token}`;
   const job = { tokens: [token], jobAttempt: 0, destination };
-  await at.setupJob({ job, setupId: token, protocolVersion: 1 });
+  await client.setupJob({ job, setupId: token, protocolVersion: 1 });
   let isOver = false;
   const over = end.finally(() => (isOver = true));
   const times = { setupTask: [] as number[], openFile: [] as number[] };
   for (let task = 0; !isOver; task++) {
     const attempt = { task: `m-${String(task).padStart(6, '0')}`, attemptNumber: 0, attemptId: `a_${task}` };
-    times.setupTask.push(await timed(() => at.setupTask({ job, attempt })));
+    times.setupTask.push(await timed(() => client.setupTask({ job, attempt })));
     const uri = `${destination}/${task}`;
-    times.openFile.push(await timed(() => at.openFile({ job, attempt, uri, partsToSign: 1 })));
+    times.openFile.push(await timed(() => client.openFile({ job, attempt, uri, partsToSign: 1 })));
   }
   await over;
   const summary = (list: number[]): { p50: number; p99: number } => {

@@ -9,13 +9,20 @@ export interface JobShape {
   readonly destination: string;
   readonly files: number;
   readonly tasks: number;
+  /** Where the task records go, if they are the driver's to hand over. */
+  readonly pendingsets?: Buffer[] | undefined;
 }
 
 /** A job whose tasks have committed, as a driver finds it before commitJob. No part is sent: the sink asks for none. */
 export async function prepareJob(client: DaemonClient, shape: JobShape): Promise<wire.JobRef> {
-  const { token, destination, files, tasks } = shape;
+  const { token, destination, files, tasks, pendingsets } = shape;
   const job: wire.JobRef = { tokens: [token], jobAttempt: 0, destination };
-  await client.setupJob({ job, setupId: token, protocolVersion: 1 });
+  await client.setupJob({
+    job,
+    setupId: token,
+    protocolVersion: 1,
+    mayGroupRecords: pendingsets !== undefined,
+  });
   const numbers = Array.from({ length: tasks }, (_, task) => task);
   await mapLimit(numbers, tasksAtOnce, async (task) => {
     const count = Math.floor(((task + 1) * files) / tasks) - Math.floor((task * files) / tasks);
@@ -27,7 +34,8 @@ export async function prepareJob(client: DaemonClient, shape: JobShape): Promise
       const { file: pending } = await client.openFile({ job, attempt, uri, partsToSign: 0 });
       closed.push({ pending, parts: [{ partNumber: 1, etag: '"e"', sizeBytes: 1 }] });
     }
-    await client.commitTask({ job, attempt, fileCount: count }, ...batches(closed));
+    const { pendingset } = await client.commitTask({ job, attempt, fileCount: count }, ...batches(closed));
+    pendingsets?.push(pendingset);
   });
   return job;
 }
