@@ -112,6 +112,27 @@ it('mode replace looks for old data and at its own keys together, and writes one
   expect([count(isLookForData), count(isPlan)]).toEqual([1, 1]);
 });
 
+it('two files of one key are refused without a look at the destination', async () => {
+  await job.setup({ conflictMode: 'CONFLICT_MODE_REPLACE' });
+  await job.runTask(0, files);
+  await job.runTask(1, files);
+  daemon.faults.watch();
+  await expectError(job.commit(), 'DUPLICATE_KEY');
+  expect([count(isLookForData), count(isLookAtKeys)]).toEqual([0, 0]);
+});
+
+it('mode fail refuses a destination with data without a look at the job’s own keys', async () => {
+  const other = new TestJob(daemon.client, daemon.memory, { destination: job.destination });
+  await job.setup({ conflictMode: 'CONFLICT_MODE_FAIL' });
+  await job.runTask(0, files);
+  await other.setup();
+  await other.runTask(0, { other: 'other' });
+  await other.commit();
+  daemon.faults.watch();
+  await expectError(job.commit(), 'DESTINATION_EXISTS');
+  expect([count(isLookForData), count(isLookAtKeys)]).toEqual([1, 0]);
+});
+
 it('a ledger segment that this daemon wrote is not read, and its losers are aborted', async () => {
   await job.setup();
   await job.runTask(0, files);

@@ -6,6 +6,7 @@ import { abortUploads } from './abort-uploads.js';
 import { readClaims } from '../records/claims.js';
 import { readClosedFiles } from '../records/closed-files.js';
 import { leaveOutUnreadable, leniently, type AppContext } from '../context.js';
+import { identityOf } from '../records/files-of.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Limit } from '../support/limit.js';
 import { loadRecord } from '../records/load-records.js';
@@ -117,9 +118,4 @@ export function abortLeftovers(ctx: AppContext, job: JobAttempt): void {
   ctx.background.start('look for what an ended job left', async () => {
     removeProcessed(ctx, await abortLosers(leniently(ctx), job));
   });
-}
-
-/** Without the rest of a record, which would be held with it. */
-function identityOf({ scheme, bucket, key, uploadId, commitbridgeId }: UploadIdentity): UploadIdentity {
-  return { scheme, bucket, key, uploadId, commitbridgeId };
 }

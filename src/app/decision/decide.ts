@@ -94,8 +94,11 @@ function meetsNothingMostly({ record }: Job, { list }: Winners): boolean {
 
 async function judge(ctx: AppContext, job: Job, winners: Winners): Promise<Met> {
   const { keys } = winners;
-  const looks = allDone(judgeConflicts(ctx, job, keys), findOverwrites(ctx, keys));
-  const [, [deletions, found]] = await allDone(keys.refuseClashes(), looks);
+  await keys.refuseClashes();
+  const judged = judgeConflicts(ctx, job, keys);
+  // It may refuse at once, and the look at the keys may take a request for each.
+  if (job.record.options.conflictMode === 'fail') await judged;
+  const [deletions, found] = await allDone(judged, findOverwrites(ctx, keys));
   refuseOverwrites(job, found.overwrites);
   await refuseObstacles(ctx, job, winners, new Set(found.overwrites));
   return { deletions, ...found };

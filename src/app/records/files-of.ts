@@ -1,8 +1,24 @@
-import type { OutputFile, PendingFile, PendingSet } from '../../core/records/attempt-record.js';
+import type {
+  OutputFile,
+  PendingFile,
+  PendingSet,
+  UploadIdentity,
+} from '../../core/records/attempt-record.js';
 
 /** The uploads of these attempts. */
 export function* filesOf(sets: readonly PendingSet[]): Generator<PendingFile> {
   for (const set of sets) yield* set.files;
+}
+
+/** Without the rest of a record, which would be held with it. */
+export function identityOf({
+  scheme,
+  bucket,
+  key,
+  uploadId,
+  commitbridgeId,
+}: UploadIdentity): UploadIdentity {
+  return { scheme, bucket, key, uploadId, commitbridgeId };
 }
 
 /** Every final object of these attempts. */

@@ -1,5 +1,5 @@
 import { pendingSetDigest, type PendingSet, type UploadIdentity } from '../../core/records/attempt-record.js';
-import { bytesOfFile, heldBytesOf } from './files-of.js';
+import { bytesOfFile, heldBytesOf, identityOf } from './files-of.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
 import { sameEtag } from './record-set.js';
 
@@ -40,7 +40,7 @@ export class WrittenRecords {
   /** A record group is one too. */
   addSegment(job: JobAttempt, key: string, uploads: readonly UploadIdentity[]): void {
     // One without uploads has its name.
-    this.#segments.add(nameOf(job, key), (uploads.length + 1) * bytesOfFile, () => uploads);
+    this.#segments.add(nameOf(job, key), (uploads.length + 1) * bytesOfFile, () => uploads.map(identityOf));
   }
 
   /** Gives away the uploads that a segment names, which never changes; `undefined` where it isn't known. */

@@ -53,6 +53,14 @@ it('holds what came last, within its bytes', () => {
   expect(none.take(job, listed(0, 'e'))).toBeUndefined();
 });
 
+it('holds no parts of the files of a record group, which it doesn’t count', () => {
+  const written = new WrittenRecords(10_000);
+  const upload = { scheme: 's3', bucket: 'b', key: 'k', uploadId: 'u', commitbridgeId: 'id' };
+  const file = { ...upload, lengthBytes: 500, etags: Array<string>(500).fill('"e"') };
+  written.addSegment(job, 'opened/0', [file]);
+  expect(written.takeUploads(job, 'opened/0')).toEqual([upload]);
+});
+
 it('gives the uploads of a segment away once; segments take no room from records', () => {
   const written = new WrittenRecords(10_000);
   written.add(job, setOf(0), 'e');
