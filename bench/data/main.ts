@@ -16,6 +16,7 @@ interface Run {
   readonly executor: number;
   readonly daemon: number;
   readonly seconds: number;
+  readonly peakMb: number;
 }
 
 const bucket = 'bench';
@@ -28,6 +29,8 @@ const password = 'changeit';
 const chosen = options({
   mib: 1024,
   'file-mib': 128,
+  'files-of-task': 1,
+  'heap-mib': 1024,
   'small-mib': 64,
   'small-kib': 16,
   writers: 2,
@@ -91,9 +94,9 @@ async function write(program: readonly string[], name: string, round: number): P
   const chosenPlane = plane(name);
   const { writer, scheme, small, settings } = chosenPlane;
   const fileBytes = small ? smallBytes : chosen['file-mib'] * mebibyte;
-  const filesOfTask = small ? smallFiles : 1;
+  const filesOfTask = small ? smallFiles : chosen['files-of-task'];
   const tasks = bytesOf(chosenPlane) / (fileBytes * filesOfTask);
-  if (!Number.isInteger(tasks)) throw new Error('--mib takes a multiple of --file-mib.');
+  if (!Number.isInteger(tasks)) throw new Error('--mib takes a multiple of --file-mib × --files-of-task.');
   const daemon = daemons[scheme];
   const hadoop = {
     ...Object.fromEntries(
@@ -109,8 +112,13 @@ async function write(program: readonly string[], name: string, round: number): P
   const directory = `s3a://${bucket}/${name}-${round}`;
   const counts = [fileBytes, filesOfTask, tasks, chosen.writers].map(String);
   let cpu = NaN;
-  const { seconds, cpuSeconds: executor } = await runExecutor(
+  const {
+    seconds,
+    cpuSeconds: executor,
+    peakMb,
+  } = await runExecutor(
     [
+      `-Xmx${chosen['heap-mib']}m`,
       ...[`-Djavax.net.ssl.trustStore=${trustStore}`, `-Djavax.net.ssl.trustStorePassword=${password}`],
       ...[...program, writer, directory, ...counts],
       ...Object.entries(hadoop).map(([key, value]) => `${key}=${value}`),
@@ -120,7 +128,7 @@ async function write(program: readonly string[], name: string, round: number): P
   await sink.quiet(quietMs); // what the daemon does afterwards is part of it
   const used = writer === 's3a' ? 0 : cpuSeconds(daemon.pid) - cpu;
   await requireBytes(`${name}-${round}/measured/`, bytesOf(chosenPlane));
-  return { executor, daemon: used, seconds };
+  return { executor, daemon: used, seconds, peakMb };
 }
 
 async function requireBytes(prefix: string, bytes: number): Promise<void> {
@@ -141,6 +149,7 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
           executor_cpu_s_per_gb: rounded(of(({ executor }) => executor) / gigabytes, 3),
           daemon_cpu_s_per_gb: rounded(of(({ daemon }) => daemon) / gigabytes, 3),
           mb_per_s: rounded((gigabytes * 1_000) / of(({ seconds }) => seconds), 1),
+          executor_peak_mb: Math.max(...list.map(({ peakMb }) => peakMb)),
         },
       ] as const;
     }),

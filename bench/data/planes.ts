@@ -3,7 +3,7 @@ export interface Plane {
   /** What writes: S3A alone, or the tasks of a job of ours. */
   readonly writer: 's3a' | 'commitbridge';
   readonly scheme: 'http' | 'https';
-  /** Small files, as many as a task may send inline; otherwise a large one a task. */
+  /** Small files, as many as a task may send inline; otherwise large ones. */
   readonly small: boolean;
   readonly settings: Readonly<Record<string, string>>;
 }
