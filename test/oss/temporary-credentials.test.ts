@@ -25,7 +25,9 @@ afterEach(async () => {
 /** Calls of the store that have not ended. */
 const underWay = new Set<Promise<unknown>>();
 
-async function call<T>(made: Promise<T>): Promise<T> {
+async function call<T>(make: () => Promise<T>): Promise<T> {
+  // Counted before the store hears of it.
+  const made = Promise.resolve().then(make);
   underWay.add(made);
   try {
     return await made;
@@ -89,9 +91,9 @@ async function start(lifetimeMs: number): Promise<{
 
 async function write(to: ObjectStore, name: string): Promise<void> {
   const object = { bucket, key: `table/${name}` };
-  const upload = { ...object, uploadId: await call(to.initiate(object, {})) };
-  const part = await call(to.uploadPart(upload, 1, Buffer.from(name)));
-  await call(to.complete(upload, [part], {}));
+  const upload = { ...object, uploadId: await call(() => to.initiate(object, {})) };
+  const part = await call(() => to.uploadPart(upload, 1, Buffer.from(name)));
+  await call(() => to.complete(upload, [part], {}));
 }
 
 const names = Array.from({ length: files }, (_, i) => `part-${i}`);
