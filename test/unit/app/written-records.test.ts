@@ -31,9 +31,10 @@ it('gives a record away once, and only where it is still the one that was writte
   const written = new WrittenRecords(10_000);
   for (const task of [0, 1, 2]) written.add(job, setOf(task), `"${task}"`);
   // As stores quote it in listings, or not.
-  expect(written.take(job, listed(0, '0'))).toMatchObject({
+  expect(written.take(job, listed(0, '0'))).toEqual({
     set: setOf(0),
     digest: pendingSetDigest(setOf(0)),
+    etag: '"0"',
   });
   expect(written.take(job, listed(0, '0'))).toBeUndefined();
   expect(written.take(job, listed(1, 'of a tombstone'))).toBeUndefined();
