@@ -38,6 +38,7 @@ public final class FakeDaemon implements AutoCloseable {
   public final List<String> users = new CopyOnWriteArrayList<>();
   private final Map<String, Deque<Hook>> hooks = new ConcurrentHashMap<>();
   private final AtomicInteger uploads = new AtomicInteger();
+  private final Map<String, String> uploadIds = new ConcurrentHashMap<>();
   private final FakeStore store;
   private Server server;
   private final int port;
@@ -127,6 +128,11 @@ public final class FakeDaemon implements AutoCloseable {
     return found.get(0);
   }
 
+  /** The latest upload of a file. The files of an attempt are opened in any order. */
+  public String uploadOf(String uri) {
+    return uploadIds.get(uri);
+  }
+
   private <T> void answer(String name, Message request, StreamObserver<T> out, T response) {
     calls.add(request);
     Deque<Hook> waiting = hooks.get(name);
@@ -168,6 +174,7 @@ public final class FakeDaemon implements AutoCloseable {
       PendingFile file = PendingFile.newBuilder().setUri(q.getUri())
           .setUploadId("u" + uploads.incrementAndGet()).setHandle(ByteString.copyFromUtf8("h"))
           .build();
+      uploadIds.put(file.getUri(), file.getUploadId());
       OpenFileResponse.Builder response = OpenFileResponse.newBuilder().setFile(file);
       for (int part = 1; part <= q.getPartsToSign(); part++) {
         response.addSignedParts(sign(file, part));

@@ -92,7 +92,7 @@ class SideFilesTest extends Fixture {
     assertTrue(destination.delete(new Path(work, "deleted"), false));
 
     assertEquals(1, committedOf("side/one").length);
-    assertArrayEquals(bytes(10), store.bytes("u1"));
+    assertArrayEquals(bytes(10), store.bytes(daemon.uploadOf(DESTINATION + "/side/one")));
     assertFalse(LocalStoreFileSystem.folder.exists(), "nothing goes to the destination itself");
   }
 
