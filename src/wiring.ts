@@ -63,6 +63,7 @@ export const buildApp: BuildApp = async ({ config, logger, metrics, tracer, isRe
     options: {
       version,
       completeConcurrency: config.limits.completeConcurrency,
+      commitRateBesideCalls: config.limits.commitRateBesideCalls,
       recordConcurrency: config.limits.recordConcurrency,
       signedUrlSeconds: Math.floor(config.upload.urlTtlMs / 1_000),
       firstPartBytes: config.upload.partSizeBytes,

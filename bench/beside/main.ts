@@ -20,9 +20,11 @@ const chosen = options({
   'latency-ms': 30,
   rounds: 3,
   records: 'listed',
+  /** `limits.commitRateBesideCalls`; 0: the daemon's default. */
+  rate: 0,
   'cpu-prof': '',
 });
-const { files, concurrency, rounds, records } = chosen;
+const { files, concurrency, rounds, records, rate } = chosen;
 if (records !== 'listed' && records !== 'handed-over')
   throw new Error(`--records takes listed or handed-over, not '${records}'.`);
 /** Of a hundred files each: a message has less than a mebibyte. */
@@ -32,7 +34,10 @@ const sink = await Sink.start();
 const daemon = await Daemon.start({
   store: sink.access,
   bucket,
-  config: { store: { maxConnections: concurrency }, limits: { completeConcurrency: concurrency } },
+  config: {
+    store: { maxConnections: concurrency },
+    limits: { completeConcurrency: concurrency, ...(rate > 0 && { commitRateBesideCalls: rate }) },
+  },
   nodeArgs: cpuProfile(chosen['cpu-prof']),
 });
 const client = new DaemonClient(daemon.endpoint);

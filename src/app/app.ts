@@ -73,7 +73,7 @@ export class CommitterApp {
         settleAnswered(this.context, ...answered),
       ),
       background,
-      pace: new Pace(clock),
+      pace: new Pace(clock, options.commitRateBesideCalls),
       partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),

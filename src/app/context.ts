@@ -68,6 +68,8 @@ export interface AppOptions {
   readonly version: string;
   /** Completes under way at once in one CommitJob. */
   readonly completeConcurrency: number;
+  /** Requests a second of all publications together while other calls keep coming; by default any number. */
+  readonly commitRateBesideCalls?: number;
   /** Reads of records, HEADs and aborts under way at once in one call. */
   readonly recordConcurrency: number;
   /** Life of a signed part URL; 900 at most. */

@@ -86,6 +86,11 @@ export const schema = section('', {
       4_096,
       'Uploads that one CommitJob completes at a time; also inline files that it puts and old objects that it deletes.',
     ).prefault(128),
+    commitRateBesideCalls: integer(
+      100,
+      1_000_000,
+      'Requests a second that all job commits together send while other calls keep coming. More makes a large commit shorter on a daemon that jobs share, and the slowest calls of the others slower.',
+    ).prefault(1_500),
     recordConcurrency: integer(
       1,
       4_096,

@@ -6,8 +6,8 @@ const perTurn = 4;
 const givesWayMs = 100;
 /** Of work without a request in between. */
 const longestMs = 0.5;
-/** With it a commit sends some 3,000 requests a second, about what S3 takes for a prefix, and leaves the cores to calls. */
-const restMs = 1;
+/** Timers count whole milliseconds: so much of a rest that was too long is taken off the next one. */
+const timerStepMs = 1;
 
 /**
  * Spreads what a commit could do all at once over turns of the event loop, a little in each. Otherwise answers that come
@@ -21,8 +21,13 @@ export class Pace {
   #isTurnAwaited = false;
   #usedMs = -Infinity;
   #calledMs = -Infinity;
+  #restsUntilMs = -Infinity;
 
-  constructor(private readonly clock: Clock) {}
+  /** @param rateBesideCalls requests a second while it gives way. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly rateBesideCalls = Infinity,
+  ) {}
 
   /** Resolves when the caller may send its request, in the order of the calls. */
   turn(): Promise<void> {
@@ -60,7 +65,13 @@ export class Pace {
     this.#isTurnAwaited = true;
     this.#usedMs = this.clock.monotonicMs();
     const givesWay = this.#usedMs - this.#calledMs < givesWayMs;
-    this.clock.after(givesWay ? restMs : 0, () => this.#beginTurn());
+    this.clock.after(givesWay ? this.#nextRestMs(this.#usedMs) : 0, () => this.#beginTurn());
+  }
+
+  #nextRestMs(nowMs: number): number {
+    const turnMs = (1_000 * perTurn) / this.rateBesideCalls;
+    this.#restsUntilMs = Math.max(this.#restsUntilMs, nowMs - timerStepMs) + turnMs;
+    return Math.max(0, Math.floor(this.#restsUntilMs - nowMs));
   }
 
   #beginTurn(): void {

@@ -43,26 +43,54 @@ async function inNextTurns(clock: VirtualClock, begun: () => number, turns: numb
   return begun() - before;
 }
 
-it('rests a millisecond between turns until calls have ceased for 100 ms', async () => {
+it.each([100, 1_500, 3_000, 20_000])('sends %i requests a second while calls keep coming', async (rate) => {
   const clock = new VirtualClock();
-  const pace = new Pace(clock);
+  const pace = new Pace(clock, rate);
+  let begun = 0;
+  for (let count = 0; count < 2 * rate; count++) void pace.turn().then(() => begun++);
+  for (let calls = 0; calls < 20; calls++) {
+    pace.giveWay();
+    await clock.advance(50);
+  }
+  // Two turns before the first rest, and what fits into the timers' step at both ends.
+  expect(begun).toBeGreaterThanOrEqual(rate);
+  expect(begun).toBeLessThanOrEqual(rate + 8 + (2 * rate) / 1_000);
+});
+
+it('does not make up for the time in which nothing was sent', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock, 1_000);
+  await pace.turn();
+  pace.giveWay();
+  clock.turn();
+  await pace.turn();
+  await clock.advance(80);
+  let begun = 0;
+  for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
+  await clock.advance(10);
+  expect(begun).toBe(12);
+});
+
+it('rests between turns until calls have ceased for 100 ms', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock, 2_000);
   let begun = 0;
   for (let count = 0; count < 1_000; count++) void pace.turn().then(() => begun++);
   pace.giveWay();
   // The one that was awaited already.
   expect(await inNextTurns(clock, () => begun, 3)).toBe(4);
   await clock.advance(50);
-  expect(begun).toBe(8 + 50 * 4);
+  expect(begun).toBe(8 + 25 * 4);
   pace.giveWay();
-  await clock.advance(99);
-  expect(begun).toBe(8 + 149 * 4);
+  await clock.advance(100);
+  expect(begun).toBe(8 + 75 * 4);
   await clock.advance(1);
   expect(begun).toBe(1_000);
 });
 
 it('does not rest for the last call before a commit', async () => {
   const clock = new VirtualClock();
-  const pace = new Pace(clock);
+  const pace = new Pace(clock, 2_000);
   pace.giveWay();
   let begun = 0;
   for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
