@@ -45,7 +45,7 @@ export class CommitterApp {
     const lateGroups = new LateLooks<WrittenGroup>(
       clock,
       background,
-      2 * options.ledgerIntervalMs,
+      { delayMs: 2 * options.ledgerIntervalMs, maxDelayMs: 20 * options.ledgerIntervalMs },
       (...answered) => clearLateGroups(this.context, ...answered),
     );
     this.context = {
@@ -69,8 +69,12 @@ export class CommitterApp {
         written.addSegment(job, group.key, [...filesOf(group.sets)]);
         lateGroups.add(job, group);
       }),
-      lateLooks: new LateLooks(clock, background, options.ledgerIntervalMs, (...answered) =>
-        settleAnswered(this.context, ...answered),
+      lateLooks: new LateLooks(
+        clock,
+        background,
+        // Not put off: these records hold their inline files, of any amount.
+        { delayMs: options.ledgerIntervalMs, maxDelayMs: options.ledgerIntervalMs },
+        (...answered) => settleAnswered(this.context, ...answered),
       ),
       background,
       pace: new Pace(clock, options.commitRateBesideCalls),
