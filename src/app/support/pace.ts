@@ -2,10 +2,12 @@ import type { Clock } from '../../ports/clock.js';
 
 /** Less than a millisecond of work. */
 const perTurn = 4;
-/** For so long after a call, since more may come, turns have a rest between them. */
+/** For so long after a call, since more may come, there are rests between turns. */
 const givesWayMs = 100;
 /** Of work without a request in between. */
 const longestMs = 0.5;
+/** Shorter ones are saved up: a thread that is woken for every few requests takes a quarter more CPU time for them. */
+const shortestRestMs = 10;
 /** Timers count whole milliseconds: so much of a rest that was too long is taken off the next one. */
 const timerStepMs = 1;
 
@@ -71,7 +73,8 @@ export class Pace {
   #nextRestMs(nowMs: number): number {
     const turnMs = (1_000 * perTurn) / this.rateBesideCalls;
     this.#restsUntilMs = Math.max(this.#restsUntilMs, nowMs - timerStepMs) + turnMs;
-    return Math.max(0, Math.floor(this.#restsUntilMs - nowMs));
+    const restMs = Math.floor(this.#restsUntilMs - nowMs);
+    return restMs < shortestRestMs ? 0 : restMs;
   }
 
   #beginTurn(): void {

@@ -52,12 +52,12 @@ it.each([100, 1_500, 3_000, 20_000])('sends %i requests a second while calls kee
     pace.giveWay();
     await clock.advance(50);
   }
-  // Two turns before the first rest, and what fits into the timers' step at both ends.
+  // It is ahead by two turns before the first rest, and by the rest that it is taking.
   expect(begun).toBeGreaterThanOrEqual(rate);
-  expect(begun).toBeLessThanOrEqual(rate + 8 + (2 * rate) / 1_000);
+  expect(begun).toBeLessThanOrEqual(rate + 8 + (12 * rate) / 1_000);
 });
 
-it('does not make up for the time in which nothing was sent', async () => {
+it('saves rests up until they are 10 ms, and not the time in which nothing was sent', async () => {
   const clock = new VirtualClock();
   const pace = new Pace(clock, 1_000);
   await pace.turn();
@@ -69,28 +69,30 @@ it('does not make up for the time in which nothing was sent', async () => {
   for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
   await clock.advance(10);
   expect(begun).toBe(12);
+  await clock.advance(1);
+  expect(begun).toBe(24);
 });
 
 it('rests between turns until calls have ceased for 100 ms', async () => {
   const clock = new VirtualClock();
-  const pace = new Pace(clock, 2_000);
+  const pace = new Pace(clock, 200);
   let begun = 0;
   for (let count = 0; count < 1_000; count++) void pace.turn().then(() => begun++);
   pace.giveWay();
   // The one that was awaited already.
   expect(await inNextTurns(clock, () => begun, 3)).toBe(4);
   await clock.advance(50);
-  expect(begun).toBe(8 + 25 * 4);
+  expect(begun).toBe(8 + 2 * 4);
   pace.giveWay();
   await clock.advance(100);
-  expect(begun).toBe(8 + 75 * 4);
-  await clock.advance(1);
+  expect(begun).toBe(8 + 7 * 4);
+  await clock.advance(10);
   expect(begun).toBe(1_000);
 });
 
 it('does not rest for the last call before a commit', async () => {
   const clock = new VirtualClock();
-  const pace = new Pace(clock, 2_000);
+  const pace = new Pace(clock, 200);
   pace.giveWay();
   let begun = 0;
   for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
