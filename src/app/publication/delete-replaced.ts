@@ -81,8 +81,12 @@ async function deleteBatch(
     });
     if ((await deciding.readOutcome())?.value.outcome !== 'published') return false;
     const left: typeof todo = [];
-    await eachLimit(signed, completeConcurrency, async ({ deletion, refusals, send, needsLook }) => {
-      await ctx.pace.turn();
+    const remove = async ({
+      deletion,
+      refusals,
+      send,
+      needsLook,
+    }: (typeof signed)[number]): Promise<void> => {
       if (needsLook && !(await isUnchanged(ctx, deletion, decidedMs))) return;
       try {
         await send();
@@ -94,7 +98,8 @@ async function deleteBatch(
           throw isRefusal(error) ? stays(deciding, deletion, error) : error;
         left.push({ deletion, refusals: isPassing ? refusals : refusals + 1 });
       }
-    });
+    };
+    await eachLimit(signed, completeConcurrency, remove, ctx.pace);
     todo = left;
   }
   return true;

@@ -60,10 +60,10 @@ async function completeAll(
 ): Promise<PendingFile | undefined> {
   let foreign: PendingFile | undefined;
   const files = filesWhere(sets.withUploads(), isMeant, () => foreign !== undefined);
-  await eachLimit(files, ctx.options.completeConcurrency, async (file) => {
-    await ctx.pace.turn();
+  const complete = async (file: PendingFile): Promise<void> => {
     if ((await completeFile(ctx, file, how)) === 'foreign') foreign = file;
-  });
+  };
+  await eachLimit(files, ctx.options.completeConcurrency, complete, ctx.pace);
   return foreign;
 }
 

@@ -114,14 +114,14 @@ class InlineBatch {
       // A faster publisher has put them all.
       if (outcome !== undefined) return { result: 'published' };
       let foreign: InlineFile | undefined;
-      pending = await mapLimit(todo, ctx.options.completeConcurrency, async (entry, index) => {
+      const send = async (entry: Pending, index: number): Promise<Pending | undefined> => {
         const put = prepared[index];
         if (put === undefined || foreign !== undefined) return entry;
-        await ctx.pace.turn();
         const left = await this.#send(entry, put);
         if (left === 'foreign') foreign = entry.file;
         return left === 'foreign' ? entry : left;
-      });
+      };
+      pending = await mapLimit(todo, ctx.options.completeConcurrency, send, ctx.pace);
       if (foreign !== undefined) return { result: 'foreign', file: foreign };
       if (round > 0) await ctx.clock.sleep(100 * 2 ** round * ctx.random.fraction());
     }

@@ -1,44 +1,71 @@
+/** Says when the next item may begin. */
+interface Turns {
+  turn(): Promise<void>;
+}
+
 /**
  * Runs `work` over `items`, at most `limit` at once. After the first error no further item is begun, those under
  * way are waited for, and the first error is thrown: nothing of a failed batch goes on behind its caller's back.
+ *
+ * @param turns only the next item waits for its turn, so that a small batch doesn't queue behind hundreds of a large one.
  */
 export async function eachLimit<T>(
   items: Iterable<T> | AsyncIterable<T>,
   limit: number,
   work: (item: T, index: number) => Promise<unknown>,
+  turns?: Turns,
 ): Promise<void> {
-  const isSync = !(Symbol.asyncIterator in items);
   const iterator = Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
-  let nextIndex = 0;
-  let failure: { readonly error: unknown } | undefined;
-  let turn: Promise<unknown> = Promise.resolve();
-
-  const take = (): IteratorResult<T> | Promise<IteratorResult<T>> => {
-    if (isSync) return iterator.next();
-    // One `next` at a time: async generators queue them, others need not.
-    const taken = turn.then(() => iterator.next());
-    turn = taken.catch(() => undefined);
-    return taken;
-  };
-
-  const worker = async (): Promise<void> => {
-    while (failure === undefined) {
-      try {
-        const next = take();
-        const taken = next instanceof Promise ? await next : next;
-        // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- another worker may have failed
-        if (taken.done === true || failure !== undefined) return;
-        await work(taken.value, nextIndex++);
-      } catch (error) {
-        failure ??= { error };
-      }
+  const running = new Running();
+  try {
+    for (let index = 0; !running.hasFailed(); index++) {
+      const next = iterator.next();
+      const taken = next instanceof Promise ? await next : next;
+      if (taken.done === true) break;
+      if (turns !== undefined) await turns.turn();
+      if (running.hasFailed()) break;
+      running.add(work(taken.value, index));
+      while (running.count >= Math.max(1, limit)) await running.nextEnd();
     }
-  };
-  await Promise.all(Array.from({ length: Math.max(1, limit) }, worker));
+  } catch (error) {
+    running.failure ??= { error };
+  }
+  while (running.count > 0) await running.nextEnd();
 
-  if (failure === undefined) return;
-  if (!isSync) await (iterator as AsyncIterator<T>).return?.();
-  throw failure.error;
+  if (running.failure === undefined) return;
+  if (Symbol.asyncIterator in items) await iterator.return?.();
+  throw running.failure.error;
+}
+
+/** The work of a batch that is under way, and its first error. */
+class Running {
+  count = 0;
+  failure: { readonly error: unknown } | undefined;
+  #wake: (() => void) | undefined;
+
+  hasFailed(): boolean {
+    return this.failure !== undefined;
+  }
+
+  add(work: Promise<unknown>): void {
+    work.then(this.#ended, this.#failed);
+    this.count++;
+  }
+
+  /** For one caller at a time. */
+  nextEnd(): Promise<void> {
+    return new Promise((resolve) => (this.#wake = resolve));
+  }
+
+  readonly #ended = (): void => {
+    this.count--;
+    this.#wake?.();
+  };
+
+  readonly #failed = (error: unknown): void => {
+    this.failure ??= { error };
+    this.#ended();
+  };
 }
 
 /** {@link eachLimit}, with the results in the order of the items: for few enough to be held. */
@@ -46,11 +73,13 @@ export async function mapLimit<T, R>(
   items: Iterable<T> | AsyncIterable<T>,
   limit: number,
   work: (item: T, index: number) => Promise<R>,
+  turns?: Turns,
 ): Promise<R[]> {
   const results: R[] = [];
-  await eachLimit(items, limit, async (item, index) => {
+  const keep = async (item: T, index: number): Promise<void> => {
     results[index] = await work(item, index);
-  });
+  };
+  await eachLimit(items, limit, keep, turns);
   return results;
 }
 

@@ -31,6 +31,43 @@ describe('mapLimit', () => {
     expect([begun, over]).toEqual([[1, 2], 2]);
   });
 
+  it('does not begin what waited for its turn while another failed, and closes its source', async () => {
+    const begun: number[] = [];
+    let isClosed = false;
+    async function* source(): AsyncGenerator<number> {
+      try {
+        yield* [1, 2, 3];
+      } finally {
+        isClosed = true;
+      }
+    }
+    let fail = (): void => undefined;
+    const work = (item: number): Promise<void> => {
+      begun.push(item);
+      return new Promise((_, reject) => (fail = () => reject(new Error(`no ${item}`))));
+    };
+    const turn = (): Promise<void> => {
+      fail();
+      return sleep(1);
+    };
+    await expect(mapLimit(source(), 4, work, { turn })).rejects.toThrow('no 1');
+    expect([begun, isClosed]).toEqual([[1], true]);
+  });
+
+  it('waits for what runs where its source fails', async () => {
+    let isOver = false;
+    function* broken(): Generator<number> {
+      yield 5;
+      throw new Error('source');
+    }
+    const work = async (ms: number): Promise<void> => {
+      await sleep(ms);
+      isOver = true;
+    };
+    await expect(mapLimit(broken(), 4, work)).rejects.toThrow('source');
+    expect(isOver).toBe(true);
+  });
+
   it('takes nothing, and async sources that fail', async () => {
     expect(await mapLimit([], 4, () => Promise.resolve(1))).toEqual([]);
     async function* broken(): AsyncGenerator<number> {
