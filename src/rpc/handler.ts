@@ -128,5 +128,6 @@ function respond<Response>(
       context?.over();
     }
   };
+  ctx.pace.makeRoom();
   void answer();
 }

@@ -8,8 +8,10 @@ const givesWayMs = 100;
 const longestMs = 0.5;
 /** Shorter ones are saved up: a thread that is woken for every few requests takes a quarter more CPU time for them. */
 const shortestRestMs = 10;
-/** Timers count whole milliseconds: so much of a rest that was too long is taken off the next one. */
-const timerStepMs = 1;
+/** What a small call takes until its answer has left, which is several turns. */
+const roomMs = 3;
+/** So much of a rest that was too long is taken off the next one: a call's room, and a step of the timers. */
+const madeUpMs = roomMs + 1;
 
 /**
  * Spreads what a commit could do all at once over turns of the event loop, a little in each. Otherwise answers that come
@@ -22,6 +24,7 @@ export class Pace {
   #workedThisTurnMs = 0;
   #isTurnAwaited = false;
   #usedMs = -Infinity;
+  #arrivedMs = -Infinity;
   #calledMs = -Infinity;
   #restsUntilMs = -Infinity;
 
@@ -52,6 +55,11 @@ export class Pace {
     }
   }
 
+  /** A call has arrived. While commits give way, they take a rest now instead of later: their rate stays. */
+  makeRoom(): void {
+    this.#arrivedMs = this.clock.monotonicMs();
+  }
+
   /** A call was answered. Beside a commit that is a sign of more to come; a job's last one before its commit isn't. */
   giveWay(): void {
     const nowMs = this.clock.monotonicMs();
@@ -72,12 +80,18 @@ export class Pace {
 
   #nextRestMs(nowMs: number): number {
     const turnMs = (1_000 * perTurn) / this.rateBesideCalls;
-    this.#restsUntilMs = Math.max(this.#restsUntilMs, nowMs - timerStepMs) + turnMs;
+    this.#restsUntilMs = Math.max(this.#restsUntilMs, nowMs - madeUpMs) + turnMs;
     const restMs = Math.floor(this.#restsUntilMs - nowMs);
     return restMs < shortestRestMs ? 0 : restMs;
   }
 
   #beginTurn(): void {
+    const roomEndsMs = Math.min(this.#arrivedMs, this.#restsUntilMs) + roomMs;
+    const restMs = Math.round(roomEndsMs - this.clock.monotonicMs());
+    if (restMs > 0) {
+      this.clock.after(restMs, () => this.#beginTurn());
+      return;
+    }
     this.#isTurnAwaited = false;
     this.#workedThisTurnMs = 0;
     const next = this.#waiting.splice(0, perTurn);

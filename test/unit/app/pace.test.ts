@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { eachLimit } from '../../../src/app/support/map-limit.js';
 import { Pace } from '../../../src/app/support/pace.js';
 import { settle, VirtualClock } from '../adapters/virtual-clock.js';
 
@@ -52,9 +53,9 @@ it.each([100, 1_500, 3_000, 20_000])('sends %i requests a second while calls kee
     pace.giveWay();
     await clock.advance(50);
   }
-  // It is ahead by two turns before the first rest, and by the rest that it is taking.
+  // It is ahead by two turns before the first rest, by the rest that it is taking, and by the 4 ms that it may make up.
   expect(begun).toBeGreaterThanOrEqual(rate);
-  expect(begun).toBeLessThanOrEqual(rate + 8 + (12 * rate) / 1_000);
+  expect(begun).toBeLessThanOrEqual(rate + 8 + (16 * rate) / 1_000);
 });
 
 it('saves rests up until they are 10 ms, and not the time in which nothing was sent', async () => {
@@ -67,10 +68,10 @@ it('saves rests up until they are 10 ms, and not the time in which nothing was s
   await clock.advance(80);
   let begun = 0;
   for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
-  await clock.advance(10);
-  expect(begun).toBe(12);
+  await clock.advance(11);
+  expect(begun).toBe(16);
   await clock.advance(1);
-  expect(begun).toBe(24);
+  expect(begun).toBe(28);
 });
 
 it('rests between turns until calls have ceased for 100 ms', async () => {
@@ -90,9 +91,52 @@ it('rests between turns until calls have ceased for 100 ms', async () => {
   expect(begun).toBe(1_000);
 });
 
+it('begins nothing for 3 ms after a call has arrived', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock, 4_000);
+  await pace.turn();
+  pace.giveWay();
+  let begun = 0;
+  for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
+  expect(await inNextTurns(clock, () => begun, 5)).toBe(20);
+  pace.makeRoom();
+  expect(await inNextTurns(clock, () => begun, 5)).toBe(0);
+  await clock.advance(2);
+  expect(begun).toBe(23);
+  await clock.advance(1);
+  expect(begun).toBeGreaterThan(23);
+});
+
+it.each([100, 1_000, 20_000])('keeps a rate of %i where a call arrives every millisecond', async (rate) => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock, rate);
+  let begun = 0;
+  for (let count = 0; count < rate; count++) void pace.turn().then(() => begun++);
+  for (let calls = 0; calls < 500; calls++) {
+    pace.makeRoom();
+    pace.giveWay();
+    await clock.advance(1);
+  }
+  expect(Math.abs(begun - rate / 2)).toBeLessThanOrEqual(8 + (14 * rate) / 1_000);
+});
+
+it('has a small batch take turns with a large one that began before it', async () => {
+  const clock = new VirtualClock();
+  const pace = new Pace(clock);
+  const begun = { large: 0, small: 0 };
+  const batch = (name: keyof typeof begun, length: number) =>
+    eachLimit(Array.from({ length }), 256, () => new Promise(() => begun[name]++), pace);
+  void batch('large', 1_000);
+  await settle();
+  void batch('small', 4);
+  await inNextTurns(clock, () => 0, 4);
+  expect(begun).toEqual({ large: 16, small: 4 });
+});
+
 it('does not rest for the last call before a commit', async () => {
   const clock = new VirtualClock();
   const pace = new Pace(clock, 200);
+  pace.makeRoom();
   pace.giveWay();
   let begun = 0;
   for (let count = 0; count < 100; count++) void pace.turn().then(() => begun++);
