@@ -89,8 +89,8 @@ export const schema = section('', {
     commitRateBesideCalls: integer(
       100,
       1_000_000,
-      'Requests a second that all job commits together send while other calls keep coming. More makes a large commit shorter on a daemon that jobs share, and the slowest calls of the others slower.',
-    ).prefault(1_500),
+      'Uploads a second that all job commits together complete while other calls keep coming; also inline files that they put and old objects that they delete. More makes a large commit shorter on a daemon that jobs share, and the slowest calls of the others slower.',
+    ).prefault(700),
     recordConcurrency: integer(
       1,
       4_096,
