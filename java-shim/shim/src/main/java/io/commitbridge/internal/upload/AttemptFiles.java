@@ -84,7 +84,6 @@ public final class AttemptFiles {
   /** No file is added any more. */
   synchronized void end() {
     ended = true;
-    uploads.end();
   }
 
   /** Stops every upload; returns what abortTask names. */

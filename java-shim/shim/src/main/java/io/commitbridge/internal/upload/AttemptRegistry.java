@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 
 /**
  * The attempts of this JVM that have written files. FileSystem.create fills it, commitTask and
@@ -44,14 +45,15 @@ public final class AttemptRegistry {
   }
 
   /** The attempt's files, to add one. */
-  static synchronized AttemptFiles forWriting(WorkPath key, Settings settings) throws IOException {
+  static synchronized AttemptFiles forWriting(WorkPath key, Settings settings, Executor threads)
+      throws IOException {
     if (ENDED.containsKey(key)) {
       throw new IOException("The task attempt was committed or aborted and takes no more files: "
           + key);
     }
     return ATTEMPTS.computeIfAbsent(key, attempt ->
         new AttemptFiles(attempt, BUDGETS.getOrDefault(attempt, InlineBudget.NONE),
-            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism)));
+            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism, threads)));
   }
 
   /** The attempt's files, or null where it has none in this JVM. */

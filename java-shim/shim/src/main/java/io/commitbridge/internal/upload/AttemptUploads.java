@@ -6,7 +6,7 @@ import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,23 +29,29 @@ final class AttemptUploads {
   private static final long POLL_MS = 200;
   /** An OpenFile takes longer only where the daemon or the store is away. */
   private static final long STOP_MS = 10_000;
+  /** Enough for an executor's next task to find them. */
+  private static final long IDLE_THREAD_MS = 2_000;
 
   private final int parts;
   private final int smallFiles;
   /** As many as the product of the two, so that a part and a small file each take whole ones. */
   private final Semaphore permits;
-  private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10,
-      TimeUnit.SECONDS, new SynchronousQueue<>(), AttemptUploads::thread,
-      // Only where the attempt has ended: the upload finds that out.
-      (refused, pool) -> refused.run());
+  private final Executor threads;
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
 
-  AttemptUploads(int parallelism, int smallFileParallelism) {
+  AttemptUploads(int parallelism, int smallFileParallelism, Executor threads) {
+    this.threads = threads;
     parts = Math.min(parallelism, MAX_PARALLELISM);
     smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
     // Fair, or what needs several permits waits for ever beside what needs one.
     permits = new Semaphore(parts * smallFiles, true);
+  }
+
+  /** Threads for any number of attempts, each of which bounds its own. They end by themselves. */
+  static Executor newThreads() {
+    return new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD_MS, TimeUnit.MILLISECONDS,
+        new SynchronousQueue<>(), AttemptUploads::thread);
   }
 
   private static Thread thread(Runnable task) {
@@ -89,17 +95,15 @@ final class AttemptUploads {
   void await(Progress progress) throws IOException {
     acquire(parts * smallFiles, progress, "Waiting for uploads");
     permits.release(parts * smallFiles);
+    requireNotFailed();
   }
 
-  /** Nothing is begun any more. */
-  void end() {
-    threads.shutdown();
-  }
-
-  /** Waits, after {@link #end}, for what was stopped: an OpenFile under way has an upload to name. */
+  /** Waits for what was stopped: an OpenFile under way has an upload to name. */
   void awaitStopped() {
     try {
-      threads.awaitTermination(STOP_MS, TimeUnit.MILLISECONDS);
+      if (permits.tryAcquire(parts * smallFiles, STOP_MS, TimeUnit.MILLISECONDS)) {
+        permits.release(parts * smallFiles);
+      }
     } catch (InterruptedException e) {
       // Uploads that are opened later are aborted by who opens them.
       Thread.currentThread().interrupt();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
@@ -30,6 +31,8 @@ public final class AttemptWriter {
   private static final long BLOCK_BYTES = 32 * 1024 * 1024;
 
   private final Settings settings;
+  /** Not the JVM's: a thread acts as the user who started it, and Hadoop has a FileSystem for each. */
+  private final Executor uploadThreads = AttemptUploads.newThreads();
 
   /** Nothing is sent. The configuration may be another job's with the same settings. */
   public AttemptWriter(Configuration conf) {
@@ -45,7 +48,7 @@ public final class AttemptWriter {
       throws IOException {
     Location location = requireBelowWorkPath(path);
     settings.requireEndpoints();
-    AttemptFiles attempt = AttemptRegistry.forWriting(location.work, settings);
+    AttemptFiles attempt = AttemptRegistry.forWriting(location.work, settings, uploadThreads);
     if (!overwrite && attempt.get(location.key()) != null) {
       throw new FileAlreadyExistsException("The task attempt has written this file already: "
           + location.finalUri());

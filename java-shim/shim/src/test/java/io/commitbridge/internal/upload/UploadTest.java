@@ -9,8 +9,11 @@ import io.commitbridge.proto.v1.*;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.task.TaskAttemptContextImpl;
@@ -215,6 +218,43 @@ class UploadTest extends UploadFixture {
     fill("first", 32, 1000);
     fill("second", 32, 1000);
     assertEquals(32, store.connections.size());
+  }
+
+  @Test
+  void attemptsInTurnShareTheirThreads() throws Exception {
+    Set<Thread> started = new HashSet<>();
+    Set<Thread> before = uploadThreads();
+    for (int number = 1; number <= 20; number++) {
+      TaskAttemptContext context = task(number, 0);
+      write(committer(context).getWorkPath(), "x" + number, bytes(10));
+      store.awaitPuts(number);
+      started.addAll(uploadThreads());
+      committer(context).commitTask(context);
+    }
+    started.removeAll(before);
+    assertTrue(!started.isEmpty() && started.size() < 10, started.size() + " threads");
+  }
+
+  private static Set<Thread> uploadThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("commitbridge-upload"))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void abortLeavesTheUploadsOfOtherAttemptsAlone() throws Exception {
+    store.gate = new Semaphore(0);
+    write(work, "x", bytes(1000));
+    store.awaitPuts(1);
+    TaskAttemptContext other = task(1, 0);
+    write(committer(other).getWorkPath(), "y", bytes(10));
+    store.awaitPuts(2);
+    committer(other).abortTask(other);
+    assertEquals("u2", daemon.only(AbortTaskRequest.class).getFiles(0).getUploadId());
+    store.gate.release(2);
+    assertEquals("u1", committed().getPending().getUploadId());
+    assertArrayEquals(bytes(1000), store.bytes("u1"));
+    assertEquals(2, store.puts.size());
   }
 
   /** The attempt as its engine has it, which the store waits for. */
