@@ -211,7 +211,8 @@ public final class DaemonCommitter implements CommitterCalls {
   public void setupTask(TaskAttemptContext context) throws IOException {
     WorkPath work = work(context);
     Settings settings = new Settings(context.getConfiguration());
-    SetupTaskResponse response = client(context).setupTask(job(work), attempt(context));
+    SetupTaskResponse response =
+        new DaemonClient(settings, Progress.of(context)).setupTask(job(work), attempt(context));
     committedTask = null;
     AttemptRegistry.begin(work, new InlineBudget(
         Math.min(settings.inlineLimitBytes, response.getMaxInlineBytes()),
@@ -229,6 +230,11 @@ public final class DaemonCommitter implements CommitterCalls {
     boolean needed = client(context).needsTaskCommit(job(work), attempt(context));
     written(work, context);
     return needed;
+  }
+
+  /** What {@link #needsTaskCommit} does besides asking the daemon. */
+  public void awaitUploads(TaskAttemptContext context) throws IOException {
+    written(work(context), context);
   }
 
   /** The attempt's files, with all bytes at the store; null where it wrote none. */

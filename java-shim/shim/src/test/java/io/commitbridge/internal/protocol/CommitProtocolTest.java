@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.DaemonCommitter;
+import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import io.grpc.Status;
@@ -112,6 +113,54 @@ class CommitProtocolTest extends ProtocolFixture {
     assertEquals(2, daemon.calls(AbortTaskRequest.class).size());
     assertEquals(1, daemon.calls(AbortTaskRequest.class).get(0).getFilesCount());
     assertEquals(0, daemon.calls(AbortTaskRequest.class).get(1).getFilesCount());
+  }
+
+  @Test
+  void taskThatHasJustBeenSetUpDoesNotAskWhetherToCommit() throws Exception {
+    BridgeCommitProtocol driver = protocol(false);
+    driver.setupJob(job());
+    long tookMs;
+    int number = 0;
+    // The first ones load classes, which may take longer.
+    do {
+      daemon.calls.clear();
+      BridgeCommitProtocol task = sent(driver);
+      TaskAttemptContext context = task(number++, 0);
+      long startMs = Retry.nowMs();
+      task.setupTask(context);
+      task.commitTask(context);
+      tookMs = Retry.nowMs() - startMs;
+    } while (tookMs >= ProtocolCalls.JUST_ANSWERED_MS && number < 20);
+    assertEquals(0, daemon.calls(NeedsTaskCommitRequest.class).size());
+    assertEquals(0, daemon.only(CommitTaskRequest.class).getHeader().getFileCount());
+    assertEquals(number, SparkHadoopMapRedUtil.ASKED.size());
+  }
+
+  @Test
+  void taskWhoseDaemonHasFailedSinceDoesNotTakeTheRightToCommit() throws Exception {
+    BridgeCommitProtocol driver = protocol(false);
+    driver.setupJob(job());
+    BridgeCommitProtocol task = sent(driver);
+    TaskAttemptContext context = task(0, 0);
+    task.setupTask(context);
+    Thread.sleep(ProtocolCalls.JUST_ANSWERED_MS + 10);
+    daemon.failNext("NeedsTaskCommit", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
+    assertThrows(IOException.class, () -> task.commitTask(context));
+    assertEquals(Collections.emptyList(), SparkHadoopMapRedUtil.ASKED);
+  }
+
+  @Test
+  void taskWhoseBytesAreRefusedDoesNotTakeTheRightToCommit() throws Exception {
+    BridgeCommitProtocol driver = protocol(false);
+    driver.setupJob(job());
+    BridgeCommitProtocol task = sent(driver);
+    TaskAttemptContext context = task(0, 0);
+    store.statuses.add(400);
+    task.setupTask(context);
+    write(task.newTaskTempFile(context, Option.empty(), SPEC), bytes(10));
+    assertThrows(IOException.class, () -> task.commitTask(context));
+    assertEquals(Collections.emptyList(), SparkHadoopMapRedUtil.ASKED);
+    task.abortTask(context);
   }
 
   @Test
