@@ -1,9 +1,9 @@
 package io.commitbridge.internal.daemon;
 
+import com.google.common.base.Strings;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.util.List;
-import java.util.Locale;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.mapreduce.MRJobConfig;
 import org.apache.hadoop.mapreduce.TaskAttemptID;
@@ -25,9 +25,10 @@ public final class Attempts {
 
   public static TaskAttemptRef attempt(TaskAttemptID id) {
     TaskID task = id.getTaskID();
+    String number = Integer.toString(task.getId());
     return TaskAttemptRef.newBuilder()
-        .setTask(String.format(Locale.ROOT, "%c-%06d",
-            TaskID.getRepresentingCharacter(task.getTaskType()), task.getId()))
+        .setTask(TaskID.getRepresentingCharacter(task.getTaskType()) + "-"
+            + Strings.padStart(number, 6, '0'))
         .setAttemptNumber(id.getId())
         .setAttemptId(id.toString())
         .build();

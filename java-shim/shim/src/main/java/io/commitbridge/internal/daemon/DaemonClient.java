@@ -57,7 +57,7 @@ public final class DaemonClient {
   private static final long ABORT_WINDOW_MS = 30_000;
   /** A daemon that restarts listens again sooner. On a crowded node an answer may take longer. */
   private static final long NOBODY_LISTENS_MS = 5_000;
-  /** An answer only completes a future, which is less work than to wake a thread for it. */
+  /** To complete a future, or to send a batch, is less work than to wake a thread for it. */
   private static final Executor AT_ONCE = MoreExecutors.directExecutor();
 
   private final Settings settings;
@@ -214,7 +214,8 @@ public final class DaemonClient {
   }
 
   private static JobServiceGrpc.JobServiceStub streaming(Channel channel, long deadlineMs) {
-    return JobServiceGrpc.newStub(channel).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS);
+    return JobServiceGrpc.newStub(channel).withExecutor(AT_ONCE)
+        .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS);
   }
 
   private <T> T call(String name, Limits limits, Rpc.Call<T> call) throws IOException {

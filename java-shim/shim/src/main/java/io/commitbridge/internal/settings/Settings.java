@@ -1,5 +1,6 @@
 package io.commitbridge.internal.settings;
 
+import com.google.common.io.BaseEncoding;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.proto.v1.DataPlane;
@@ -156,11 +157,7 @@ public final class Settings {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256")
           .digest(text.getBytes(StandardCharsets.UTF_8));
-      StringBuilder hex = new StringBuilder(16);
-      for (int i = 0; i < 8; i++) {
-        hex.append(String.format("%02x", digest[i]));
-      }
-      return hex.toString();
+      return BaseEncoding.base16().lowerCase().encode(digest, 0, 8);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("Every Java has SHA-256", e);
     }
