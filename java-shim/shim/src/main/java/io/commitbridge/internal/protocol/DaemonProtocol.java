@@ -1,6 +1,7 @@
 package io.commitbridge.internal.protocol;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.engine.PropertySources;
 import java.io.IOException;
 import java.io.Serializable;
 import java.text.SimpleDateFormat;
@@ -92,6 +93,7 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
     setIds(context.getConfiguration());
     calls = callsOfDriver(context);
     token = calls.setupJob(context);
+    PropertySources.dropThoseOfDefaults(context.getConfiguration());
   }
 
   /** Ends the job of this name that another driver left. Returns whether it's published, and stays. */

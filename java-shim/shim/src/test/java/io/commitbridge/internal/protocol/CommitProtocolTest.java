@@ -24,6 +24,8 @@ import java.util.concurrent.Future;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.DataInputBuffer;
+import org.apache.hadoop.io.WritableUtils;
 import org.apache.hadoop.mapred.JobConf;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
@@ -220,6 +222,25 @@ class CommitProtocolTest extends ProtocolFixture {
     assertEquals(Collections.singletonList("nightly"),
         daemon.only(SetupTaskRequest.class).getJob().getTokensList());
     task.abortTask(task(0, 0));
+  }
+
+  @Test
+  void tasksGetAllValuesButNoSourcesOfDefaults() throws Exception {
+    conf.addResource("core-default.xml");
+    conf.set("io.file.buffer.size", "8192", "the cluster's own file");
+    Configuration session = new Configuration(conf);
+    protocol(false).setupJob(job());
+
+    byte[] sent = WritableUtils.toByteArray(conf);
+    DataInputBuffer in = new DataInputBuffer();
+    in.reset(sent, sent.length);
+    Configuration ofTask = new Configuration(false);
+    ofTask.readFields(in);
+    session.forEach(entry -> assertEquals(entry.getValue(), ofTask.getRaw(entry.getKey())));
+    assertArrayEquals(new String[] {"the cluster's own file"},
+        ofTask.getPropertySources("io.file.buffer.size"));
+    assertArrayEquals(new String[] {"programmatically"}, ofTask.getPropertySources("fs.trash.interval"));
+    assertArrayEquals(new String[] {"core-default.xml"}, session.getPropertySources("fs.trash.interval"));
   }
 
   @Test
