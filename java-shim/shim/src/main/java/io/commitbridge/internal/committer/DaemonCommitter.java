@@ -211,8 +211,24 @@ public final class DaemonCommitter implements CommitterCalls {
   public void setupTask(TaskAttemptContext context) throws IOException {
     WorkPath work = work(context);
     Settings settings = new Settings(context.getConfiguration());
-    SetupTaskResponse response =
-        new DaemonClient(settings, Progress.of(context)).setupTask(job(work), attempt(context));
+    begin(work, settings, client(settings, context).setupTask(job(work), attempt(context)), context);
+  }
+
+  /** As setupTask, without a call where another attempt of the job has just made it. */
+  public TaskSetups.Answer setupTaskLikeOthers(TaskAttemptContext context) throws IOException {
+    WorkPath work = work(context);
+    Settings settings = new Settings(context.getConfiguration());
+    JobRef job = job(work);
+    TaskSetups.Answer answer = TaskSetups.recent(settings, job);
+    if (answer == null) {
+      answer = TaskSetups.add(settings, job, client(settings, context).setupTask(job, attempt(context)));
+    }
+    begin(work, settings, answer.response, context);
+    return answer;
+  }
+
+  private void begin(WorkPath work, Settings settings, SetupTaskResponse response,
+      TaskAttemptContext context) throws IOException {
     committedTask = null;
     AttemptRegistry.begin(work, new InlineBudget(
         Math.min(settings.inlineLimitBytes, response.getMaxInlineBytes()),
@@ -324,7 +340,11 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   private static DaemonClient client(JobContext context) {
-    return new DaemonClient(new Settings(context.getConfiguration()), Progress.of(context));
+    return client(new Settings(context.getConfiguration()), context);
+  }
+
+  private static DaemonClient client(Settings settings, JobContext context) {
+    return new DaemonClient(settings, Progress.of(context));
   }
 
   @Override

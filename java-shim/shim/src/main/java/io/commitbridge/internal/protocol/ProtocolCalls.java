@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.internal.committer.JobSetup;
-import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.internal.committer.TaskSetups;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
@@ -23,14 +23,12 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
 public final class ProtocolCalls {
   /** Begins a task's message that is a pendingset, and no protobuf: the daemon has chosen which. */
   private static final byte PENDINGSET = 0;
-  /** A daemon that has answered so lately is as likely to be there as one that is asked again. */
-  static final long JUST_ANSWERED_MS = 1_000;
 
   private final DaemonCommitter committer;
   /** Of the one attempt that a task's calls are for; made of the whole configuration. */
   private Path workPath;
-  /** When the daemon answered setupTask; null before. */
-  private Long setUpMs;
+  /** What the attempt was set up by; null before. */
+  private TaskSetups.Answer setUp;
 
   private ProtocolCalls(DaemonCommitter committer) {
     this.committer = committer;
@@ -129,8 +127,7 @@ public final class ProtocolCalls {
   }
 
   public void setupTask(TaskAttemptContext context) throws IOException {
-    committer.setupTask(context);
-    setUpMs = Retry.nowMs();
+    setUp = committer.setupTaskLikeOthers(context);
   }
 
   /**
@@ -138,7 +135,7 @@ public final class ProtocolCalls {
    * commit, which shouldn't be one whose daemon is gone.
    */
   private boolean needsTaskCommit(TaskAttemptContext context) throws IOException {
-    if (setUpMs == null || Retry.nowMs() - setUpMs >= JUST_ANSWERED_MS) {
+    if (setUp == null || !setUp.isRecent()) {
       return committer.needsTaskCommit(context);
     }
     committer.awaitUploads(context);

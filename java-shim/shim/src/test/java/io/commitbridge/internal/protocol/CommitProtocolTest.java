@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.DaemonCommitter;
-import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import io.grpc.Status;
@@ -40,13 +39,11 @@ import scala.Option;
 class CommitProtocolTest extends ProtocolFixture {
   @Test
   void jobIsCommittedWithExactlyTheAttemptsOfTheMessages() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
+    BridgeCommitProtocol driver = setUpJob();
     List<TaskCommitMessage> commits = new ArrayList<>();
     for (int attempt : new int[] {4, 9}) {
-      BridgeCommitProtocol task = sent(driver);
       TaskAttemptContext context = task(3, attempt);
-      task.setupTask(context);
+      BridgeCommitProtocol task = setUpTask(driver, context);
       String file = task.newTaskTempFile(context, Option.apply("p=a%20b"), SPEC);
       assertEquals("commitbridge", new Path(file).toUri().getScheme());
       assertEquals("part-00003-" + WRITE + "-c000.snappy.parquet", new Path(file).getName());
@@ -88,11 +85,9 @@ class CommitProtocolTest extends ProtocolFixture {
     early.set("fs.commitbridge.impl", "no.such.FileSystem");
     // Settings of this test's own, or another one's FileSystem is in the cache.
     conf.set(ConfKeys.RPC_TIMEOUT, "10001ms");
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
+    BridgeCommitProtocol driver = setUpJob();
     TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
+    BridgeCommitProtocol task = setUpTask(driver, context);
     Path file = new Path(task.newTaskTempFile(context, Option.empty(), SPEC));
     assertEquals("commitbridge", file.getFileSystem(early).getScheme());
     task.abortTask(context);
@@ -100,11 +95,9 @@ class CommitProtocolTest extends ProtocolFixture {
 
   @Test
   void deniedTaskIsAbortedAndCommitsNothing() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
+    BridgeCommitProtocol driver = setUpJob();
     TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
+    BridgeCommitProtocol task = setUpTask(driver, context);
     write(task.newTaskTempFile(context, Option.empty(), SPEC), bytes(10));
     store.awaitPuts(1);
     SparkHadoopMapRedUtil.isAllowed = false;
@@ -118,43 +111,8 @@ class CommitProtocolTest extends ProtocolFixture {
   }
 
   @Test
-  void taskThatHasJustBeenSetUpDoesNotAskWhetherToCommit() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    long tookMs;
-    int number = 0;
-    // The first ones load classes, which may take longer.
-    do {
-      daemon.calls.clear();
-      BridgeCommitProtocol task = sent(driver);
-      TaskAttemptContext context = task(number++, 0);
-      long startMs = Retry.nowMs();
-      task.setupTask(context);
-      task.commitTask(context);
-      tookMs = Retry.nowMs() - startMs;
-    } while (tookMs >= ProtocolCalls.JUST_ANSWERED_MS && number < 20);
-    assertEquals(0, daemon.calls(NeedsTaskCommitRequest.class).size());
-    assertEquals(0, daemon.only(CommitTaskRequest.class).getHeader().getFileCount());
-    assertEquals(number, SparkHadoopMapRedUtil.ASKED.size());
-  }
-
-  @Test
-  void taskWhoseDaemonHasFailedSinceDoesNotTakeTheRightToCommit() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
-    TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
-    Thread.sleep(ProtocolCalls.JUST_ANSWERED_MS + 10);
-    daemon.failNext("NeedsTaskCommit", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
-    assertThrows(IOException.class, () -> task.commitTask(context));
-    assertEquals(Collections.emptyList(), SparkHadoopMapRedUtil.ASKED);
-  }
-
-  @Test
   void taskWhoseBytesAreRefusedDoesNotTakeTheRightToCommit() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
+    BridgeCommitProtocol driver = setUpJob();
     BridgeCommitProtocol task = sent(driver);
     TaskAttemptContext context = task(0, 0);
     store.statuses.add(400);
@@ -167,11 +125,9 @@ class CommitProtocolTest extends ProtocolFixture {
 
   @Test
   void failedCommitTaskIsAnIoExceptionAndAbortsTwice() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
+    BridgeCommitProtocol driver = setUpJob();
     TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
+    BridgeCommitProtocol task = setUpTask(driver, context);
     write(task.newTaskTempFile(context, Option.empty(), SPEC), bytes(10));
     daemon.failNext("CommitTask", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
     assertThrows(IOException.class, () -> task.commitTask(context));
@@ -186,10 +142,8 @@ class CommitProtocolTest extends ProtocolFixture {
 
   @Test
   void abortsDontHideTheFirstError() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
-    task.setupTask(task(0, 0));
+    BridgeCommitProtocol driver = setUpJob();
+    BridgeCommitProtocol task = setUpTask(driver, task(0, 0));
     daemon.failNext("AbortTask", Status.Code.PERMISSION_DENIED, "FORGED_HANDLE", 0);
     task.abortTask(task(0, 0));
     daemon.failNext("AbortJob", Status.Code.FAILED_PRECONDITION, "OVERWROTE_OBJECTS", 0);
@@ -213,12 +167,10 @@ class CommitProtocolTest extends ProtocolFixture {
   @Test
   void givenTokenReachesTheTasks() throws Exception {
     conf.set(ConfKeys.JOB_TOKEN, "nightly");
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
+    BridgeCommitProtocol driver = setUpJob();
     // With a plain Configuration it isn't in the tasks'.
     conf.unset(ConfKeys.JOB_TOKEN);
-    BridgeCommitProtocol task = sent(driver);
-    task.setupTask(task(0, 0));
+    BridgeCommitProtocol task = setUpTask(driver, task(0, 0));
     assertEquals(Collections.singletonList("nightly"),
         daemon.only(SetupTaskRequest.class).getJob().getTokensList());
     task.abortTask(task(0, 0));
@@ -245,10 +197,8 @@ class CommitProtocolTest extends ProtocolFixture {
 
   @Test
   void commitMessageIsPlainBytes() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
-    task.setupTask(task(5, 1));
+    BridgeCommitProtocol driver = setUpJob();
+    BridgeCommitProtocol task = setUpTask(driver, task(5, 1));
     Object payload = task.commitTask(task(5, 1)).obj();
     assertEquals(byte[].class, payload.getClass());
     assertArrayEquals(DaemonCommitter.attempt(task(5, 1)).toByteArray(), (byte[]) payload);
@@ -257,8 +207,7 @@ class CommitProtocolTest extends ProtocolFixture {
   @Test
   void moreWinnersThanFitAMessageAreLeftToTheDaemon() throws Exception {
     daemon.maxMessageBytes = 5_000;
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
+    BridgeCommitProtocol driver = setUpJob();
     TaskCommitMessage[] all = new TaskCommitMessage[100];
     for (int i = 0; i < all.length; i++) {
       all[i] = new TaskCommitMessage(DaemonCommitter.attempt(task(i, 0)).toByteArray());
@@ -312,8 +261,7 @@ class CommitProtocolTest extends ProtocolFixture {
     for (int i = 0; i < 3; i++) {
       // The same attempt ids in every job.
       TaskAttemptContext context = new TaskAttemptContextImpl(mine, attemptId(i, 0));
-      BridgeCommitProtocol task = sent(driver);
-      task.setupTask(context);
+      BridgeCommitProtocol task = setUpTask(driver, context);
       write(task.newTaskTempFile(context, Option.apply("p=" + i), SPEC), bytes(100 + number));
       commits.add(task.commitTask(context));
     }

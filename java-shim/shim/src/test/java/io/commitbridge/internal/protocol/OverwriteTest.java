@@ -59,9 +59,8 @@ class OverwriteTest extends ProtocolFixture {
     JobOptions options = daemon.only(SetupJobRequest.class).getOptions();
     assertEquals(ConflictMode.CONFLICT_MODE_REPLACE, options.getConflictMode());
     assertEquals(ConflictScope.CONFLICT_SCOPE_PARTITIONS, options.getConflictScope());
-    BridgeCommitProtocol task = sent(driver);
     TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
+    BridgeCommitProtocol task = setUpTask(driver, context);
     write(task.newTaskTempFile(context, Option.apply("p=1"), SPEC), bytes(10));
     driver.commitJob(job(), messages(task.commitTask(context)));
     assertEquals("s3a://bucket/table/p=1/part-00000-" + WRITE + "-c000.snappy.parquet",
@@ -72,11 +71,9 @@ class OverwriteTest extends ProtocolFixture {
 
   @Test
   void absoluteLocationsGoStraightToTheirKeys() throws Exception {
-    BridgeCommitProtocol driver = protocol(false);
-    driver.setupJob(job());
-    BridgeCommitProtocol task = sent(driver);
+    BridgeCommitProtocol driver = setUpJob();
     TaskAttemptContext context = task(0, 0);
-    task.setupTask(context);
+    BridgeCommitProtocol task = setUpTask(driver, context);
     String name = "part-00000-" + WRITE + "-c000.snappy.parquet";
     String first = task.newTaskTempFileAbsPath(context, "s3a://other/a b/p=%41", SPEC);
     String second = task.newTaskTempFileAbsPath(context, "s3a://other", "-c000.snappy.parquet");

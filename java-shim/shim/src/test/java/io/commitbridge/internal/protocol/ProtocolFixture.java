@@ -12,6 +12,7 @@ import java.io.ObjectOutputStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.UnsupportedFileSystemException;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.apache.spark.internal.io.FileNameSpec;
 import org.apache.spark.mapred.SparkHadoopMapRedUtil;
@@ -32,6 +33,19 @@ abstract class ProtocolFixture extends Fixture {
 
   static BridgeCommitProtocol protocol(boolean dynamic) {
     return new BridgeCommitProtocol(WRITE, DESTINATION.toString(), dynamic);
+  }
+
+  BridgeCommitProtocol setUpJob() {
+    BridgeCommitProtocol driver = protocol(false);
+    driver.setupJob(job());
+    return driver;
+  }
+
+  static BridgeCommitProtocol setUpTask(BridgeCommitProtocol driver, TaskAttemptContext context)
+      throws Exception {
+    BridgeCommitProtocol task = sent(driver);
+    task.setupTask(context);
+    return task;
   }
 
   /** What a task has: the protocol comes serialised. */

@@ -1,0 +1,87 @@
+package io.commitbridge.internal.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.commitbridge.internal.committer.TaskSetups;
+import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.proto.v1.CommitTaskRequest;
+import io.commitbridge.proto.v1.NeedsTaskCommitRequest;
+import io.commitbridge.proto.v1.SetupTaskRequest;
+import io.commitbridge.spark.BridgeCommitProtocol;
+import io.grpc.Status;
+import java.io.IOException;
+import java.security.PrivilegedExceptionAction;
+import java.util.Collections;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.spark.mapred.SparkHadoopMapRedUtil;
+import org.junit.jupiter.api.Test;
+
+/** The calls that the commit protocol spares where the daemon has just answered. */
+class QuickTasksTest extends ProtocolFixture {
+  @Test
+  void tasksInQuickSuccessionShareOneSetupAndDoNotAskWhetherToCommit() throws Exception {
+    long tookMs;
+    int tries = 0;
+    // The first ones load classes, which may take longer.
+    do {
+      BridgeCommitProtocol driver = setUpJob("write-" + tries++);
+      daemon.calls.clear();
+      SparkHadoopMapRedUtil.ASKED.clear();
+      long startMs = Retry.nowMs();
+      for (int number = 0; number < 3; number++) {
+        setUpTask(driver, task(number, 0)).commitTask(task(number, 0));
+      }
+      tookMs = Retry.nowMs() - startMs;
+    } while (tookMs >= TaskSetups.JUST_ANSWERED_MS && tries < 20);
+    assertEquals(1, daemon.calls(SetupTaskRequest.class).size());
+    assertEquals(0, daemon.calls(NeedsTaskCommitRequest.class).size());
+    assertEquals(3, daemon.calls(CommitTaskRequest.class).size());
+    assertEquals(3, SparkHadoopMapRedUtil.ASKED.size());
+  }
+
+  @Test
+  void anotherJobAndAnotherUserAskForThemselves() throws Exception {
+    BridgeCommitProtocol driver = setUpJob();
+    BridgeCommitProtocol other = setUpJob("other");
+    setUpTask(driver, task(0, 0)).commitTask(task(0, 0));
+    setUpTask(other, task(0, 0)).commitTask(task(0, 0));
+    UserGroupInformation.createRemoteUser("etl").doAs((PrivilegedExceptionAction<Object>)
+        () -> setUpTask(driver, task(1, 0)).commitTask(task(1, 0)));
+    assertEquals(3, daemon.calls(SetupTaskRequest.class).size());
+  }
+
+  @Test
+  void neitherAnOldAnswerNorARefusalSetsATaskUp() throws Exception {
+    BridgeCommitProtocol driver = setUpJob();
+    setUpTask(driver, task(0, 0)).commitTask(task(0, 0));
+    Thread.sleep(TaskSetups.JUST_ANSWERED_MS + 10);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      daemon.failNext("SetupTask", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
+      int number = attempt;
+      assertThrows(IOException.class, () -> setUpTask(driver, task(1, number)));
+    }
+  }
+
+  @Test
+  void taskWhoseDaemonHasFailedSinceItsAnswerDoesNotTakeTheRightToCommit() throws Exception {
+    BridgeCommitProtocol driver = setUpJob();
+    setUpTask(driver, task(0, 0)).abortTask(task(0, 0));
+    long halfMs = TaskSetups.JUST_ANSWERED_MS / 2;
+    Thread.sleep(halfMs);
+    BridgeCommitProtocol task = setUpTask(driver, task(1, 0));
+    // A shared answer is as old as it is, however young the task.
+    boolean isShared = daemon.calls(SetupTaskRequest.class).size() == 1;
+    Thread.sleep(10 + (isShared ? halfMs : TaskSetups.JUST_ANSWERED_MS));
+    daemon.failNext("NeedsTaskCommit", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
+    assertThrows(IOException.class, () -> task.commitTask(task(1, 0)));
+    assertEquals(Collections.emptyList(), SparkHadoopMapRedUtil.ASKED);
+    task.abortTask(task(1, 0));
+  }
+
+  private BridgeCommitProtocol setUpJob(String id) {
+    BridgeCommitProtocol driver = new BridgeCommitProtocol(id, DESTINATION.toString(), false);
+    driver.setupJob(job());
+    return driver;
+  }
+}
