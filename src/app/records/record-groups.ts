@@ -14,6 +14,8 @@ interface Group {
   readonly pendingsets: Uint8Array[];
   readonly callers: ((written: Promise<void>) => void)[];
   bytes: number;
+  /** Of its tasks, those that have uploaded nothing. */
+  withoutUploads: number;
   readonly stopWaiting: () => void;
 }
 
@@ -28,6 +30,14 @@ const fullBytes = 256 * 1024;
 
 /** One request that hangs must not hold up every task of the job. */
 const maxWaitMs = 250;
+
+/**
+ * To a task without uploads its record is all that it waits for the store, so a few of them are worth a PUT beside those under
+ * way: three beside one, five beside two. The PUTs of a job so grow with the square root of its tasks a second.
+ */
+function isDue({ bytes, withoutUploads }: Group, underWay: number): boolean {
+  return underWay === 0 || bytes >= fullBytes || withoutUploads > 2 * underWay;
+}
 
 /**
  * Group commit of task records: one that comes while none of its job is being written goes at once, and those that come
@@ -52,14 +62,15 @@ export class RecordGroups {
       this.#sendNext(job, queue);
     };
     const group = (queue.next ??= {
-      ...{ sets: [], pendingsets: [], callers: [], bytes: 0 },
+      ...{ sets: [], pendingsets: [], callers: [], bytes: 0, withoutUploads: 0 },
       stopWaiting: this.clock.after(maxWaitMs, sendNext),
     });
     group.sets.push(set);
     group.pendingsets.push(record);
     group.bytes += record.length;
+    if (set.files.length === 0) group.withoutUploads++;
     const written = new Promise<void>((resolve) => group.callers.push(resolve));
-    if (queue.underWay === 0 || group.bytes >= fullBytes) sendNext();
+    if (isDue(group, queue.underWay)) sendNext();
     return written;
   }
 

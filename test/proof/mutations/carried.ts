@@ -163,6 +163,14 @@ export const carriedMutations: readonly Mutation[] = [
     tryFirst: ['grouped, the driver dies before the commit'],
   },
   {
+    name: 'a group has the number of the one under way',
+    edits: [
+      edit('app/records/record-groups.ts', 'this.#sequence++,', 'this.#sequence,'),
+      edit('app/records/record-groups.ts', 'this.onWritten(job,', 'this.#sequence++; this.onWritten(job,'),
+    ],
+    tryFirst: ['grouped, two groups under way'],
+  },
+  {
     name: 'an operator takes aborted attempts from groups',
     edits: [
       edit(

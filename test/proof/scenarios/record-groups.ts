@@ -38,6 +38,21 @@ export const recordGroupScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'grouped, two groups under way',
+    about: 'tasks without uploads go beside another PUT: whichever ends first, `jobs commit` finds them all',
+    recordGroups: true,
+    isRace: true,
+    async run(stage) {
+      const job = stage.driver({ token: 'job', options });
+      await job.setup();
+      await Promise.all([0, 1, 2, 3].map((task) => inlineTask(job, task, [`part-${task}`])));
+      await stage.operate('job', 'commit');
+    },
+    check(stage) {
+      mustHave(stage, 'part-0,part-1,part-2,part-3');
+    },
+  },
+  {
     name: 'grouped, a task right after the end',
     about: 'nobody has told its daemon yet: the look that follows the group clears it, and no gc is needed',
     recordGroups: true,

@@ -17,9 +17,9 @@ function scene() {
     new Promise((resolve, reject) => puts.push({ records: pendingsets.length, resolve, reject }));
   const groups = new RecordGroups({ after } as unknown as Clock, new SystemRandom(), () => undefined);
   const answers: string[] = [];
-  const write = (task: string, { bytes = 1, name = 'job' } = {}) => {
+  const write = (task: string, { bytes = 1, name = 'job', files = [{}] } = {}) => {
     groups
-      .write({ name, writeRecordGroup } as Job, { files: [] } as unknown as PendingSet, new Uint8Array(bytes))
+      .write({ name, writeRecordGroup } as Job, { files } as unknown as PendingSet, new Uint8Array(bytes))
       .then(
         () => answers.push(task),
         () => answers.push(`${task} failed`),
@@ -43,6 +43,24 @@ it('the first record goes at once, those that come meanwhile together, and each 
   await turn();
   expect(answers).toEqual(['a', 'b failed', 'c failed', 'd']);
   expect(timers.size).toBe(0);
+});
+
+it('tasks without uploads go beside the PUTs under way: three beside one, five beside two', async () => {
+  const { write, puts, answers, sizes } = scene();
+  for (const task of 'abcdefghij') write(task, { files: [] });
+  expect(sizes()).toEqual([1, 3, 5]);
+  puts[1]!.resolve('second');
+  await turn();
+  expect([sizes(), answers.join('')]).toEqual([[1, 3, 5, 1], 'bcd']);
+});
+
+it('tasks with uploads wait for the PUT under way, however many they are, or go with others', () => {
+  const { write, sizes } = scene();
+  for (const task of 'abcdefghij') write(task);
+  for (const task of 'kl') write(task, { files: [] });
+  expect(sizes()).toEqual([1]);
+  write('m', { files: [] });
+  expect(sizes()).toEqual([1, 12]);
 });
 
 it('a PUT that hangs holds up no other job, no full group, and others only for a while', () => {
