@@ -163,10 +163,13 @@ export const carriedMutations: readonly Mutation[] = [
     tryFirst: ['grouped, the driver dies before the commit'],
   },
   {
-    name: 'a group has the number of the one under way',
+    name: 'a group beside another is answered before it is written',
     edits: [
-      edit('app/records/record-groups.ts', 'this.#sequence++,', 'this.#sequence,'),
-      edit('app/records/record-groups.ts', 'this.onWritten(job,', 'this.#sequence++; this.onWritten(job,'),
+      edit(
+        'app/records/record-groups.ts',
+        'answer(written);',
+        'answer(queue.underWay > 1 ? Promise.race([Promise.resolve(), written]) : written);',
+      ),
     ],
     tryFirst: ['grouped, two groups under way'],
   },
