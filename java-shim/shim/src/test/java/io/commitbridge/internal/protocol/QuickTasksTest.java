@@ -37,6 +37,8 @@ class QuickTasksTest extends ProtocolFixture {
     assertEquals(1, daemon.calls(SetupTaskRequest.class).size());
     assertEquals(0, daemon.calls(NeedsTaskCommitRequest.class).size());
     assertEquals(3, daemon.calls(CommitTaskRequest.class).size());
+    daemon.calls(CommitTaskRequest.class)
+        .forEach(commit -> assertEquals(0, commit.getHeader().getFileCount()));
     assertEquals(3, SparkHadoopMapRedUtil.ASKED.size());
   }
 
