@@ -111,6 +111,8 @@ export const batchLimits = {
   /** What a client should put into one batch. */
   maxBatchBytes: 1024 * 1024,
   maxSignedParts: 1_000,
+  /** Files that one OpenFile opens beside its first. */
+  maxMoreUris: 63,
   /** Of a part that goes through the daemon, and of all such that it holds at a time. */
   maxStreamedBytes: 64 * 1024 * 1024,
 } as const;

@@ -1,13 +1,14 @@
 import { abortFile } from '../app/task/abort-file.js';
 import { closeFile } from '../app/task/close-file.js';
 import { batchLimits, type AppContext } from '../app/context.js';
-import { openFile } from '../app/task/open-file.js';
+import { openFiles, type OpenedFile } from '../app/task/open-file.js';
 import { signMoreParts } from '../app/task/sign-parts.js';
 import { uploadPart } from '../app/task/upload-part.js';
 import { CommitterError } from '../core/errors.js';
 import type { PartInfo } from '../ports/object-store.js';
 import * as decode from './decode.js';
 import * as encode from './encode.js';
+import type { OpenFileResponse } from './generated/commitbridge/v1/OpenFileResponse.js';
 import type { UploadPartRequest__Output } from './generated/commitbridge/v1/UploadPartRequest.js';
 import type { UploadServiceHandlers } from './generated/commitbridge/v1/UploadService.js';
 import { clientStream, unary } from './handler.js';
@@ -25,11 +26,12 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         partBytes: decode.wholeNumber(partBytes),
         stream: decode.streaming(request.dataPlanes),
       };
-      const { file, streamed, signedParts } = await openFile(ctx, input, principal);
-      return {
+      const { first, more } = await openFiles(ctx, input, request.moreUris, principal);
+      const encoded = ({ file, streamed, signedParts }: OpenedFile): OpenFileResponse => ({
         file: { partBytes, streamed, ...encode.pendingFile(file) },
         signedParts: signedParts.map(encode.signedPart),
-      };
+      });
+      return { more: more.map((each) => (each === undefined ? {} : encoded(each))), ...encoded(first) };
     }),
 
     SignParts: unary(ctx, async ({ job, attempt, file, firstPartNumber, count }, { principal }) => {

@@ -168,6 +168,7 @@ const requests = {
   'UploadService.OpenFile': fc.record({
     ...attempt,
     uri: fc.oneof(fc.constant('s3a://lake/tables/x/y'), hostileText),
+    moreUris: fc.array(fc.oneof(fc.constant('s3a://lake/tables/x/z'), hostileText), { maxLength: 3 }),
     partsToSign: hostileInt,
     contentType: hostileText,
   }),

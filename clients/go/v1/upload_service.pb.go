@@ -50,7 +50,12 @@ type OpenFileRequest struct {
 	// OPTIONAL. The ways by which the client can send parts. The daemon takes
 	// DATA_PLANE_DIRECT where that is named and the root has it, otherwise
 	// DATA_PLANE_STREAM; PendingFile.streamed says which. Default: DATA_PLANE_DIRECT.
-	DataPlanes    []DataPlane `protobuf:"varint,7,rep,packed,name=data_planes,json=dataPlanes,proto3,enum=commitbridge.v1.DataPlane" json:"data_planes,omitempty"`
+	DataPlanes []DataPlane `protobuf:"varint,7,rep,packed,name=data_planes,json=dataPlanes,proto3,enum=commitbridge.v1.DataPlane" json:"data_planes,omitempty"`
+	// OPTIONAL. Further files, each opened as by this request with it as `uri`: at
+	// most 63, and Limits.max_signed_parts counts for all together. The call ends
+	// when all have, with the status of `uri`. Where it fails, a client SHOULD go on
+	// with a call for each: a repetition would open all of them once more.
+	MoreUris      []string `protobuf:"bytes,8,rep,name=more_uris,json=moreUris,proto3" json:"more_uris,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -134,13 +139,24 @@ func (x *OpenFileRequest) GetDataPlanes() []DataPlane {
 	return nil
 }
 
+func (x *OpenFileRequest) GetMoreUris() []string {
+	if x != nil {
+		return x.MoreUris
+	}
+	return nil
+}
+
 // The response of OpenFile.
 type OpenFileResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The upload. The client keeps it until the attempt is committed or aborted.
 	File *PendingFile `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
 	// The first parts, as many as asked for.
-	SignedParts   []*SignedPart `protobuf:"bytes,2,rep,name=signed_parts,json=signedParts,proto3" json:"signed_parts,omitempty"`
+	SignedParts []*SignedPart `protobuf:"bytes,2,rep,name=signed_parts,json=signedParts,proto3" json:"signed_parts,omitempty"`
+	// One for each of `more_uris`, in their order; none from a daemon that doesn't
+	// know them. Where an entry is missing or has no `file`, the client opens that
+	// file by a call of its own, which says what is wrong, if anything still is.
+	More          []*OpenFileResponse `protobuf:"bytes,3,rep,name=more,proto3" json:"more,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -185,6 +201,13 @@ func (x *OpenFileResponse) GetFile() *PendingFile {
 func (x *OpenFileResponse) GetSignedParts() []*SignedPart {
 	if x != nil {
 		return x.SignedParts
+	}
+	return nil
+}
+
+func (x *OpenFileResponse) GetMore() []*OpenFileResponse {
+	if x != nil {
+		return x.More
 	}
 	return nil
 }
@@ -738,7 +761,7 @@ var File_commitbridge_v1_upload_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\n" +
-	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xac\x02\n" +
+	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xc9\x02\n" +
 	"\x0fOpenFileRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x12\x10\n" +
@@ -748,10 +771,12 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\n" +
 	"part_bytes\x18\x06 \x01(\x03R\tpartBytes\x12;\n" +
 	"\vdata_planes\x18\a \x03(\x0e2\x1a.commitbridge.v1.DataPlaneR\n" +
-	"dataPlanes\"\x84\x01\n" +
+	"dataPlanes\x12\x1b\n" +
+	"\tmore_uris\x18\b \x03(\tR\bmoreUris\"\xbb\x01\n" +
 	"\x10OpenFileResponse\x120\n" +
 	"\x04file\x18\x01 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12>\n" +
-	"\fsigned_parts\x18\x02 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\"\xec\x01\n" +
+	"\fsigned_parts\x18\x02 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\x125\n" +
+	"\x04more\x18\x03 \x03(\v2!.commitbridge.v1.OpenFileResponseR\x04more\"\xec\x01\n" +
 	"\x10SignPartsRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x120\n" +
@@ -832,36 +857,37 @@ var file_commitbridge_v1_upload_service_proto_depIdxs = []int32{
 	13, // 2: commitbridge.v1.OpenFileRequest.data_planes:type_name -> commitbridge.v1.DataPlane
 	14, // 3: commitbridge.v1.OpenFileResponse.file:type_name -> commitbridge.v1.PendingFile
 	15, // 4: commitbridge.v1.OpenFileResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	11, // 5: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 6: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 7: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
-	15, // 8: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	5,  // 9: commitbridge.v1.UploadPartRequest.header:type_name -> commitbridge.v1.UploadPartHeader
-	11, // 10: commitbridge.v1.UploadPartHeader.job:type_name -> commitbridge.v1.JobRef
-	12, // 11: commitbridge.v1.UploadPartHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 12: commitbridge.v1.UploadPartHeader.file:type_name -> commitbridge.v1.PendingFile
-	16, // 13: commitbridge.v1.UploadPartResponse.part:type_name -> commitbridge.v1.UploadedPart
-	11, // 14: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 15: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	17, // 16: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
-	11, // 17: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 18: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 19: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
-	0,  // 20: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
-	2,  // 21: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
-	4,  // 22: commitbridge.v1.UploadService.UploadPart:input_type -> commitbridge.v1.UploadPartRequest
-	7,  // 23: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
-	9,  // 24: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
-	1,  // 25: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
-	3,  // 26: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
-	6,  // 27: commitbridge.v1.UploadService.UploadPart:output_type -> commitbridge.v1.UploadPartResponse
-	8,  // 28: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
-	10, // 29: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
-	25, // [25:30] is the sub-list for method output_type
-	20, // [20:25] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	1,  // 5: commitbridge.v1.OpenFileResponse.more:type_name -> commitbridge.v1.OpenFileResponse
+	11, // 6: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 7: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 8: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
+	15, // 9: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
+	5,  // 10: commitbridge.v1.UploadPartRequest.header:type_name -> commitbridge.v1.UploadPartHeader
+	11, // 11: commitbridge.v1.UploadPartHeader.job:type_name -> commitbridge.v1.JobRef
+	12, // 12: commitbridge.v1.UploadPartHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 13: commitbridge.v1.UploadPartHeader.file:type_name -> commitbridge.v1.PendingFile
+	16, // 14: commitbridge.v1.UploadPartResponse.part:type_name -> commitbridge.v1.UploadedPart
+	11, // 15: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 16: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	17, // 17: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
+	11, // 18: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 19: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 20: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
+	0,  // 21: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
+	2,  // 22: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
+	4,  // 23: commitbridge.v1.UploadService.UploadPart:input_type -> commitbridge.v1.UploadPartRequest
+	7,  // 24: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
+	9,  // 25: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
+	1,  // 26: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
+	3,  // 27: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
+	6,  // 28: commitbridge.v1.UploadService.UploadPart:output_type -> commitbridge.v1.UploadPartResponse
+	8,  // 29: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
+	10, // 30: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
+	26, // [26:31] is the sub-list for method output_type
+	21, // [21:26] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_upload_service_proto_init() }

@@ -38,10 +38,10 @@ const (
 // Nothing here makes an object visible.
 type UploadServiceClient interface {
 	// Opens a multipart upload for one file of a task attempt, at its final key,
-	// and signs the first parts.
+	// and signs the first parts. With `more_uris` it does so for several files.
 	//
-	// Idempotency: each call opens an upload of its own; the one whose reply was
-	// lost is aborted when the job has ended. Concurrent calls are independent.
+	// Idempotency: each call opens uploads of its own; one that no reply named
+	// is aborted when the job has ended. Concurrent calls are independent.
 	// After the end of the job it may still answer OK; CommitTask then refuses,
 	// and the upload is aborted.
 	//
@@ -211,10 +211,10 @@ func (c *uploadServiceClient) AbortFile(ctx context.Context, in *AbortFileReques
 // Nothing here makes an object visible.
 type UploadServiceServer interface {
 	// Opens a multipart upload for one file of a task attempt, at its final key,
-	// and signs the first parts.
+	// and signs the first parts. With `more_uris` it does so for several files.
 	//
-	// Idempotency: each call opens an upload of its own; the one whose reply was
-	// lost is aborted when the job has ended. Concurrent calls are independent.
+	// Idempotency: each call opens uploads of its own; one that no reply named
+	// is aborted when the job has ended. Concurrent calls are independent.
 	// After the end of the job it may still answer OK; CommitTask then refuses,
 	// and the upload is aborted.
 	//

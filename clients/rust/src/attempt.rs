@@ -174,6 +174,7 @@ impl AttemptClient {
             parts_to_sign: 1,
             content_type,
             part_bytes,
+            more_uris: Vec::new(),
         };
         let opened: OpenFileResponse =
             self.connection.call("UploadService/OpenFile", &[request], Limits::default()).await?;

@@ -22,11 +22,51 @@ export interface OpenFileInput {
   readonly stream?: 'always' | 'where needed' | undefined;
 }
 
+export interface OpenedFile {
+  readonly file: FileRef;
+  readonly streamed: boolean;
+  readonly signedParts: readonly SignedPart[];
+}
+
+/**
+ * Opens the file and further ones like it, all at once. Fails as the first does, once all have ended; a further one
+ * that fails is `undefined`, and its client asks again.
+ */
+export async function openFiles(
+  ctx: AppContext,
+  input: OpenFileInput,
+  moreUris: readonly string[],
+  principal: string,
+): Promise<{ first: OpenedFile; more: readonly (OpenedFile | undefined)[] }> {
+  checkCounts(input.partsToSign, moreUris.length);
+  const [first, ...more] = await Promise.allSettled([
+    openFile(ctx, input, principal),
+    ...moreUris.map((uri) => openFile(ctx, Object.assign({}, input, { uri }), principal)),
+  ]);
+  if (first.status === 'rejected') throw first.reason;
+  return {
+    first: first.value,
+    more: more.map((each) => (each.status === 'fulfilled' ? each.value : undefined)),
+  };
+}
+
+function checkCounts(partsToSign: number, moreUris: number): void {
+  const { maxMoreUris, maxSignedParts } = batchLimits;
+  if (moreUris > maxMoreUris)
+    throw new CommitterError('INVALID_FIELD', `more_uris takes at most ${maxMoreUris}; got ${moreUris}`);
+  if (moreUris > 0 && partsToSign * (1 + moreUris) > maxSignedParts) {
+    throw new CommitterError(
+      'INVALID_FIELD',
+      `one call signs at most ${maxSignedParts} parts; got parts_to_sign ${partsToSign} for ${1 + moreUris} files`,
+    );
+  }
+}
+
 export async function openFile(
   ctx: AppContext,
   input: OpenFileInput,
   principal: string,
-): Promise<{ file: FileRef; streamed: boolean; signedParts: readonly SignedPart[] }> {
+): Promise<OpenedFile> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
   const { uri, store } = parseFileUri(ctx.roots, job, input.uri);

@@ -8,7 +8,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class OpenFileRequest(_message.Message):
-    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes")
+    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes", "more_uris")
     JOB_FIELD_NUMBER: _ClassVar[int]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     URI_FIELD_NUMBER: _ClassVar[int]
@@ -16,6 +16,7 @@ class OpenFileRequest(_message.Message):
     CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
     DATA_PLANES_FIELD_NUMBER: _ClassVar[int]
+    MORE_URIS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     attempt: _common_pb2.TaskAttemptRef
     uri: str
@@ -23,15 +24,18 @@ class OpenFileRequest(_message.Message):
     content_type: str
     part_bytes: int
     data_planes: _containers.RepeatedScalarFieldContainer[_admin_service_pb2.DataPlane]
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ...) -> None: ...
+    more_uris: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ..., more_uris: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class OpenFileResponse(_message.Message):
-    __slots__ = ("file", "signed_parts")
+    __slots__ = ("file", "signed_parts", "more")
     FILE_FIELD_NUMBER: _ClassVar[int]
     SIGNED_PARTS_FIELD_NUMBER: _ClassVar[int]
+    MORE_FIELD_NUMBER: _ClassVar[int]
     file: _common_pb2.PendingFile
     signed_parts: _containers.RepeatedCompositeFieldContainer[_common_pb2.SignedPart]
-    def __init__(self, file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., signed_parts: _Optional[_Iterable[_Union[_common_pb2.SignedPart, _Mapping]]] = ...) -> None: ...
+    more: _containers.RepeatedCompositeFieldContainer[OpenFileResponse]
+    def __init__(self, file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., signed_parts: _Optional[_Iterable[_Union[_common_pb2.SignedPart, _Mapping]]] = ..., more: _Optional[_Iterable[_Union[OpenFileResponse, _Mapping]]] = ...) -> None: ...
 
 class SignPartsRequest(_message.Message):
     __slots__ = ("job", "attempt", "file", "first_part_number", "count")

@@ -13,6 +13,7 @@ export interface OpenFileRequest {
   'contentType'?: (string);
   'partBytes'?: (number | string | Long);
   'dataPlanes'?: (_commitbridge_v1_DataPlane)[];
+  'moreUris'?: (string)[];
 }
 
 export interface OpenFileRequest__Output {
@@ -23,4 +24,5 @@ export interface OpenFileRequest__Output {
   'contentType': (string);
   'partBytes': (string);
   'dataPlanes': (_commitbridge_v1_DataPlane__Output)[];
+  'moreUris': (string)[];
 }
