@@ -13,7 +13,7 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Where a task attempt writes:
- * {@code commitbridge://<settings>-<loader>/<tokens>/<job attempt>/<attempt>/<destination>}. A pure
+ * {@code commitbridge://s<settings>-<loader>/<tokens>/<job attempt>/<attempt>/<destination>}. A pure
  * function of configuration and attempt within a JVM: Spark's RDD writes make two committers an
  * attempt and write to the path that the one hands out while the other commits.
  *
@@ -43,8 +43,9 @@ public final class WorkPath {
     this.destination = destination;
   }
 
+  /** Begins with a letter: URI tries a digit as an IPv4 address, an exception for every Path. */
   public static String authority(Settings settings) {
-    return settings.hash() + "-" + LOADER;
+    return "s" + settings.hash() + "-" + LOADER;
   }
 
   /** Refuses an authority made by another copy of these classes. */
