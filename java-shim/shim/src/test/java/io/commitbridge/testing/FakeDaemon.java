@@ -53,6 +53,8 @@ public final class FakeDaemon implements AutoCloseable {
   public volatile long maxInlineBytes;
   public volatile long maxInlineBytesPerAttempt = 1024 * 1024;
   public volatile boolean published;
+  public volatile boolean knowsMoreUris = true;
+  public final List<String> failsAmongMore = new CopyOnWriteArrayList<>();
   /** As a daemon of a job with TASK_RECORDS_DRIVER: so many bytes of pendingset a task. */
   public volatile int pendingsetBytes;
   public volatile long expiresInSeconds = 900;
@@ -128,6 +130,19 @@ public final class FakeDaemon implements AutoCloseable {
     return found.get(0);
   }
 
+  /** What OpenFile was asked for, by however many calls. */
+  public List<String> openedUris() {
+    List<String> uris = new ArrayList<>();
+    calls(OpenFileRequest.class).forEach(open -> uris.addAll(urisOf(open)));
+    return uris;
+  }
+
+  public static List<String> urisOf(OpenFileRequest open) {
+    List<String> uris = new ArrayList<>(open.getMoreUrisList());
+    uris.add(0, open.getUri());
+    return uris;
+  }
+
   /** The latest upload of a file. The files of an attempt are opened in any order. */
   public String uploadOf(String uri) {
     return uploadIds.get(uri);
@@ -171,7 +186,18 @@ public final class FakeDaemon implements AutoCloseable {
   private final class Uploads extends UploadServiceGrpc.UploadServiceImplBase {
     @Override
     public void openFile(OpenFileRequest q, StreamObserver<OpenFileResponse> out) {
-      PendingFile file = PendingFile.newBuilder().setUri(q.getUri())
+      OpenFileResponse.Builder response = open(q, q.getUri());
+      if (knowsMoreUris) {
+        for (String uri : q.getMoreUrisList()) {
+          response.addMore(
+              failsAmongMore.contains(uri) ? OpenFileResponse.newBuilder() : open(q, uri));
+        }
+      }
+      answer("OpenFile", q, out, response.build());
+    }
+
+    private OpenFileResponse.Builder open(OpenFileRequest q, String uri) {
+      PendingFile file = PendingFile.newBuilder().setUri(uri)
           .setUploadId("u" + uploads.incrementAndGet()).setHandle(ByteString.copyFromUtf8("h"))
           .build();
       uploadIds.put(file.getUri(), file.getUploadId());
@@ -179,7 +205,7 @@ public final class FakeDaemon implements AutoCloseable {
       for (int part = 1; part <= q.getPartsToSign(); part++) {
         response.addSignedParts(sign(file, part));
       }
-      answer("OpenFile", q, out, response.build());
+      return response;
     }
 
     @Override

@@ -157,8 +157,18 @@ public final class DaemonClient {
   }
 
   public OpenFileResponse openFile(OpenFileRequest.Builder file) throws IOException {
+    return openFile(file, usual(0));
+  }
+
+  /** With {@code more_uris}. No endpoint is asked twice: each try may open all of them. */
+  public OpenFileResponse openFilesOnce(OpenFileRequest.Builder files) throws IOException {
+    return openFile(files, limits(0, 0));
+  }
+
+  private OpenFileResponse openFile(OpenFileRequest.Builder file, Limits limits)
+      throws IOException {
     OpenFileRequest request = file.addAllDataPlanes(settings.dataPlanes).build();
-    return upload("OpenFile", usual(0), stub -> stub.openFile(request));
+    return upload("OpenFile", limits, stub -> stub.openFile(request));
   }
 
   public SignPartsResponse signParts(SignPartsRequest request) throws IOException {

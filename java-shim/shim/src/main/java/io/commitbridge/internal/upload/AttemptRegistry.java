@@ -53,7 +53,8 @@ public final class AttemptRegistry {
     }
     return ATTEMPTS.computeIfAbsent(key, attempt ->
         new AttemptFiles(attempt, BUDGETS.getOrDefault(attempt, InlineBudget.NONE),
-            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism, threads)));
+            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism,
+                new SharedOpens(settings.smallFileParallelism), threads)));
   }
 
   /** The attempt's files, or null where it has none in this JVM. */

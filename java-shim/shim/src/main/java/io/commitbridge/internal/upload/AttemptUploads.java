@@ -32,6 +32,7 @@ final class AttemptUploads {
   /** Enough for an executor's next task to find them. */
   private static final long IDLE_THREAD_MS = 2_000;
 
+  final SharedOpens opens;
   private final int parts;
   private final int smallFiles;
   /** As many as the product of the two, so that a part and a small file each take whole ones. */
@@ -40,7 +41,8 @@ final class AttemptUploads {
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
 
-  AttemptUploads(int parallelism, int smallFileParallelism, Executor threads) {
+  AttemptUploads(int parallelism, int smallFileParallelism, SharedOpens opens, Executor threads) {
+    this.opens = opens;
     this.threads = threads;
     parts = Math.min(parallelism, MAX_PARALLELISM);
     smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
@@ -100,6 +102,7 @@ final class AttemptUploads {
 
   /** Waits for what was stopped: an OpenFile under way has an upload to name. */
   void awaitStopped() {
+    opens.somebodyWaits();
     try {
       if (permits.tryAcquire(parts * smallFiles, STOP_MS, TimeUnit.MILLISECONDS)) {
         permits.release(parts * smallFiles);
@@ -107,11 +110,17 @@ final class AttemptUploads {
     } catch (InterruptedException e) {
       // Uploads that are opened later are aborted by who opens them.
       Thread.currentThread().interrupt();
+    } finally {
+      opens.nobodyWaits();
     }
   }
 
+  static boolean isSmall(OutputFile file) {
+    return file.length() <= SMALL_FILE_BYTES;
+  }
+
   private int permitsFor(OutputFile file, long bytes) {
-    if (file.length() <= SMALL_FILE_BYTES) {
+    if (isSmall(file)) {
       return parts;
     }
     long counted = (bytes + PART_BYTES - 1) / PART_BYTES;
@@ -121,12 +130,24 @@ final class AttemptUploads {
   private void acquire(int count, Progress progress, String what) throws IOException {
     try {
       requireNotFailed();
+      // With a time, since without one it would go ahead of those who wait.
+      if (!permits.tryAcquire(count, 0, TimeUnit.MILLISECONDS)) {
+        waitFor(count, progress);
+      }
+    } catch (InterruptedException e) {
+      throw Retry.interrupted(what);
+    }
+  }
+
+  private void waitFor(int count, Progress progress) throws IOException, InterruptedException {
+    opens.somebodyWaits();
+    try {
       while (!permits.tryAcquire(count, POLL_MS, TimeUnit.MILLISECONDS)) {
         requireNotFailed();
         progress.tick();
       }
-    } catch (InterruptedException e) {
-      throw Retry.interrupted(what);
+    } finally {
+      opens.nobodyWaits();
     }
   }
 

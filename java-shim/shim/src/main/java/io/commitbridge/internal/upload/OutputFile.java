@@ -130,6 +130,10 @@ final class OutputFile {
     }
   }
 
+  boolean isStopped() {
+    return stopped;
+  }
+
   private IOException givenUp() {
     return new IOException("The file was deleted, overwritten, or its task attempt ended while it was"
         + " written: " + uri);

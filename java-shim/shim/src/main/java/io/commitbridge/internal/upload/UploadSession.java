@@ -52,8 +52,20 @@ final class UploadSession {
   }
 
   synchronized void open(int partsToSign) throws IOException {
-    OpenFileResponse opened = client.openFile(OpenFileRequest.newBuilder().setJob(job)
-        .setAttempt(attempt).setUri(file.uri).setPartsToSign(partsToSign));
+    take(client.openFile(request(partsToSign)));
+  }
+
+  /** For a small file that is closed. */
+  synchronized void openWithOthers(SharedOpens opens) throws IOException {
+    take(opens.open(client, request(1), file));
+  }
+
+  private OpenFileRequest.Builder request(int partsToSign) {
+    return OpenFileRequest.newBuilder().setJob(job).setAttempt(attempt).setUri(file.uri)
+        .setPartsToSign(partsToSign);
+  }
+
+  private void take(OpenFileResponse opened) throws IOException {
     if (!file.opened(opened.getFile())) {
       abort(opened.getFile());
       file.requireWritable();

@@ -148,7 +148,9 @@ final class UploadStream extends OutputStream {
 
   /** What is left after the full parts, which is a part, or a few where the daemon's are small. */
   private List<UploadedPart> sendRest(PartBuffer rest) throws IOException {
-    if (!session.isOpen()) {
+    if (AttemptUploads.isSmall(file)) {
+      session.openWithOthers(uploads.opens);
+    } else if (!session.isOpen()) {
       session.open(1);
     }
     List<UploadedPart> sent = new ArrayList<>();

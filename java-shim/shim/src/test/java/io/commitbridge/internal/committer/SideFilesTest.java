@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.internal.upload.DestinationFileSystem;
-import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.LocalStoreFileSystem;
 import java.io.File;
@@ -60,8 +59,7 @@ class SideFilesTest extends Fixture {
 
   private List<String> committed() throws Exception {
     committer.commitTask(task);
-    return daemon.calls(OpenFileRequest.class).stream().map(OpenFileRequest::getUri).sorted()
-        .collect(Collectors.toList());
+    return daemon.openedUris().stream().sorted().collect(Collectors.toList());
   }
 
   @Test

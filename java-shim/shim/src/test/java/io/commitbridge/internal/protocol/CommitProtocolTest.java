@@ -12,6 +12,7 @@ import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import io.grpc.Status;
+import io.commitbridge.testing.FakeDaemon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -246,8 +247,10 @@ class CommitProtocolTest extends ProtocolFixture {
     }
     for (OpenFileRequest open : daemon.calls(OpenFileRequest.class)) {
       String token = open.getJob().getTokens(0);
-      assertTrue(open.getUri().contains("-" + token + "-"), open.getUri() + " of " + token);
-      assertTrue(open.getUri().startsWith(open.getJob().getDestination()));
+      for (String uri : FakeDaemon.urisOf(open)) {
+        assertTrue(uri.contains("-" + token + "-"), uri + " of " + token);
+        assertTrue(uri.startsWith(open.getJob().getDestination()));
+      }
     }
   }
 

@@ -42,7 +42,7 @@ class InlineTest extends Fixture {
   }
 
   private int uploads() {
-    return daemon.calls(OpenFileRequest.class).size();
+    return daemon.openedUris().size();
   }
 
   private static long inline(List<ClosedFile> files) {
