@@ -45,9 +45,9 @@ it('leaves the entry of a further file empty that would be refused by itself', a
 
 it('fails as the first file does, and the end of the job aborts the others', async () => {
   const { job, open } = await begin();
-  await expectError(open(['../outside', 'a', 'b']), 'PATH_OUTSIDE_DESTINATION');
+  await expectError(open(['../outside', 'a', 'b']), 'INVALID_FIELD', /path segment/);
   await job.abort();
-  await expect.poll(() => job.openUploads(), { timeout: 30_000 }).toEqual([]);
+  await expect.poll(() => job.openUploads()).toEqual([]);
 });
 
 it.each([
@@ -63,7 +63,7 @@ it.each([
     const { more } = await open(['a', 'b', 'c']);
     expect(more.map(({ file }) => file?.uri.split('/').at(-1))).toEqual([undefined, 'c']);
     await job.abort();
-    await expect.poll(() => job.openUploads(), { timeout: 30_000 }).toEqual(left);
+    await expect.poll(() => job.openUploads()).toEqual(left);
   },
 );
 
