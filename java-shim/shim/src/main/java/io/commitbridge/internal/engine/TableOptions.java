@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.SQLExecution;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
 import org.slf4j.Logger;
@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 import scala.Tuple2;
 import scala.collection.Iterator;
+import scala.runtime.BoxedUnit;
 
 /**
  * Options that a table was created with. Spark stores them with the table and puts them into the
@@ -36,8 +37,10 @@ public final class TableOptions {
   public static void ignore(Configuration conf) {
     try {
       Option<SparkSession> session = SparkSession.getActiveSession();
-      CatalogTable table = session.isEmpty() ? null : tableWritten(session.get());
-      if (table != null) {
+      if (session.isEmpty()) {
+        return;
+      }
+      for (CatalogTable table : tablesWritten(session.get())) {
         List<String> ignored = ignore(conf, keysOf(table), key -> valueIn(session.get(), key));
         if (!ignored.isEmpty()) {
           LOG.info("Options that the table was created with don't count for this write: table={}"
@@ -71,18 +74,20 @@ public final class TableOptions {
     return ignored;
   }
 
-  /** The table that the running command inserts into; null where it creates one, or writes a path. */
-  private static CatalogTable tableWritten(SparkSession session) {
-    String execution = session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ID_KEY());
-    if (execution == null || SQLExecution.getQueryExecution(Long.parseLong(execution)) == null) {
-      return null;
+  /** Returns the existing tables that the running statement inserts into, at any depth of its plan. */
+  private static List<CatalogTable> tablesWritten(SparkSession session) {
+    List<CatalogTable> tables = new ArrayList<>();
+    String id = session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ID_KEY());
+    QueryExecution execution = id == null ? null : SQLExecution.getQueryExecution(Long.parseLong(id));
+    if (execution != null) {
+      execution.analyzed().foreach(plan -> {
+        if (plan instanceof InsertIntoHadoopFsRelationCommand) {
+          ((InsertIntoHadoopFsRelationCommand) plan).catalogTable().foreach(tables::add);
+        }
+        return BoxedUnit.UNIT;
+      });
     }
-    LogicalPlan plan = SQLExecution.getQueryExecution(Long.parseLong(execution)).analyzed();
-    if (!(plan instanceof InsertIntoHadoopFsRelationCommand)) {
-      return null;
-    }
-    Option<CatalogTable> table = ((InsertIntoHadoopFsRelationCommand) plan).catalogTable();
-    return table.isEmpty() ? null : table.get();
+    return tables;
   }
 
   private static List<String> keysOf(CatalogTable table) {
