@@ -5,8 +5,11 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.TableOptions;
 import io.commitbridge.internal.protocol.DaemonProtocol;
+import io.commitbridge.internal.protocol.Deletions;
+import io.commitbridge.internal.protocol.HiveProtocol;
 import io.commitbridge.internal.protocol.OtherProtocols;
 import io.commitbridge.internal.rules.AnyBucketFileSystem;
+import io.commitbridge.internal.rules.HiveInsert;
 import java.io.Serializable;
 import java.lang.reflect.InvocationTargetException;
 import org.apache.hadoop.conf.Configuration;
@@ -43,6 +46,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
   private final boolean dynamicPartitionOverwrite;
   /** Does the work. Chosen by the first call on the driver; tasks get it with this object. */
   private FileCommitProtocol protocol;
+  private final transient Deletions deletions = new Deletions();
 
   /**
    * Makes the protocol of one write. Nothing is sent.
@@ -69,7 +73,9 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
 
   private FileCommitProtocol protocol(Configuration conf) {
     if (protocol == null) {
-      protocol = Destination.isBridged(path, conf)
+      HiveInsert hive = new HiveInsert(conf);
+      protocol = hive.isBridged() ? new HiveProtocol(jobId, path, hive)
+          : Destination.isBridged(path, conf)
           ? new DaemonProtocol(jobId, path, dynamicPartitionOverwrite)
           : OtherProtocols.create(jobId, path, dynamicPartitionOverwrite, conf);
       if (protocol instanceof BridgeCommitProtocol) {
@@ -84,14 +90,19 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
 
   @Override
   public boolean deleteWithJob(FileSystem fs, Path target, boolean recursive) {
-    return protocol(fs.getConf()).deleteWithJob(fs, target, recursive);
+    if (protocol != null) {
+      return protocol.deleteWithJob(fs, target, recursive);
+    }
+    deletions.add(fs, target, recursive);
+    return true;
   }
 
   @Override
   public void setupJob(JobContext context) {
     AnyBucketFileSystem.forget(context.getConfiguration());
     TableOptions.ignore(context.getConfiguration());
-    protocol(context.getConfiguration()).setupJob(context);
+    deletions.passTo(protocol(context.getConfiguration()));
+    protocol.setupJob(context);
   }
 
   /**

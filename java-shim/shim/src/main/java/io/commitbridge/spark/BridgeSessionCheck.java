@@ -5,9 +5,10 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.DroppedTables;
 import io.commitbridge.internal.engine.RddWrites;
-import io.commitbridge.internal.engine.SaveAsTableStrategy;
 import io.commitbridge.internal.engine.SparkSettings;
 import io.commitbridge.internal.protocol.DaemonProtocol;
+import io.commitbridge.internal.rules.HiveInsertStrategy;
+import io.commitbridge.internal.rules.SaveAsTableStrategy;
 import io.commitbridge.internal.rules.WriteRule;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -75,7 +76,8 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
         return check(session, plan);
       };
     });
-    extensions.injectPlannerStrategy(session -> new SaveAsTableStrategy());
+    extensions.injectPlannerStrategy(SaveAsTableStrategy::new);
+    extensions.injectPlannerStrategy(HiveInsertStrategy::new);
     return BoxedUnit.UNIT;
   }
 
@@ -104,7 +106,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       Path path = (Path) write.getClass().getMethod("outputPath").invoke(write);
       String format =
           write.getClass().getMethod("fileFormat").invoke(write).getClass().getSimpleName();
-      Configuration conf = session.sparkContext().hadoopConfiguration();
+      Configuration conf = WriteRule.configuration(session);
       return Destination.isBridged(path, conf)
           ? settings.problem(format.startsWith("Parquet"), Destination.scheme(path, conf)) : null;
     } catch (ReflectiveOperationException | RuntimeException e) {
@@ -119,7 +121,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       throws ReflectiveOperationException {
     Matcher sink =
         FILE_SINK.matcher(String.valueOf(write.getClass().getMethod("sink").invoke(write)));
-    Configuration conf = session.sparkContext().hadoopConfiguration();
+    Configuration conf = WriteRule.configuration(session);
     return sink.matches() && Destination.isBridged(sink.group(1), conf)
         ? settings.problemOfStreaming(Destination.scheme(new Path(sink.group(1)), conf)) : null;
   }

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * so all that can be done is to say it, once in the life of a JVM.
  */
 public final class DroppedTables implements ExternalCatalogEventListener {
+  /** The table property with which Hive 4 deletes the files of an external table on a drop. */
+  public static final String PURGE = "external.table.purge";
   private static final Logger LOG = LoggerFactory.getLogger(DroppedTables.class);
   private static final AtomicBoolean SAID = new AtomicBoolean();
   private static final Set<ExternalCatalogWithListener> WATCHED =
@@ -52,12 +54,18 @@ public final class DroppedTables implements ExternalCatalogEventListener {
     }
   }
 
+  /** Whether dropping the table deletes its files. */
+  public static boolean ownsItsFiles(CatalogTable table) {
+    return table.tableType().equals(CatalogTableType.MANAGED())
+        || table.properties().get(PURGE).exists("true"::equalsIgnoreCase);
+  }
+
   @Override
   public void onEvent(ExternalCatalogEvent event) {
     if (event instanceof DropTablePreEvent && !SAID.get() && isInSaveAsTable()) {
       DropTablePreEvent drop = (DropTablePreEvent) event;
       CatalogTable table = catalog.getTable(drop.database(), drop.name());
-      if (table.tableType() == CatalogTableType.MANAGED()
+      if (ownsItsFiles(table)
           && !conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
           && !table.storage().locationUri().isEmpty()
           && Destination.isBridged(new Path(table.storage().locationUri().get()), conf)
@@ -72,6 +80,10 @@ public final class DroppedTables implements ExternalCatalogEventListener {
   /** The catalog is told in the thread that writes. DROP TABLE does what its user wants. */
   private static boolean isInSaveAsTable() {
     for (StackTraceElement call : Thread.currentThread().getStackTrace()) {
+      // Since Spark 4.1, ReplacedTable warns with the reason.
+      if (call.getClassName().endsWith(".ReplacedTable")) {
+        return false;
+      }
       if (call.getMethodName().equals("saveAsTable")
           && call.getClassName().endsWith("DataFrameWriter")) {
         return true;

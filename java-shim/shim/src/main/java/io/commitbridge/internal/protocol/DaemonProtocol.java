@@ -2,6 +2,7 @@ package io.commitbridge.internal.protocol;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.engine.PropertySources;
+import io.commitbridge.internal.rules.ReplacedTable;
 import java.io.IOException;
 import java.io.Serializable;
 import java.text.SimpleDateFormat;
@@ -90,6 +91,7 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
   }
 
   void setUp(JobContext context) throws IOException {
+    IgnoredCommitters.warn(context.getConfiguration());
     setIds(context.getConfiguration());
     calls = callsOfDriver(context);
     token = calls.setupJob(context);
@@ -132,8 +134,11 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
       attempts.add((byte[]) commits.next().obj());
     }
     try {
+      if (context.getConfiguration().get(ReplacedTable.DROP_BEFORE_COMMIT) != null) {
+        ReplacedTable.dropBeforeCommit(context.getConfiguration());
+      }
       publish(context, attempts);
-    } catch (IOException e) {
+    } catch (IOException | ReflectiveOperationException e) {
       throw unchecked(e);
     }
   }

@@ -2,6 +2,7 @@ package io.commitbridge.internal.protocol;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.rules.HiveInsert;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -35,10 +36,14 @@ public final class OtherProtocols {
    */
   public static FileCommitProtocol create(
       String jobId, String path, boolean dynamicPartitionOverwrite, Configuration conf) {
-    if (Destination.isHiveStaging(new Path(path), conf)) {
-      LOG.warn("Hive moves this write from its staging directory, so it doesn't go through Commitbridge:"
-          + " {}. Formats of Hive's own do with {}=true, and in PySpark 3 with"
-          + " spark.sql.extensions=io.commitbridge.spark.BridgeSessionCheck",
+    String reason = new HiveInsert(conf).stockReason();
+    if (reason != null) {
+      LOG.warn("This insert does not go through Commitbridge, because {}. Hive moves the files from"
+          + " its staging directory {}", reason, path);
+    } else if (Destination.isHiveStaging(new Path(path), conf)) {
+      LOG.warn("This write does not go through Commitbridge: Hive moves the files from its staging"
+          + " directory {}. Commitbridge commits Hive's own formats if {} is true. PySpark 3 also"
+          + " needs spark.sql.extensions=io.commitbridge.spark.BridgeSessionCheck",
           path, ConfKeys.SPARK_HIVE_WRITES);
     }
     String named = conf.getTrimmed(ConfKeys.SPARK_OTHER_PROTOCOL, "");

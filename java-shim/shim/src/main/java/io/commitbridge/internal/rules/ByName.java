@@ -5,7 +5,11 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Map;
+import scala.Product;
+import scala.collection.immutable.List$;
+import scala.collection.immutable.Seq;
 
 /**
  * Members of Spark's classes that can't be compiled against: their signatures name collections that
@@ -57,6 +61,35 @@ final class ByName {
       all = call(all, "updated", entry.getKey(), entry.getValue());
     }
     return all;
+  }
+
+  static Object emptyMap() throws ReflectiveOperationException {
+    return callObject(scala.collection.immutable.Map.class, "empty");
+  }
+
+  /** Returns a sequence that Spark accepts on both Scala versions. */
+  static <T> Seq<T> seq(List<T> items) {
+    scala.collection.immutable.List<T> list = List$.MODULE$.empty();
+    for (int i = items.size() - 1; i >= 0; i--) {
+      list = list.$colon$colon(items.get(i));
+    }
+    return list;
+  }
+
+  /** Copies a case class with another value in the field at a position. */
+  @SuppressWarnings("unchecked")
+  static <T> T copyAt(T original, int position, Object value) throws ReflectiveOperationException {
+    Object[] fields = new Object[((Product) original).productArity()];
+    for (int i = 0; i < fields.length; i++) {
+      fields[i] = i == position ? value : ((Product) original).productElement(i);
+    }
+    return (T) call(original, "copy", fields);
+  }
+
+  /** Copies a case class with another value in a named field. Only Scala 2.13 has the names. */
+  static <T> T copy(T original, String field, Object value) throws ReflectiveOperationException {
+    return copyAt(
+        original, (Integer) call(call(original, "productElementNames"), "indexOf", field), value);
   }
 
   private static boolean takes(Executable member, Object[] args) {

@@ -86,7 +86,8 @@ public final class WriteRule extends Rule<LogicalPlan> {
   }
 
   /** Hadoop's with all that the session has, as every write gets it. */
-  static Configuration configuration(SparkSession session) throws ReflectiveOperationException {
-    return (Configuration) ByName.call(ByName.call(session, "sessionState"), "newHadoopConf");
+  public static Configuration configuration(SparkSession session)
+      throws ReflectiveOperationException {
+    return Catalogs.state(session).newHadoopConf();
   }
 }

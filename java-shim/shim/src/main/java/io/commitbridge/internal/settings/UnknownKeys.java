@@ -32,7 +32,7 @@ public final class UnknownKeys {
     Set<String> known = known();
     List<String> found = new ArrayList<>();
     for (String name : new TreeSet<>(conf.getPropsWithPrefix(PREFIX).keySet())) {
-      if (!known.contains(name)) {
+      if (!known.contains(name) && !name.startsWith("internal.")) {
         String meant = nearest(name, known);
         found.add(PREFIX + name
             + (meant == null ? "" : " (did you mean " + PREFIX + meant + "?)"));

@@ -1,7 +1,6 @@
 package io.commitbridge.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
@@ -86,7 +85,7 @@ class SparkVersionsTest extends ProtocolFixture {
     conf.unset(ConfKeys.ENDPOINTS);
     SQLHadoopMapReduceCommitProtocol.CALLS.clear();
     BridgeCommitProtocol driver = new BridgeCommitProtocol(WRITE, "hdfs://n/t", true);
-    assertFalse(driver.deleteWithJob(new NoFileSystem(conf), new Path("/t/old"), true));
+    assertTrue(driver.deleteWithJob(new NoFileSystem(conf), new Path("/t/old"), true));
     driver.setupJob(job());
     BridgeCommitProtocol task = sent(driver);
     TaskAttemptContext context = task(0, 0);

@@ -1,50 +1,50 @@
-package io.commitbridge.internal.engine;
+package io.commitbridge.internal.rules;
 
+import java.util.Collections;
 import org.apache.spark.rdd.RDD;
-import org.apache.spark.sql.AnalysisException;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
-import org.apache.spark.sql.execution.command.ExecutedCommandExec;
 import org.apache.spark.sql.execution.command.RunnableCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.collection.immutable.$colon$colon;
-import scala.collection.immutable.List;
 import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
 
 /**
- * Carries {@code saveAsTable} out by {@link ReplacedTable}, which keeps the table that it overwrites until the new
- * rows are published. Spark has a command for it since 4.1; before, nobody is asked.
+ * Plans an overwriting {@code saveAsTable} as a {@link ReplacedTable}. Spark has a command for it
+ * since 4.1. Earlier versions drop the table before they plan anything.
  */
 public final class SaveAsTableStrategy extends SparkStrategy {
   private static final String COMMAND = "SaveAsV1TableCommand";
   private static final Logger LOG = LoggerFactory.getLogger(SaveAsTableStrategy.class);
 
-  /** For one session. */
-  public SaveAsTableStrategy() {}
+  private final SparkSession session;
 
-  /** Returns what is a Seq both to Spark on Scala 2.12 and on 2.13; an empty one leaves the plan to Spark. */
-  @Override
-  public Seq<SparkPlan> apply(LogicalPlan plan) {
-    List<SparkPlan> none = List$.MODULE$.empty();
-    ReplacedTable table =
-        plan.getClass().getSimpleName().equals(COMMAND) ? find((RunnableCommand) plan) : null;
-    return table == null ? none : new $colon$colon<>(new Execution(table), none);
+  /** Spark creates one strategy per session. */
+  public SaveAsTableStrategy(SparkSession session) {
+    this.session = session;
   }
 
-  private static ReplacedTable find(RunnableCommand command) {
+  /** An empty result leaves the planning to Spark. */
+  @Override
+  public Seq<SparkPlan> apply(LogicalPlan plan) {
     try {
-      return ReplacedTable.of(command);
-    } catch (Exception | LinkageError e) {
-      LOG.warn("saveAsTable may drop the table before it writes, as Commitbridge doesn't know this"
-          + " version of Spark: {}", e.toString());
-      return null;
+      if (plan.getClass().getSimpleName().equals(COMMAND)) {
+        ReplacedTable table = new ReplacedTable(session, (RunnableCommand) plan);
+        if (table.isBridged()) {
+          return ByName.seq(Collections.singletonList(new Execution(table)));
+        }
+      }
+    } catch (ReflectiveOperationException | LinkageError e) {
+      LOG.warn("saveAsTable may drop the table before it writes, because Commitbridge does not know"
+          + " this version of Spark: {}", e.toString());
     }
+    return ByName.seq(Collections.emptyList());
   }
 
   /** The physical plan, in the forms of both Scalas. */
@@ -62,17 +62,12 @@ public final class SaveAsTableStrategy extends SparkStrategy {
     @Override
     public InternalRow[] executeCollect() {
       try {
-        table.replace(command -> new ExecutedCommandExec(command).executeCollect());
+        table.replace();
         return new InternalRow[0];
-      } catch (AnalysisException e) {
-        throw Execution.<RuntimeException>raise(e);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("saveAsTable failed because Commitbridge does not know this"
+            + " version of Spark. Check the table, and overwrite it with insertInto instead", e);
       }
-    }
-
-    /** Scala declares no exceptions. */
-    @SuppressWarnings("unchecked")
-    private static <E extends Throwable> RuntimeException raise(Throwable error) throws E {
-      throw (E) error;
     }
 
     @Override

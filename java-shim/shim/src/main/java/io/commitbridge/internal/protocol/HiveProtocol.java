@@ -1,0 +1,132 @@
+package io.commitbridge.internal.protocol;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.rules.HiveCommit;
+import io.commitbridge.internal.rules.HiveInsert;
+import io.commitbridge.internal.rules.HiveInsert.Kind;
+import java.io.IOException;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.spark.internal.io.FileCommitProtocol;
+import org.apache.spark.internal.io.FileNameSpec;
+import scala.Option;
+import scala.Tuple2;
+import scala.collection.Iterator;
+
+/**
+ * The commit protocol of a bridged {@link HiveInsert}. Spark names Hive's staging directory as the
+ * destination. This protocol writes the files to the table's own directories instead.
+ */
+public final class HiveProtocol extends FileCommitProtocol implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  private final String staging;
+  private final DaemonProtocol job;
+  /** The dynamic partitions that this task attempt wrote. */
+  private transient Set<String> written;
+
+  /** Creates the protocol on the driver. Nothing is sent to the daemon yet. */
+  public HiveProtocol(String jobId, String staging, HiveInsert insert) {
+    this.staging = staging;
+    job = new DaemonProtocol(jobId, insert.directory().toString(),
+        insert.isOverwrite() && insert.kind() == Kind.DYNAMIC);
+  }
+
+  @Override
+  public void setupJob(JobContext context) {
+    Configuration conf = context.getConfiguration();
+    HiveInsert insert = new HiveInsert(conf);
+    if (insert.isOverwrite() && insert.kind() == Kind.STATIC) {
+      job.deleteWithJob(null, insert.directory(), true);
+    } else if (insert.isOverwrite() && insert.kind() == Kind.UNPARTITIONED) {
+      // Hive keeps the hidden files in a table's directory, and so does this conflict mode.
+      conf.set(ConfKeys.CONFLICT_MODE, "replace");
+    }
+    job.setupJob(context);
+  }
+
+  /** The signature that Spark calls on Scala 2.12. */
+  @Override
+  public void commitJob(JobContext context, scala.collection.Seq<TaskCommitMessage> commits) {
+    commitJob(context, commits.iterator());
+  }
+
+  /** The signature that Spark calls on Scala 2.13. */
+  public void commitJob(
+      JobContext context, scala.collection.immutable.Seq<TaskCommitMessage> commits) {
+    commitJob(context, commits.iterator());
+  }
+
+  private void commitJob(JobContext context, Iterator<TaskCommitMessage> commits) {
+    List<byte[]> attempts = new ArrayList<>();
+    Set<String> partitions = new TreeSet<>();
+    while (commits.hasNext()) {
+      Tuple2<?, ?> message = (Tuple2<?, ?>) commits.next().obj();
+      attempts.add((byte[]) message._1());
+      Collections.addAll(partitions, (String[]) message._2());
+    }
+    try {
+      HiveCommit commit = new HiveCommit(context.getConfiguration());
+      if (commit.prepare(partitions)) {
+        job.publish(context, attempts);
+        commit.finish(new Path(staging));
+      } else {
+        job.abortJob(context);
+      }
+    } catch (IOException | ReflectiveOperationException e) {
+      throw DaemonProtocol.unchecked(e);
+    }
+  }
+
+  @Override
+  public void abortJob(JobContext context) {
+    job.abortJob(context);
+  }
+
+  @Override
+  public void setupTask(TaskAttemptContext context) {
+    written = new TreeSet<>();
+    job.setupTask(context);
+  }
+
+  @Override
+  public String newTaskTempFile(TaskAttemptContext context, Option<String> dir, String ext) {
+    return newTaskTempFile(context, dir, new FileNameSpec("", ext));
+  }
+
+  @Override
+  public String newTaskTempFile(TaskAttemptContext context, Option<String> dir, FileNameSpec spec) {
+    if (dir.isDefined()) {
+      written.add(dir.get());
+      Path custom = new HiveInsert(context.getConfiguration()).customLocation(dir.get());
+      if (custom != null) {
+        return job.newTaskTempFileAbsPath(context, custom.toString(), spec);
+      }
+    }
+    return job.newTaskTempFile(context, dir, spec);
+  }
+
+  @Override
+  public String newTaskTempFileAbsPath(TaskAttemptContext context, String absoluteDir, String ext) {
+    throw new UnsupportedOperationException("Spark's Hive inserts pass no partition locations");
+  }
+
+  @Override
+  public TaskCommitMessage commitTask(TaskAttemptContext context) {
+    return new TaskCommitMessage(
+        new Tuple2<>(job.commitTask(context).obj(), written.toArray(new String[0])));
+  }
+
+  @Override
+  public void abortTask(TaskAttemptContext context) {
+    job.abortTask(context);
+  }
+}

@@ -1,0 +1,91 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.CommitbridgeException;
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.rules.HiveInsert.Kind;
+import io.commitbridge.internal.rules.HiveInsert.Mode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
+
+/** The catalog's part in the commit of a {@link HiveInsert}. It runs on the driver. */
+public final class HiveCommit {
+  private final HiveInsert insert;
+  private final HiveTable table;
+  private final List<String> existing = new ArrayList<>();
+  private final List<String> added = new ArrayList<>();
+
+  /** Reads the table from the catalog. */
+  public HiveCommit(Configuration conf) throws ReflectiveOperationException {
+    insert = new HiveInsert(conf);
+    ExternalCatalog catalog = Catalogs.external(Catalogs.activeSession());
+    table = new HiveTable(catalog, catalog.getTable(insert.database(), insert.table()), conf);
+  }
+
+  /**
+   * Checks the written partitions against the catalog, before anything is published.
+   *
+   * @param dynamicParts the directories that tasks wrote below the insert's directory
+   * @return false if the output must be discarded because of {@code IF NOT EXISTS}
+   */
+  public boolean prepare(Collection<String> dynamicParts)
+      throws ReflectiveOperationException, IOException {
+    if (dynamicParts.size() > insert.maxPartitions()) {
+      throw refusal("it wrote " + dynamicParts.size() + " partitions, and "
+          + HiveInsert.MAX_PARTITIONS + " is " + insert.maxPartitions() + ". Raise that limit");
+    }
+    Map<String, Path> locations = table.locations(insert.staticPartition());
+    if (insert.kind() == Kind.STATIC) {
+      check(insert.staticPartition(), insert.directory(), locations);
+    }
+    for (String part : dynamicParts) {
+      Path custom = insert.customLocation(part);
+      check(insert.partitionName(part),
+          custom != null ? custom : new Path(insert.directory(), part), locations);
+    }
+    return insert.mode() != Mode.OVERWRITE_IF_NOT_EXISTS || existing.isEmpty();
+  }
+
+  private void check(String name, Path written, Map<String, Path> locations) throws IOException {
+    // Another session may have moved the table or the partition since the insert was planned.
+    if (!written.equals(locations.getOrDefault(name, table.defaultLocation(name)))) {
+      throw refusal("the location of partition " + name + " changed while the insert wrote to "
+          + written + ". Run the insert again");
+    }
+    boolean exists = locations.containsKey(name);
+    // Hive would delete these files. They may belong to a job that has just published them and has
+    // not yet added the partition, so neither deleting nor keeping them is safe.
+    if (!exists && !insert.isOverwrite() && table.hasData(written)) {
+      throw refusal("partition " + name + " is not in the catalog, but " + written + " has files."
+          + " To keep them, add the partition with ALTER TABLE ADD PARTITION. To replace them, use"
+          + " INSERT OVERWRITE, or set " + ConfKeys.SPARK_HIVE_WRITES + "=false");
+    }
+    (exists ? existing : added).add(name);
+  }
+
+  /**
+   * Records the published partitions in the catalog.
+   *
+   * @param staging Hive's staging directory of the insert, which has no files
+   */
+  public void finish(Path staging) throws ReflectiveOperationException {
+    table.add(added);
+    // Spark's command has Hive update a static partition. Hive finds dynamic partitions only by
+    // listing the staging directory.
+    if (insert.kind() == Kind.DYNAMIC) {
+      for (String name : existing) {
+        table.update(name, staging);
+      }
+    }
+  }
+
+  private CommitbridgeException refusal(String causeAndFix) {
+    return new CommitbridgeException(CommitbridgeException.CONFIGURATION,
+        "The insert into " + table + " was not committed: " + causeAndFix);
+  }
+}

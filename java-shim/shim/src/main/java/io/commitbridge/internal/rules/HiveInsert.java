@@ -1,0 +1,116 @@
+package io.commitbridge.internal.rules;
+
+import java.net.URI;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+
+/**
+ * An insert into a Hive table, as {@link HiveInsertStrategy} describes it to the commit protocol.
+ * The description is stored in the command's own Hadoop configuration, which Spark passes to the
+ * protocol on the driver and in every task.
+ */
+public final class HiveInsert {
+  static final String MAX_PARTITIONS = "hive.exec.max.dynamic.partitions";
+  private static final String PREFIX = "commitbridge.internal.hive.";
+  private static final String STOCK_REASON = PREFIX + "stock-reason";
+  private static final String DATABASE = PREFIX + "database";
+  private static final String TABLE = PREFIX + "table";
+  private static final String STATIC_PARTITION = PREFIX + "static-partition";
+  private static final String KIND = PREFIX + "kind";
+  private static final String MODE = PREFIX + "mode";
+  private static final String DIRECTORY = PREFIX + "directory";
+  private static final String LOCATION = PREFIX + "location.";
+
+  /** What the insert writes. */
+  public enum Kind { UNPARTITIONED, STATIC, DYNAMIC }
+
+  /** What the insert does with existing data. */
+  enum Mode { APPEND, OVERWRITE, OVERWRITE_IF_NOT_EXISTS }
+
+  private final Configuration conf;
+
+  /** Reads the description from the configuration of a write. */
+  public HiveInsert(Configuration conf) {
+    this.conf = conf;
+  }
+
+  /** Whether the daemon commits this write. False for a write that is no Hive insert. */
+  public boolean isBridged() {
+    return conf.get(KIND) != null;
+  }
+
+  /** Returns why the insert was left to Hive, or null. */
+  public String stockReason() {
+    return conf.getRaw(STOCK_REASON);
+  }
+
+  public Kind kind() {
+    return Kind.valueOf(conf.get(KIND));
+  }
+
+  public boolean isOverwrite() {
+    return mode() != Mode.APPEND;
+  }
+
+  /** Returns the job's destination: the directory of the table or of the static partition. */
+  public Path directory() {
+    return path(conf.getRaw(DIRECTORY));
+  }
+
+  /**
+   * Returns the custom location of a dynamic partition, or null if it is at its default location.
+   *
+   * @param dynamicPart the partition's directory below {@link #directory}
+   */
+  public Path customLocation(String dynamicPart) {
+    return path(conf.getRaw(LOCATION + partitionName(dynamicPart)));
+  }
+
+  String partitionName(String dynamicPart) {
+    return staticPartition().isEmpty() ? dynamicPart : staticPartition() + "/" + dynamicPart;
+  }
+
+  int maxPartitions() {
+    return conf.getInt(MAX_PARTITIONS, Integer.MAX_VALUE);
+  }
+
+  String database() {
+    return conf.getRaw(DATABASE);
+  }
+
+  String table() {
+    return conf.getRaw(TABLE);
+  }
+
+  String staticPartition() {
+    return conf.getRaw(STATIC_PARTITION);
+  }
+
+  Mode mode() {
+    return Mode.valueOf(conf.get(MODE));
+  }
+
+  void leaveToHive(String reason) {
+    conf.set(STOCK_REASON, reason);
+  }
+
+  void bridge(CatalogTable table, String staticPartition, Kind kind, Mode mode, Path directory,
+      Map<String, Path> customLocations) {
+    conf.set(DATABASE, table.database());
+    conf.set(TABLE, table.identifier().table());
+    conf.set(STATIC_PARTITION, staticPartition);
+    conf.set(MODE, mode.name());
+    conf.set(DIRECTORY, directory.toUri().toString());
+    customLocations.forEach((name, path) -> conf.set(LOCATION + name, path.toUri().toString()));
+    // Spark checks this limit only after the commit, with a default of 1,000. HiveCommit checks it
+    // before the commit, and only if it was set.
+    conf.setInt(MAX_PARTITIONS, maxPartitions());
+    conf.set(KIND, kind.name());
+  }
+
+  private static Path path(String uri) {
+    return uri == null ? null : new Path(URI.create(uri));
+  }
+}

@@ -1,0 +1,209 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.DroppedTables;
+import io.commitbridge.internal.engine.SparkSettings;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.TableIdentifier;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
+import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
+import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.catalyst.util.package$;
+import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.command.CommandUtils;
+import org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand;
+import org.apache.spark.sql.execution.command.ExecutedCommandExec;
+import org.apache.spark.sql.execution.command.RepairTableCommand;
+import org.apache.spark.sql.execution.command.RunnableCommand;
+import org.apache.spark.sql.execution.datasources.CreateTable;
+import org.apache.spark.sql.execution.datasources.DataSource;
+import org.apache.spark.sql.execution.datasources.FileFormat;
+import org.apache.spark.sql.execution.datasources.v2.FileDataSourceV2;
+import org.apache.spark.sql.internal.SessionState;
+import org.apache.spark.sql.types.StructType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Option;
+
+/**
+ * A table that {@code saveAsTable} overwrites. Stock Spark drops the table, writes, and creates it
+ * again, so a failed write loses the table. Here the write comes first. If the table's definition
+ * does not change, the table is never dropped. Otherwise it is dropped after the last task and
+ * before the commit, when the drop cannot delete any new file. See docs/decisions/0019.
+ */
+public final class ReplacedTable {
+  /** The write option that names the table to drop, as {@code database.table}. */
+  public static final String DROP_BEFORE_COMMIT = "commitbridge.internal.drop-before-commit";
+  private static final String PURGE_UPLOADS = "directory.operations.purge.uploads";
+  private static final Logger LOG = LoggerFactory.getLogger(ReplacedTable.class);
+
+  private final RunnableCommand command;
+  private final SparkSession session;
+  private final SessionState state;
+  private final SessionCatalog catalog;
+  private final CatalogTable wanted;
+  private final TableIdentifier name;
+  private final URI location;
+  private final Configuration conf;
+
+  /** Reads Spark's {@code SaveAsV1TableCommand}. */
+  ReplacedTable(SparkSession session, RunnableCommand command) throws ReflectiveOperationException {
+    this.command = command;
+    this.session = session;
+    state = Catalogs.state(session);
+    catalog = state.catalog();
+    CatalogTable given = (CatalogTable) ByName.call(command, "tableDesc");
+    name = catalog.qualifyIdentifier(given.identifier());
+    wanted = ByName.copy(given, "identifier", name);
+    location = given.storage().locationUri().getOrElse(() -> catalog.defaultTablePath(name));
+    conf = state.newHadoopConfWithOptions(given.storage().properties());
+  }
+
+  /** Whether the command overwrites an existing table, and the daemon commits the write. */
+  boolean isBridged() throws ReflectiveOperationException {
+    return ByName.call(command, "mode") == SaveMode.Overwrite
+        && Destination.isBridged(new Path(location), conf)
+        && new SparkSettings(key -> conf.get(key, "")).isProtocolOurs()
+        && catalog.tableExists(name);
+  }
+
+  /** Drops the table that a write's configuration names in {@link #DROP_BEFORE_COMMIT}. */
+  public static void dropBeforeCommit(Configuration write) throws ReflectiveOperationException {
+    String[] name = write.get(DROP_BEFORE_COMMIT).split("\\.", 2);
+    Catalogs.state(Catalogs.activeSession()).catalog()
+        .dropTable(TableIdentifier.apply(name[1], Option.apply(name[0])), true, false);
+  }
+
+  void replace() throws ReflectiveOperationException {
+    CatalogTable old = (CatalogTable) ByName.call(catalog, "getTableMetadata", name);
+    String reason = unsupported(old);
+    if (reason != null) {
+      leaveToSpark(reason);
+      return;
+    }
+    // Spark's analyzer validates the definition and moves the partition columns to the end.
+    CreateDataSourceTableAsSelectCommand create = (CreateDataSourceTableAsSelectCommand) state
+        .executePlan(new CreateTable(wanted, SaveMode.Overwrite,
+            Option.apply((LogicalPlan) ByName.call(command, "query"))), CommandExecutionMode.SKIP())
+        .analyzed();
+    List<CatalogTablePartition> partitions = old.tracksPartitionsInCatalog()
+        ? Catalogs.partitions(Catalogs.external(session), old, Option.empty()) : new ArrayList<>();
+    boolean tracksPartitions =
+        (Boolean) ByName.call(ByName.call(create.table(), "partitionColumnNames"), "nonEmpty")
+            && state.conf().manageFilesourcePartitions();
+    CatalogTable table = withSchema(create.table(), create.query().schema().asNullable());
+    if (TableDefinitions.areEqual(old, partitions, table, tracksPartitions)) {
+      overwriteInPlace(create, old, tracksPartitions);
+    } else if (DroppedTables.ownsItsFiles(old) && dropDiscardsUploads()) {
+      leaveToSpark("its definition changes, and deleting its directory would discard the uploads");
+      return;
+    } else {
+      recreate(create, tracksPartitions);
+    }
+    ByName.callObject(CommandUtils.class, "updateTableStats", session, table);
+    catalog.refreshTable(name);
+  }
+
+  /** Returns why the overwrite is left to Spark, or null. */
+  private String unsupported(CatalogTable old) {
+    String provider = wanted.provider().get();
+    Class<?> source = provider.equalsIgnoreCase("hive")
+        ? Object.class : DataSource.lookupDataSource(provider, state.conf());
+    if (!FileFormat.class.isAssignableFrom(source)
+        && !FileDataSourceV2.class.isAssignableFrom(source)) {
+      return "the format " + provider + " is not one of Spark's file sources";
+    }
+    if (!old.storage().locationUri().exists(uri -> new Path(uri).equals(new Path(location)))) {
+      return "the new table has another location";
+    }
+    if (wanted.tableType().equals(CatalogTableType.MANAGED()) && !DroppedTables.ownsItsFiles(old)) {
+      return "a managed table replaces an external one";
+    }
+    return null;
+  }
+
+  /** Azure keeps an upload's blocks under the file's final name, and S3A can be told to abort. */
+  private boolean dropDiscardsUploads() {
+    String scheme = Destination.scheme(new Path(location), conf);
+    return scheme.startsWith("abfs") || scheme.startsWith("wasb")
+        || conf.getBoolean("fs.s3a.bucket." + location.getAuthority() + "." + PURGE_UPLOADS,
+            conf.getBoolean("fs.s3a." + PURGE_UPLOADS, false));
+  }
+
+  private void leaveToSpark(String reason) {
+    LOG.warn("saveAsTable drops the table {} before it writes, because {}. If the write fails, the"
+        + " table is gone. INSERT OVERWRITE and insertInto keep it until the new rows are"
+        + " published", name.unquotedString(), reason);
+    run(command);
+  }
+
+  private void overwriteInPlace(CreateDataSourceTableAsSelectCommand create, CatalogTable old,
+      boolean tracksPartitions) throws ReflectiveOperationException {
+    Map<String, String> options = new HashMap<>();
+    if (DroppedTables.ownsItsFiles(old)) {
+      // Stock Spark's drop deletes every partition, even in dynamic overwrite mode.
+      options.put("partitionOverwriteMode", "static");
+    }
+    write(create, options);
+    if (tracksPartitions) {
+      run(new RepairTableCommand(name, true, true, "MSCK REPAIR TABLE"));
+      // The metastore computes a partition's size again if the old figures are removed.
+      List<Object> partitions = new ArrayList<>();
+      for (Object partition : Catalogs.partitions(Catalogs.external(session), old, Option.empty())) {
+        partitions.add(ByName.copy(
+            ByName.copy(partition, "parameters", ByName.emptyMap()), "stats", Option.empty()));
+      }
+      if (!partitions.isEmpty()) {
+        ByName.call(catalog, "alterPartitions", name, ByName.seq(partitions));
+      }
+    }
+    catalog.alterTableStats(name, Option.empty());
+  }
+
+  private void recreate(CreateDataSourceTableAsSelectCommand create, boolean tracksPartitions)
+      throws ReflectiveOperationException {
+    Map<String, String> options = new HashMap<>();
+    options.put(DROP_BEFORE_COMMIT, name.database().get() + "." + name.table());
+    CatalogTable table = withSchema(create.table(), write(create, options));
+    // The directory has the new files by now, so it must not be checked for being empty.
+    catalog.createTable(ByName.copy(table, "storage",
+        ByName.copy(table.storage(), "locationUri", Option.apply(location))), false, false);
+    if (tracksPartitions) {
+      run(new RepairTableCommand(name, true, false, "MSCK REPAIR TABLE"));
+    }
+  }
+
+  /** Overwrites the table's directory without touching the catalog, and returns the schema. */
+  private StructType write(CreateDataSourceTableAsSelectCommand create, Map<String, String> options)
+      throws ReflectiveOperationException {
+    CatalogTable table = create.table();
+    options.put("path", new Path(location).toString());
+    Object source = ByName.create(DataSource.class, session, table.provider().get(),
+        ByName.seq(new ArrayList<>()), Option.empty(), ByName.call(table, "partitionColumnNames"),
+        table.bucketSpec(), ByName.with(table.storage().properties(), options));
+    return (StructType) ByName.call(ByName.call(source, "writeAndRead", SaveMode.Overwrite,
+        create.query(), ByName.call(create, "outputColumnNames")), "schema");
+  }
+
+  /** Returns the table with a query's schema, in the form in which Spark stores it. */
+  private CatalogTable withSchema(CatalogTable table, StructType schema)
+      throws ReflectiveOperationException {
+    StructType visible = package$.MODULE$.removeInternalMetadata(schema);
+    return ByName.copy(table, "schema", CharVarcharUtils.getRawSchema(visible, state.conf()));
+  }
+
+  private static void run(RunnableCommand command) {
+    new ExecutedCommandExec(command).executeCollect();
+  }
+}
