@@ -11,6 +11,8 @@ import {
   installVenv,
   installVersityGw,
 } from '../../test/support/servers/index.js';
+import { installHive4 } from '../../test/e2e/spark-matrix/differential/metastore.js';
+import { setups } from '../../test/e2e/spark-matrix/differential/setups.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
@@ -64,6 +66,10 @@ const fetchers: Record<string, () => Promise<unknown>> = {
       await installParquetAvroJars(version);
     }
     for (const [, version] of hiveVersions()) await buildSparkJobs(version, bundleJar);
+    for (const { version, metastore } of setups()) {
+      await buildSparkJobs(version, bundleJar);
+      if (metastore === 'Hive 4') await installHive4(version);
+    }
     for (const [, version] of hadoopCloudVersions()) await installHadoopCloudJar(version);
     if (isAll()) for (const [, version] of pipVersions()) await installPipSpark(version);
   },

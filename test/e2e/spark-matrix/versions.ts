@@ -46,10 +46,11 @@ const olderHive: Record<string, string> = {
 
 /** `fewVersions` with Hive's tables. */
 export function hiveVersions(): [name: string, version: SparkVersion][] {
-  return fewVersions().map(([name, { spark, scala, hadoop }]) => [
-    name,
-    { spark, scala, hadoop, hive: olderHive[name] ?? spark },
-  ]);
+  return fewVersions().map(([name, version]) => [name, withHive(name, version)]);
+}
+
+export function withHive(name: string, { spark, scala, hadoop }: SparkVersion): SparkVersion {
+  return { spark, scala, hadoop, hive: olderHive[name] ?? spark };
 }
 
 /** Those of `versions` as pip installs them: the oldest and the newest. */

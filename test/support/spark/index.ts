@@ -15,12 +15,14 @@ export { runSpark, s3aConf, SparkRun, type SparkOptions, type SparkResult } from
 export { StandaloneCluster, type StandaloneOptions } from './standalone-cluster.js';
 export type {
   OutputsStep,
+  ProgramStep,
   RddStep,
   ReadStep,
   RowFault,
   SaveStep,
   SparkFormat,
   SparkStep,
+  StatementResult,
   StepConf,
   StepResult,
   StreamStep,

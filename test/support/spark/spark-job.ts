@@ -9,6 +9,7 @@ export type SparkStep =
   | V2Step
   | StreamStep
   | SqlStep
+  | ProgramStep
   | LoadStep
   | RegistryStep
   | InterruptStep
@@ -68,11 +69,14 @@ export interface SaveStep {
   query: string;
   format: SparkFormat;
   path: string;
-  mode?: 'append' | 'overwrite' | 'errorifexists';
+  mode?: 'append' | 'overwrite' | 'errorifexists' | 'ignore';
+  /** Column names, separated by commas. */
   partition_by?: string;
   options?: Record<string, string>;
   /** By `saveAsTable`. */
   table?: string;
+  /** Writes to `table` with `insertInto` instead. */
+  insert_into?: boolean;
   buckets?: number;
   bucket_by?: string;
   /** Whether `cancel` interrupts the threads of its tasks; otherwise they end when they notice. */
@@ -138,6 +142,25 @@ export interface SqlStep {
   conf?: StepConf;
 }
 
+/** Runs statements in one session, continues after failures, and reports the state after each. */
+export interface ProgramStep {
+  do: 'program';
+  statements: { sql?: string; save?: Omit<SaveStep, 'do'>; observe: boolean }[];
+  /** The database whose tables are reported. */
+  database: string;
+  /** The directories whose files are reported. */
+  directories: string[];
+  conf?: StepConf;
+}
+
+export interface StatementResult {
+  error?: string;
+  /** What the jar logged on the driver, each line after its level. */
+  log: string[];
+  /** Rows, catalog entries and files, one fact per line. Present if the statement is observed. */
+  state?: string[];
+}
+
 export interface LoadStep {
   do: 'load';
   path: string;
@@ -181,6 +204,7 @@ export interface StepResult {
   /** What Spark counted as written by its tasks. */
   bytes?: number;
   registries?: number[];
+  statements?: StatementResult[];
   setup_s?: number;
   tasks_s?: number;
   commit_s?: number;

@@ -3,6 +3,7 @@ package io.commitbridge.it;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.commitbridge.it.differential.ProgramStep;
 import io.commitbridge.it.matrix.MatrixStep;
 import java.io.File;
 import java.util.ArrayList;
@@ -106,6 +107,9 @@ public final class SparkJob {
       case "read":
         ReadStep.run(spark, step, result);
         break;
+      case "program":
+        ProgramStep.run(spark, step, result);
+        break;
       default:
         if (!MatrixStep.run(spark, step, result)) {
           throw new IllegalArgumentException("no such step: " + what);
@@ -114,7 +118,7 @@ public final class SparkJob {
   }
 
   /** The messages of an error and its causes: what went wrong in a task is in the last. */
-  private static String messages(Throwable error) {
+  public static String messages(Throwable error) {
     StringBuilder text = new StringBuilder();
     for (Throwable t = error; t != null; t = t.getCause()) {
       text.append(text.length() == 0 ? "" : "\ncaused by: ").append(t);

@@ -119,7 +119,7 @@ public final class MatrixStep {
     throw new IllegalStateException(thread + " has ended");
   }
 
-  private static void save(SparkSession spark, JsonNode step) {
+  public static void save(SparkSession spark, JsonNode step) {
     DataFrameWriter<Row> writer =
         spark
             .sql(step.get("query").asText())
@@ -127,13 +127,17 @@ public final class MatrixStep {
             .format(step.get("format").asText())
             .mode(step.path("mode").asText("append"));
     if (step.hasNonNull("partition_by")) {
-      writer = writer.partitionBy(step.get("partition_by").asText());
+      writer = writer.partitionBy(step.get("partition_by").asText().split(","));
     }
     for (Iterator<Map.Entry<String, JsonNode>> it = step.path("options").fields(); it.hasNext(); ) {
       Map.Entry<String, JsonNode> option = it.next();
       writer = writer.option(option.getKey(), option.getValue().asText());
     }
     String path = step.get("path").asText();
+    if (step.path("insert_into").asBoolean()) {
+      writer.insertInto(step.get("table").asText());
+      return;
+    }
     if (!step.hasNonNull("table")) {
       writer.save(path);
       return;

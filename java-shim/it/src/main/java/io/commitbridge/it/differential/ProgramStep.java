@@ -1,0 +1,41 @@
+package io.commitbridge.it.differential;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.commitbridge.it.SparkJob;
+import io.commitbridge.it.matrix.MatrixStep;
+import java.io.IOException;
+import org.apache.spark.sql.SparkSession;
+
+/**
+ * The step {@code program}: runs statements in one session and continues after a failure. For each
+ * statement it reports the error, the jar's log lines and, if asked to, the resulting state.
+ */
+public final class ProgramStep {
+  private ProgramStep() {}
+
+  /** Runs the step and adds {@code statements} to its result. */
+  public static void run(SparkSession spark, JsonNode step, ObjectNode result) throws IOException {
+    ArrayNode results = result.putArray("statements");
+    for (JsonNode statement : step.get("statements")) {
+      ObjectNode outcome = results.addObject();
+      try (JarLog log = new JarLog(outcome.putArray("log")::add)) {
+        if (statement.has("sql")) {
+          spark.sql(statement.get("sql").asText());
+        } else {
+          MatrixStep.save(spark, statement.get("save"));
+        }
+      } catch (Exception | AssertionError e) {
+        outcome.put("error", SparkJob.messages(e));
+      }
+      if (statement.get("observe").asBoolean()) {
+        State state = new State(spark, outcome.putArray("state")::add);
+        state.addTables(step.get("database").asText());
+        for (JsonNode directory : step.get("directories")) {
+          state.addFiles(directory.asText());
+        }
+      }
+    }
+  }
+}

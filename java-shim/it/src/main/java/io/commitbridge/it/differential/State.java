@@ -1,0 +1,115 @@
+package io.commitbridge.it.differential;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.LocatedFileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
+import scala.Option;
+import scala.Tuple2;
+import scala.collection.Iterator;
+
+/** Describes tables and directories as a reader finds them, one fact per line. */
+final class State {
+  private final SparkSession spark;
+  private final Consumer<String> facts;
+
+  State(SparkSession spark, Consumer<String> facts) {
+    this.spark = spark;
+    this.facts = facts;
+  }
+
+  void addTables(String database) {
+    ExternalCatalog catalog = spark.sharedState().externalCatalog();
+    for (Iterator<String> names = catalog.listTables(database).iterator(); names.hasNext(); ) {
+      String name = names.next();
+      CatalogTable table = catalog.getTable(database, name);
+      addMetadata(name, table);
+      if (table.partitionSchema().fields().length > 0) {
+        Iterator<CatalogTablePartition> partitions =
+            catalog.listPartitions(database, name, Option.empty()).iterator();
+        while (partitions.hasNext()) {
+          addPartition(name, partitions.next());
+        }
+      }
+      addRows(name, database + "." + name);
+    }
+  }
+
+  private void addMetadata(String name, CatalogTable table) {
+    facts.accept(name + " type " + table.tableType().name() + " " + table.provider());
+    facts.accept(name + " schema " + table.schema().json());
+    facts.accept(name + " layout " + table.partitionColumnNames().mkString(",") + " "
+        + table.bucketSpec() + " tracked=" + table.tracksPartitionsInCatalog());
+    facts.accept(name + " comment " + table.comment());
+    facts.accept(name + " statistics " + table.stats());
+    addStorage(name, table.storage());
+    addEntries(name + " property", table.properties().iterator());
+  }
+
+  private void addPartition(String table, CatalogTablePartition partition) {
+    String name = table + " partition " + partition.spec().mkString("/");
+    facts.accept(name + " statistics " + partition.stats());
+    addStorage(name, partition.storage());
+  }
+
+  private void addStorage(String name, CatalogStorageFormat storage) {
+    facts.accept(name + " location " + storage.locationUri());
+    facts.accept(name + " format " + storage.serde() + " " + storage.inputFormat() + " "
+        + storage.outputFormat());
+    addEntries(name + " option", storage.properties().iterator());
+  }
+
+  private void addEntries(String prefix, Iterator<Tuple2<String, String>> entries) {
+    while (entries.hasNext()) {
+      Tuple2<String, String> entry = entries.next();
+      facts.accept(prefix + " " + entry._1() + "=" + entry._2());
+    }
+  }
+
+  private void addRows(String name, String qualifiedName) {
+    try {
+      for (Row row : spark.table(qualifiedName).collectAsList()) {
+        facts.accept(name + " row " + row);
+      }
+    } catch (Exception e) {
+      facts.accept(name + " cannot be read");
+    }
+  }
+
+  void addFiles(String directory) throws IOException {
+    Path path = new Path(directory);
+    FileSystem fs = path.getFileSystem(spark.sparkContext().hadoopConfiguration());
+    try {
+      if (fs.getScheme().equals("file")) {
+        walk(fs, path);
+        return;
+      }
+      for (RemoteIterator<LocatedFileStatus> it = fs.listFiles(path, true); it.hasNext(); ) {
+        facts.accept("file " + it.next().getPath());
+      }
+    } catch (FileNotFoundException e) {
+      // A directory that does not exist has no files to report.
+    }
+  }
+
+  /** On a disk, listFiles starts a process per file to read its permissions. */
+  private void walk(FileSystem fs, Path directory) throws IOException {
+    for (FileStatus entry : fs.listStatus(directory)) {
+      if (entry.isDirectory()) {
+        walk(fs, entry.getPath());
+      } else {
+        facts.accept("file " + entry.getPath());
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+import type { StatementResult } from '../../../support/spark/index.js';
+import { isWrite, type Program, type Statement } from './program.js';
+
+export interface Verdict {
+  /** How the bridged run broke the rule, if it did. */
+  difference?: { statement: number; kind: string; details: string[] };
+  /** How each write that was compared ended: committed by the daemon, left to stock, refused, and so on. */
+  outcomes: string[];
+}
+
+/** Stock Spark cannot write a partition on another filesystem. Commitbridge can, so nothing is there to compare with. */
+const beyondStock = /Wrong FS|Failed to rename .* absolute locations/;
+const refusal = /CommitbridgeException.* was not committed: /;
+
+/**
+ * Checks the rule: a bridged statement gives the same state as stock, or it fails before anything is lost. A write that
+ * the daemon does not commit logs one warning.
+ *
+ * @param keepsTables whether this Spark lets a failed `saveAsTable` keep the old table
+ */
+export function judge(
+  program: Program,
+  stock: StatementResult[],
+  bridged: StatementResult[],
+  keepsTables: boolean,
+): Verdict {
+  const outcomes: string[] = [];
+  let before: string[] = [];
+  for (const [index, statement] of program.statements.entries()) {
+    const [theirs, ours] = [stock[index], bridged[index]];
+    if (theirs === undefined || ours === undefined) throw new Error(`Statement ${index} has no result.`);
+    const differs = (kind: string, details: string[]): Verdict => ({
+      outcomes,
+      difference: { statement: index, kind, details },
+    });
+    const state = ours.state ?? [];
+    const fromStock = diff(theirs.state ?? [], state, 'stock', 'bridged');
+    const changes = diff(before, state, 'before', 'after');
+    const warnings = ours.log.filter((line) => line.startsWith('WARN '));
+
+    if (ours.error === undefined && theirs.error !== undefined) {
+      if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
+      return { outcomes: [...outcomes, 'succeeds on another filesystem, where stock fails'] };
+    }
+    if (ours.error !== undefined && theirs.error === undefined) {
+      if (!refusal.test(ours.error)) return differs('only the bridged run fails', [ours.error]);
+      if (changes.length > 0) return differs('a refused write changes the state', changes);
+      return { outcomes: [...outcomes, `refused: ${general(ours.error.split(refusal)[1] ?? '')}`] };
+    }
+    if (ours.error === undefined) {
+      if (fromStock.length > 0) return differs('the states differ', fromStock);
+      if (isWrite(statement)) {
+        const isCommitted = ours.log.some((line) => line.startsWith('INFO Job committed'));
+        const isSilent = warnings.length === 0 && !isCommitted;
+        if (isSilent && changes.some(isFile)) return differs('a write bypasses the daemon silently', changes);
+        if (new Set(warnings).size < warnings.length) return differs('a warning is repeated', warnings);
+        outcomes.push(warnings[0] === undefined ? 'committed' : `warned: ${general(warnings[0])}`);
+      }
+    } else if (statement.isFaulty === true && warnings.length === 0) {
+      // Stock may have lost the old data by now. The retry that follows makes the two runs equal again.
+      const lost = dropsTable(statement) && !keepsTables ? [] : changes;
+      if (lost.length > 0) return differs('a failed write changes the state', lost);
+      outcomes.push('failed task, nothing lost');
+    } else if (fromStock.length > 0 && statement.isFaulty !== true) {
+      const kept =
+        dropsTable(statement) || beyondStock.test(theirs.error ?? '') ? changes.filter(isFile) : changes;
+      if (kept.length > 0) return differs('both fail, and the states differ', [ours.error, ...fromStock]);
+      return { outcomes: [...outcomes, 'both fail, and only stock loses data'] };
+    }
+    before = state;
+  }
+  return { outcomes };
+}
+
+function dropsTable({ save }: Statement): boolean {
+  return save?.table !== undefined && save.mode === 'overwrite' && save.insert_into !== true;
+}
+
+function isFile(change: string): boolean {
+  return /^\w+: file /.test(change);
+}
+
+/** The facts that only one side has, with as many lines as that side has more. */
+function diff(left: string[], right: string[], leftName: string, rightName: string): string[] {
+  const rest = [...right];
+  const onlyLeft = left.filter((fact) => {
+    const index = rest.indexOf(fact);
+    if (index >= 0) rest.splice(index, 1);
+    return index < 0;
+  });
+  return [...onlyLeft.map((fact) => `${leftName}: ${fact}`), ...rest.map((fact) => `${rightName}: ${fact}`)];
+}
+
+/** The first sentence of a message without names and paths, so that equal reasons are counted together. */
+function general(message: string): string {
+  const [sentence = ''] = message.replace(/^WARN /, '').split(/\. |\n/);
+  return sentence.replace(/\S*[$=]\S*( d\S*)?|\d+/g, '…');
+}

@@ -1,0 +1,167 @@
+import { expect, it } from 'vitest';
+import type { StepConf } from '../../../support/spark/index.js';
+import type { Lab } from './lab.js';
+import type { Program, Statement } from './program.js';
+
+const text = "row format delimited fields terminated by '|' stored as textfile";
+const partitioned = `create table $db.t (id int, v string) partitioned by (p string) ${text} location '$here/t'`;
+const failing = "select if(id = 1, raise_error('on purpose'), id) id from range(2)";
+
+function program(
+  statements: (string | Statement)[],
+  conf: StepConf = {},
+  store: Program['store'] = 'disk',
+): Program {
+  return {
+    store,
+    conf: { 'hive.exec.dynamic.partition.mode': 'nonstrict', ...conf },
+    statements: statements.map((sql) => (typeof sql === 'string' ? { sql } : sql)),
+  };
+}
+
+function saveAsTable(query: string, more: Partial<NonNullable<Statement['save']>> = {}): Statement {
+  return { save: { query, format: 'json', path: '', table: '$db.t', mode: 'overwrite', ...more } };
+}
+
+/** Programs that once gave wrong data. Each must equal stock Spark, and the right result is stated too. */
+export function knownFaults(lab: () => Lab): void {
+  /** Returns the facts of the bridged run's final state that match a pattern. The daemon must commit every write. */
+  async function asStock(tried: Program, facts = / row /): Promise<string[]> {
+    const { difference, outcomes, state } = await lab().compare(tried);
+    expect(difference).toBeUndefined();
+    expect(
+      outcomes.filter((outcome) => !/^(committed|failed task|warned: saveAsTable drops the m)/.test(outcome)),
+    ).toEqual([]);
+    return state.filter((fact) => facts.test(fact));
+  }
+
+  it.each([
+    ['the same columns', 'id'],
+    ['other columns', 'id as other'],
+  ])('saveAsTable overwrites a managed table with %s', async (_name, columns) => {
+    const writes = [
+      saveAsTable('select id from range(3)'),
+      saveAsTable(`select ${columns} from range(10, 12)`),
+    ];
+    expect(await asStock(program(writes, {}, 's3'))).toEqual(['t row [10]', 't row [11]']);
+  });
+
+  it('saveAsTable overwrites a table that the metastore refuses to rename', async () => {
+    const writes = ['1 id', '2 id', '3 other'].map((row) =>
+      saveAsTable(`select ${row}`, { table: '$db.unrenamable' }),
+    );
+    expect(await asStock(program(writes))).toEqual(['unrenamable row [3]']);
+  });
+
+  it('DROP TABLE deletes the files of a managed table that saveAsTable overwrote', async () => {
+    const writes = [saveAsTable('select 1 id'), saveAsTable('select 2 id'), 'drop table $db.t'];
+    const again = 'create table $db.t (id int) using json';
+    expect(await asStock(program([...writes, again]), /^file | type /)).toEqual([
+      expect.stringMatching(/^t type /),
+    ]);
+  });
+
+  it('a multi-insert ignores the conflict mode that is stored with a table', async () => {
+    const options = { 'commitbridge.conflict-mode': 'replace' };
+    const rows = await asStock(
+      program([
+        saveAsTable('select 1 id', { options }),
+        'create table $db.u (id int) using json',
+        'from (select 2 id) insert into $db.t select id insert into $db.u select id',
+      ]),
+    );
+    expect(rows).toEqual(['t row [1]', 't row [2]', 'u row [2]']);
+  });
+
+  it('an overwrite of a Hive partition keeps a renamed partition in its default directory', async () => {
+    const rows = await asStock(
+      program([
+        partitioned,
+        "insert into $db.t partition (p = 'current') select 1, 'x'",
+        "alter table $db.t partition (p = 'current') rename to partition (p = 'archive')",
+        "alter table $db.t add partition (p = 'current') location '$here/new'",
+        "insert overwrite $db.t partition (p = 'current') select 2, 'y'",
+      ]),
+    );
+    expect(rows).toEqual(['t row [1,x,archive]', 't row [2,y,current]']);
+  });
+
+  it("an overwritten Hive partition gets the table's current SerDe", async () => {
+    const rows = await asStock(
+      program([
+        partitioned,
+        "insert into $db.t values (1, 'x', 'a'), (1, 'x', 'b')",
+        "alter table $db.t set serdeproperties ('field.delim' = ',', 'serialization.format' = ',')",
+        "insert overwrite $db.t partition (p = 'a') select 2, 'y'",
+        "insert overwrite $db.t select 3, 'z', 'b'",
+      ]),
+    );
+    expect(rows).toEqual(['t row [2,y,a]', 't row [3,z,b]']);
+  });
+
+  it('a Hive partition is overwritten after its table has moved', async () => {
+    const rows = await asStock(
+      program([
+        partitioned,
+        "insert into $db.t partition (p = 'a') select 1, 'x'",
+        "alter table $db.t set location '$here/moved'",
+        "insert overwrite $db.t partition (p = 'a') select 2, 'y'",
+      ]),
+    );
+    expect(rows).toEqual(['t row [2,y,a]']);
+  });
+
+  it('a Hive partition that is overwritten with no rows is empty and readable', async () => {
+    const facts = await asStock(
+      program([
+        partitioned,
+        "insert into $db.t values (1, 'x', 'a'), (2, 'y', 'b')",
+        "insert overwrite $db.t partition (p = 'a') select 3, 'z' where false",
+      ]),
+      / row | cannot be read| p -> a location/,
+    );
+    expect(facts).toEqual(['t partition p -> a location Some($here/t/p=a)', 't row [2,y,b]']);
+  });
+
+  it("the metastore has a Hive table's size after an insert", async () => {
+    const writes = [
+      'create table $db.t (id bigint) stored as textfile',
+      'insert into $db.t select id from range(1000)',
+    ];
+    expect(await asStock(program(writes), /statistics/)).toEqual([expect.stringContaining('(3890,')]);
+  });
+
+  it('a failed overwrite keeps the old rows if only the session names the scheme', async () => {
+    const location = 's3://here/$db/t';
+    const statements = [
+      `create table $db.t using json location '${location}' as select 1L id`,
+      `insert overwrite $db.t ${failing}`,
+    ];
+    const [, overwrite] = await lab().run(program(statements, { 'commitbridge.schemes': 's3' }, 's3'));
+    expect(overwrite?.error).toContain('on purpose');
+    expect(overwrite?.state).toContain('t row [1]');
+  });
+
+  it("a user's own Parquet committer is named in a warning", async () => {
+    const committer = 'org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter';
+    const conf = { 'spark.sql.parquet.output.committer.class': committer };
+    const [write] = await lab().run(program([saveAsTable('select 1 id', { format: 'parquet' })], conf));
+    expect(write?.log.filter((line) => line.startsWith('WARN '))).toEqual([
+      expect.stringMatching(new RegExp(`${committer}.*BridgeCommitProtocol`)),
+    ]);
+  });
+
+  it("an append does not adopt the files in a new dynamic partition's directory", async () => {
+    const { difference, outcomes, state } = await lab().compare(
+      program([
+        partitioned,
+        "insert into $db.t select 1, 'x', 'a'",
+        "alter table $db.t drop partition (p = 'a')",
+        "insert into $db.t select 2, 'y', 'a'",
+      ]),
+    );
+    expect(difference).toBeUndefined();
+    expect(outcomes).toEqual(['committed', expect.stringMatching(/^refused: .* is not in the catalog/)]);
+    expect(state.filter((fact) => fact.startsWith('file '))).toHaveLength(1);
+  });
+}

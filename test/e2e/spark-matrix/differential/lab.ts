@@ -1,0 +1,176 @@
+import { mkdtemp, realpath, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { bundleJar } from '../../../../scripts/lib/bundle-jar.js';
+import { Daemon } from '../../../../scripts/lib/daemon.js';
+import { StoreReader } from '../../../support/observer/index.js';
+import { startS3Proxy } from '../../../support/servers/index.js';
+import { SparkRun, type SparkVersion, type StatementResult } from '../../../support/spark/index.js';
+import { recommended, stock } from '../bindings.js';
+import { withoutUuid } from '../stage.js';
+import { judge, type Verdict } from './judge.js';
+import { derbyOptions, startMetastore, type MetastoreKind } from './metastore.js';
+import { isWrite, type Program } from './program.js';
+
+const buckets = ['here', 'away'] as const;
+
+/**
+ * Facts that are not compared: times, and the success marker. A commit removes an old marker before it publishes, and a
+ * dynamic overwrite writes one, as docs/spark.md says. Other tests compare the marker.
+ */
+const ignored = / property (transient_lastDdlTime|last_modified_time)=|\/_SUCCESS$/;
+
+/** One Spark application with a metastore, an S3 server, a directory on disk, and a daemon for both stores. */
+export class Lab {
+  private runs = 0;
+
+  private constructor(
+    private readonly spark: SparkRun,
+    private readonly disk: string,
+    private readonly readers: StoreReader[],
+    private readonly keepsTables: boolean,
+    private readonly undo: (() => unknown)[],
+  ) {}
+
+  static async start(version: SparkVersion, kind: MetastoreKind): Promise<Lab> {
+    const undo: (() => unknown)[] = [];
+    try {
+      const disk = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-differential-')));
+      undo.push(() => rm(disk, { recursive: true, force: true }));
+      const s3 = await startS3Proxy();
+      undo.push(() => s3.stop());
+      const readers = buckets.map((bucket) => new StoreReader(s3, bucket));
+      undo.push(...readers.map((reader) => () => reader.close()));
+      for (const reader of readers) await reader.createBucket();
+      const credentials = { accessKeyId: s3.accessKey, secretAccessKey: s3.secretKey };
+      const daemon = await Daemon.serve({
+        stores: {
+          s3: { type: 's3', endpoint: s3.endpoint, region: s3.region, pathStyle: true, credentials },
+          disk: { type: 'file' },
+        },
+        roots: [
+          ...buckets.map((bucket) => ({ uri: `s3a://${bucket}/`, store: 's3' })),
+          { uri: `file://${disk}`, store: 'disk' },
+        ],
+      });
+      undo.push(() => daemon.stop());
+      const metastore = await startMetastore(kind, version, s3);
+      undo.push(() => metastore.stop?.());
+      const spark = await SparkRun.start({
+        ...{
+          steps: [],
+          follow: true,
+          s3,
+          bundleJar,
+          version,
+          master: 'local[1]',
+          jars: metastore.jars ?? [],
+        },
+        driverOptions: ['-Xmx3g', '-XX:ReservedCodeCacheSize=512m', ...derbyOptions],
+        conf: {
+          ...recommended,
+          ...metastore.conf,
+          'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
+          'spark.hadoop.commitbridge.schemes': 's3a,file',
+          'spark.hadoop.fs.s3.impl': 'org.apache.hadoop.fs.s3a.S3AFileSystem',
+          // Compiling code for a few rows takes longer than interpreting it.
+          'spark.sql.codegen.wholeStage': 'false',
+        },
+      });
+      undo.push(async () => {
+        spark.kill();
+        await spark.result;
+      });
+      return new Lab(spark, disk, readers, !/^(3\.|4\.0\.)/.test(version.spark), undo);
+    } catch (error) {
+      for (const stop of undo.reverse()) await stop();
+      throw error;
+    }
+  }
+
+  async stop(): Promise<void> {
+    for (const stop of this.undo.reverse()) await stop();
+  }
+
+  /** Runs a program with stock Spark and with Commitbridge, and compares the two runs. `state` is the bridged final state. */
+  async compare(program: Program): Promise<Verdict & { state: string[] }> {
+    const theirs = await this.run(program, stock);
+    const ours = await this.run(program);
+    return { ...judge(program, theirs, ours, this.keepsTables), state: ours.at(-1)?.state ?? [] };
+  }
+
+  /** Removes statements and settings from a program for as long as the same kind of difference remains. */
+  async shrink(program: Program, verdict: Verdict): Promise<[Program, Verdict]> {
+    const last = verdict.difference?.statement ?? 0;
+    let smallest = { ...program, statements: program.statements.slice(0, last + 1) };
+    let result = verdict;
+    const attempt = async (smaller: Program): Promise<boolean> => {
+      const found = await this.compare(smaller);
+      if (found.difference?.kind !== verdict.difference?.kind) return false;
+      [smallest, result] = [smaller, found];
+      return true;
+    };
+    for (let index = last - 1; index > 0; index--) {
+      await attempt({ ...smallest, statements: smallest.statements.toSpliced(index, 1) });
+    }
+    if (!(await attempt({ ...smallest, conf: {} }))) {
+      for (const key of Object.keys(program.conf)) {
+        const rest = Object.entries(smallest.conf).filter(([other]) => other !== key);
+        await attempt({ ...smallest, conf: Object.fromEntries(rest) });
+      }
+    }
+    return [smallest, result];
+  }
+
+  /** Runs a program in a new session, database and directory. Their names are replaced by placeholders in the results. */
+  async run(program: Program, binding: Record<string, string> = {}): Promise<StatementResult[]> {
+    // Some formats write the database's name into their files, so all names have one length.
+    const database = `d${String(this.runs++).padStart(6, '0')}`;
+    const [here, away] =
+      program.store === 's3'
+        ? [`s3a://here/${database}`, `s3a://away/${database}`]
+        : [`file:${this.disk}/${database}`, `s3a://away/${database}`];
+    const statements = [{ sql: "create database $db location '$here/db'" }, ...program.statements];
+    const observed = statements.map((statement, index) => {
+      const next = statements[index + 1];
+      return {
+        ...statement,
+        observe: index > 0 && (isWrite(statement) || next === undefined || isWrite(next)),
+      };
+    });
+    const text = JSON.stringify(observed);
+    const step = await this.spark.step({
+      do: 'program',
+      statements: JSON.parse(
+        text.replaceAll('$db', database).replaceAll('$here', here).replaceAll('$away', away),
+      ) as typeof observed,
+      database,
+      directories: text.includes('$away') ? [here, away] : [here],
+      conf: { ...program.conf, ...binding },
+    });
+    if (step.statements === undefined || step.error !== undefined) throw new Error(step.error);
+    const general = (line: string): string =>
+      withoutUuid(line)
+        .replaceAll('file:///', 'file:/')
+        .replaceAll(here, '$here')
+        .replaceAll(away, '$away')
+        .replaceAll(database, '$db');
+    return step.statements.slice(1).map(({ error, log, state }) => ({
+      ...(error === undefined ? {} : { error: general(error) }),
+      log: log.map(general),
+      ...(state === undefined
+        ? {}
+        : {
+            state: state
+              .filter((fact) => !ignored.test(fact))
+              .map(general)
+              .sort(),
+          }),
+    }));
+  }
+
+  async openUploads(): Promise<string[]> {
+    const uploads = await Promise.all(this.readers.map((reader) => reader.listUploads()));
+    return uploads.flat().map(({ key }) => key);
+  }
+}

@@ -1,0 +1,44 @@
+import type { SaveStep, StepConf } from '../../../support/spark/index.js';
+
+/**
+ * One statement. Its text may contain `$db` (the program's database), `$here` (its directory) and `$away` (its directory
+ * on another filesystem).
+ */
+export interface Statement {
+  sql?: string;
+  save?: Omit<SaveStep, 'do'>;
+  /** A task of this write fails on purpose. The same write without the fault follows. */
+  isFaulty?: boolean;
+}
+
+export interface Program {
+  store: 's3' | 'disk';
+  conf: StepConf;
+  statements: Statement[];
+}
+
+export function isWrite({ sql }: Statement): boolean {
+  return sql === undefined || /\binsert (into|overwrite)\b|^create table .* as select/.test(sql);
+}
+
+/** Formats a program so that a person can type it into a Spark shell. */
+export function formatProgram({ store, conf, statements }: Program): string {
+  return [
+    `-- store: ${store}`,
+    ...Object.entries(conf).map(([key, value]) => `set ${key}=${value};`),
+    ...statements.map(({ sql, save }) => (save === undefined ? `${sql ?? ''};` : formatSave(save))),
+  ].join('\n');
+}
+
+function formatSave(save: Omit<SaveStep, 'do'>): string {
+  const call = (name: string, ...values: (string | undefined)[]): string =>
+    values[0] === undefined ? '' : `.${name}(${values.map((value) => JSON.stringify(value)).join(', ')})`;
+  const isPath = save.table === undefined;
+  return [
+    `spark${call('sql', save.query)}.write${call('format', save.format)}${call('mode', save.mode)}`,
+    call('partitionBy', ...(save.partition_by?.split(',') ?? [])),
+    ...Object.entries(save.options ?? {}).map(([key, value]) => call('option', key, value)),
+    isPath || save.path === '' ? '' : call('option', 'path', save.path),
+    isPath ? call('save', save.path) : call(save.insert_into ? 'insertInto' : 'saveAsTable', save.table),
+  ].join('');
+}
