@@ -16,6 +16,8 @@ export interface ListPageOptions {
   /** From {@link ObjectPage.next} of the page before, with the same other options. */
   readonly continuation?: string;
   readonly delimiter?: '/';
+  /** Without a delimiter: a disk also lists its directories, as keys that end with a slash, like directory markers. */
+  readonly directories?: true;
 }
 
 export interface ObjectPage {

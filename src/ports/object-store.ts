@@ -90,7 +90,8 @@ export interface ObjectStore {
 
   /**
    * Removes an object. `absent` where there is none (a store may not be able to tell and says `deleted`).
-   * With `ifMatch` and another ETag: `precondition-failed`, and nothing is changed.
+   * With `ifMatch` and another ETag: `precondition-failed`, and nothing is changed. A key that ends with a slash names
+   * a directory marker or an empty directory. Nothing below such a key is deleted.
    */
   delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'>;
 
@@ -173,6 +174,8 @@ export interface CallOptions {
 export interface InitiateOptions {
   /** What all parts but the last are going to have, where that is known: a disk puts each in its place at once. */
   readonly partBytes?: number;
+  /** A disk accepts the upload even if a file has the name of a parent directory. The caller deletes that file later. */
+  readonly mayReplaceParent?: true;
   readonly contentType?: string;
   /** User metadata, lower-case names; the finished object carries it. */
   readonly metadata?: Readonly<Record<string, string>>;
@@ -199,6 +202,8 @@ export interface PutOptions {
    * has to read at once can't lie in an archive.
    */
   readonly isOutput?: true;
+  /** The key ends with a slash and the body is empty. The store creates a directory, or the marker that stands for one. */
+  readonly isDirectory?: true;
   readonly contentType?: string;
   readonly metadata?: Readonly<Record<string, string>>;
 }
@@ -238,6 +243,8 @@ export interface PutResult {
 export interface DeleteOptions {
   /** Only where the object has this ETag. */
   readonly ifMatch?: string;
+  /** A disk removes a partition directory with its last file. It keeps this directory and its parents. */
+  readonly keepDirectory?: string;
 }
 
 export interface DeleteManyResult {

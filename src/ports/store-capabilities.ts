@@ -50,6 +50,11 @@ export const LIKE_S3 = {
   obstacles: 'none',
 } as const satisfies Partial<StoreCapabilities>;
 
+/** True for a disk, on which a name is either a file or a directory. Only there can any file meet an obstacle. */
+export function hasRealDirectories({ obstacles }: StoreCapabilities): boolean {
+  return obstacles === 'all';
+}
+
 /** Whether `presignPart` works. */
 export function signsParts({ presign, partUrls }: StoreCapabilities): boolean {
   return presign && partUrls;

@@ -64,6 +64,8 @@ export function jobOptions(options: JobOptions__Output | null): JobOptions {
     allowOtherLocations: options?.allowOtherLocations ?? false,
     ...taskRecords(options?.taskRecords ?? 'TASK_RECORDS_UNSPECIFIED'),
     ...(options?.publishManifest === true && { publishManifest: true }),
+    ...(options?.replaceHidden === true && { replaceHidden: true }),
+    ...(options?.createDestination === true && { createDestination: true }),
   };
 }
 

@@ -98,3 +98,12 @@ it('a commit finds what it replaces behind a page of keys that S3 would list lat
   const existing = await existingKeysWithoutSeeking(store, bucket, keys, 2);
   expect([...existing.keys()].sort()).toEqual(['t/p=1.5/a', 't/p=1/0']);
 });
+
+it('creates a directory as a folder blob, and never in place of a file', async () => {
+  const create = (key: string) => store.put(at(key), bytes(''), { isDirectory: true });
+  await create('t/empty/');
+  expect(double.entries.get('t/empty')?.metadata).toEqual({ hdi_isfolder: 'true' });
+  await store.put(at('t/file'), bytes('rows'), {});
+  await expectKind(create('t/file/'), 'precondition-failed');
+  expect(contents()).toEqual({ 't/file': 'rows' });
+});

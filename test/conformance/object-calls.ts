@@ -22,6 +22,14 @@ export function objectCalls(t: SuiteContext): void {
       await expect(t.store.head(object)).resolves.toEqual(head);
     });
 
+    check('put: a directory can be created, and deleting it never deletes a file below it', async () => {
+      const objects = place();
+      await t.store.put(objects('d/'), new Uint8Array(), { isDirectory: true });
+      await t.store.put(objects('d/a'), bytes('kept'), {});
+      await t.store.delete(objects('d/'), {});
+      expect(Buffer.from((await read(t.store, objects('d/a'))).body).toString()).toBe('kept');
+    });
+
     check('put: an empty object', async () => {
       const object = place()('a');
       await t.store.put(object, new Uint8Array(), {});

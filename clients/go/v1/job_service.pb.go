@@ -287,8 +287,18 @@ type JobOptions struct {
 	// commit is refused where a file would overwrite an object (DESTINATION_EXISTS),
 	// and `allow_other_locations` allows no files.
 	PublishManifest bool `protobuf:"varint,7,opt,name=publish_manifest,json=publishManifest,proto3" json:"publish_manifest,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// OPTIONAL, with CONFLICT_MODE_REPLACE. If true, the commit also deletes names
+	// that begin with `.` or `_`, and directories that it leaves empty, as Spark's
+	// overwrite does. It keeps the work directories of other committers (such as
+	// `_temporary`) and Commitbridge's own state. With CONFLICT_SCOPE_PARTITIONS
+	// it does not apply to files directly in the destination.
+	ReplaceHidden bool `protobuf:"varint,8,opt,name=replace_hidden,json=replaceHidden,proto3" json:"replace_hidden,omitempty"`
+	// OPTIONAL. If true, the destination exists as a directory after the commit
+	// even if it holds no file, as with Hadoop's FileOutputCommitter. On an object
+	// store the commit then writes a directory marker.
+	CreateDestination bool `protobuf:"varint,9,opt,name=create_destination,json=createDestination,proto3" json:"create_destination,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *JobOptions) Reset() {
@@ -366,6 +376,20 @@ func (x *JobOptions) GetTaskRecords() TaskRecords {
 func (x *JobOptions) GetPublishManifest() bool {
 	if x != nil {
 		return x.PublishManifest
+	}
+	return false
+}
+
+func (x *JobOptions) GetReplaceHidden() bool {
+	if x != nil {
+		return x.ReplaceHidden
+	}
+	return false
+}
+
+func (x *JobOptions) GetCreateDestination() bool {
+	if x != nil {
+		return x.CreateDestination
 	}
 	return false
 }
@@ -473,9 +497,12 @@ func (x *SetupJobRequest) GetMayGroupRecords() bool {
 type SetupJobResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The token under which the job was set up.
-	Token         string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	// True if the job has `options.replace_hidden`. A daemon that does not know
+	// that option leaves this false.
+	ReplacesHidden bool `protobuf:"varint,2,opt,name=replaces_hidden,json=replacesHidden,proto3" json:"replaces_hidden,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *SetupJobResponse) Reset() {
@@ -513,6 +540,13 @@ func (x *SetupJobResponse) GetToken() string {
 		return x.Token
 	}
 	return ""
+}
+
+func (x *SetupJobResponse) GetReplacesHidden() bool {
+	if x != nil {
+		return x.ReplacesHidden
+	}
+	return false
 }
 
 // The request of SetupTask.
@@ -1933,7 +1967,7 @@ var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\n" +
-	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\"\x8e\x03\n" +
+	"!commitbridge/v1/job_service.proto\x12\x0fcommitbridge.v1\x1a\x1ccommitbridge/v1/common.proto\"\xe4\x03\n" +
 	"\n" +
 	"JobOptions\x12B\n" +
 	"\rconflict_mode\x18\x01 \x01(\x0e2\x1d.commitbridge.v1.ConflictModeR\fconflictMode\x12E\n" +
@@ -1942,16 +1976,19 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x0econflict_paths\x18\x04 \x03(\tR\rconflictPaths\x122\n" +
 	"\x15allow_other_locations\x18\x05 \x01(\bR\x13allowOtherLocations\x12?\n" +
 	"\ftask_records\x18\x06 \x01(\x0e2\x1c.commitbridge.v1.TaskRecordsR\vtaskRecords\x12)\n" +
-	"\x10publish_manifest\x18\a \x01(\bR\x0fpublishManifest\"\x87\x02\n" +
+	"\x10publish_manifest\x18\a \x01(\bR\x0fpublishManifest\x12%\n" +
+	"\x0ereplace_hidden\x18\b \x01(\bR\rreplaceHidden\x12-\n" +
+	"\x12create_destination\x18\t \x01(\bR\x11createDestination\"\x87\x02\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
 	"\aoptions\x18\x03 \x01(\v2\x1b.commitbridge.v1.JobOptionsR\aoptions\x12 \n" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12)\n" +
 	"\x10protocol_version\x18\x05 \x01(\x05R\x0fprotocolVersion\x12*\n" +
-	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\"(\n" +
+	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\"Q\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\"x\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\x12'\n" +
+	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\x93\x01\n" +

@@ -105,6 +105,11 @@ export class Blobs {
   }
 
   putRequest({ bucket, key }: ObjectRef, options: PutOptions): RestRequest {
+    if (options.isDirectory === true) {
+      // A directory is a blob without the slash. The condition keeps it from replacing a file of that name.
+      const asFolder = { ifNoneMatch: '*', metadata: { hdi_isfolder: 'true' } } as const;
+      return this.putRequest({ bucket, key: key.slice(0, -1) }, asFolder);
+    }
     return {
       method: 'PUT',
       bucket,

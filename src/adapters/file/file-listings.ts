@@ -16,6 +16,7 @@ interface Wanted {
   readonly prefix: string;
   readonly after: string;
   readonly isShallow: boolean;
+  readonly directories: boolean;
 }
 
 const maxPaused = 8;
@@ -41,17 +42,17 @@ export class FileListings {
     const [after = startAfter] = continuation === '' ? [] : decodeContinuation(continuation);
     const paused = this.#paused.get(continuation);
     this.#paused.delete(continuation);
-    const walk =
-      paused?.walk ?? this.#walk(parentKey(prefix), { prefix, after, isShallow: delimiter !== undefined });
+    const isShallow = delimiter !== undefined;
+    const directories = page.directories === true && !isShallow;
+    const walk = paused?.walk ?? this.#walk(parentKey(prefix), { prefix, after, isShallow, directories });
     const keys: string[] = [];
     let next = paused?.next ?? (await walk.next()).value;
     for (; next !== undefined && keys.length < maxKeys; next = (await walk.next()).value) keys.push(next);
-    const objects = await Promise.all(
-      keys.filter((key) => !key.endsWith('/')).map((key) => this.#listed(key)),
-    );
+    const isPrefix = (key: string): boolean => isShallow && key.endsWith('/');
+    const objects = await Promise.all(keys.filter((key) => !isPrefix(key)).map((key) => this.#listed(key)));
     return {
       objects: objects.flat(),
-      prefixes: keys.filter((key) => key.endsWith('/')),
+      prefixes: keys.filter(isPrefix),
       ...(next !== undefined && { next: this.#pause(walk, next, keys.at(-1) ?? after) }),
     };
   }
@@ -65,7 +66,9 @@ export class FileListings {
   }
 
   async *#walk(directory: string, wanted: Wanted): Walk {
-    const { prefix, after, isShallow } = wanted;
+    const { prefix, after, isShallow, directories } = wanted;
+    const own = `${directory}/`;
+    if (directories && directory !== '' && own.startsWith(prefix) && compareUtf8(own, after) > 0) yield own;
     const keys = (await this.#keysIn(directory)).filter(
       (key) => key.startsWith(prefix) && !this.#passedOver.has(key),
     );

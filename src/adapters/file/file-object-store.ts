@@ -41,6 +41,7 @@ import { listKeptUploads, type KeptUploads } from '../uploads/list-uploads.js';
 import { noPartUrls } from '../uploads/parts.js';
 import { RootPlaces } from '../uploads/root-places.js';
 import { randomId } from '../uploads/upload-description.js';
+import { Directories } from './directories.js';
 import { Disk } from './disk.js';
 import { fileFailureOf, ifThere } from './file-errors.js';
 import { FileListings } from './file-listings.js';
@@ -60,6 +61,7 @@ export class FileObjectStore implements ObjectStore {
   readonly #tree: FileTree;
   readonly #disk: Disk;
   readonly #files: Files;
+  readonly #directories: Directories;
   readonly #uploads: FileUploads;
   readonly #listings: FileListings;
 
@@ -72,6 +74,7 @@ export class FileObjectStore implements ObjectStore {
     this.#tree = new FileTree(options.top, new RootPlaces(options.roots));
     this.#disk = new Disk(options.fsync);
     this.#files = new Files(this.#tree, this.#disk);
+    this.#directories = new Directories(this.#tree, this.#disk);
     this.#uploads = new FileUploads(this.#tree, this.#files, this.#disk, random);
     this.#listings = new FileListings(this.#tree);
   }
@@ -187,8 +190,15 @@ export class FileObjectStore implements ObjectStore {
     });
   }
 
-  sendDelete({ object, expiresAtMs }: PreparedDelete, call?: CallOptions): Promise<'deleted' | 'absent'> {
-    return this.#run(call, (stillWanted) => this.#files.delete(object, stillWanted), expiresAtMs);
+  sendDelete(
+    { object, options, expiresAtMs }: PreparedDelete,
+    call?: CallOptions,
+  ): Promise<'deleted' | 'absent'> {
+    const remove = (stillWanted: StillWanted): Promise<'deleted' | 'absent'> =>
+      object.key.endsWith('/')
+        ? this.#directories.remove(object, stillWanted)
+        : this.#files.delete(object, options, stillWanted);
+    return this.#run(call, remove, expiresAtMs);
   }
 
   lifecycle(): Promise<readonly LifecycleRule[] | undefined> {
@@ -204,6 +214,7 @@ export class FileObjectStore implements ObjectStore {
     body: Uint8Array,
     stillWanted: StillWanted,
   ): Promise<PutResult> {
+    if (options.isDirectory === true) return this.#directories.create(object, stillWanted);
     await this.#tree.enter(object);
     const staging = this.#stagingOf(object);
     // By this name gc removes it, should the daemon die.

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { access, lstat, realpath, rmdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { parentKey } from '../../core/uri.js';
+import { isKeyWithin, parentKey } from '../../core/uri.js';
 import { StoreError, type ObjectRef } from '../../ports/object-store.js';
 import { holds, type RootPlaces } from '../uploads/root-places.js';
 import { ifThere, refusal } from './file-errors.js';
@@ -48,8 +48,9 @@ export class FileTree {
   }
 
   /** Refuses now what would be refused at the job's commit. */
-  async requireLinkable(from: string, object: ObjectRef): Promise<void> {
-    const directory = await this.enter(object);
+  async requireLinkable(from: string, object: ObjectRef, mayReplaceParent = false): Promise<void> {
+    const nearest = await this.enter(object);
+    const directory = mayReplaceParent && (await stat(nearest)).isFile() ? dirname(nearest) : nearest;
     const [source, target] = await Promise.all([stat(from), stat(directory)]);
     if (!target.isDirectory()) throw refusal('ENOTDIR', `${directory} is no directory`);
     if (source.dev !== target.dev)
@@ -64,10 +65,11 @@ export class FileTree {
    * Above a file that was removed: those of jobs' state, and those of partitions, which readers would go on finding. Any
    * other may have been made by somebody, with rights of its own.
    */
-  async removeEmptyDirectories(object: ObjectRef): Promise<void> {
+  async removeEmptyDirectories(object: ObjectRef, keep?: string): Promise<void> {
     const isState = this.isState(object);
     const top = this.places.of(object)[isState ? 'staging' : 'location'].key;
     for (let key = parentKey(object.key); key.length > top.length; key = parentKey(key)) {
+      if (keep !== undefined && isKeyWithin(key, keep)) return;
       if (!isState && !/=[^/]*$|\/_spark_metadata$/.test(key)) return;
       try {
         await ifThere(rmdir(this.pathOf(key)));

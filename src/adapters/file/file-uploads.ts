@@ -53,7 +53,7 @@ export class FileUploads {
     const uploadId = randomId(this.random);
     const directory = this.#directoryOf({ ...object, uploadId });
     const all = dirname(directory);
-    await this.disk.inDirectory(all, () => this.tree.requireLinkable(all, object));
+    await this.disk.inDirectory(all, () => this.tree.requireLinkable(all, object, options.mayReplaceParent));
     await mkdir(directory);
     await writeFile(join(directory, dataName), '');
     await this.disk.write(join(directory, descriptionName), 'wx', (file) =>

@@ -6,6 +6,7 @@ import { metadataDirectory } from '../../core/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import {
   StoreError,
+  type DeleteOptions,
   type ObjectBody,
   type ObjectHead,
   type ObjectRef,
@@ -83,7 +84,11 @@ export class Files {
     return { etag };
   }
 
-  async delete(object: ObjectRef, stillWanted: StillWanted): Promise<'deleted' | 'absent'> {
+  async delete(
+    object: ObjectRef,
+    options: DeleteOptions,
+    stillWanted: StillWanted,
+  ): Promise<'deleted' | 'absent'> {
     await this.tree.enter(object);
     const path = this.tree.pathOf(object.key);
     const stats = await statOf(path);
@@ -93,7 +98,7 @@ export class Files {
     await ifThere(unlink(path));
     await this.disk.flush(dirname(path));
     if (!this.tree.isState(object)) await ifThere(unlink(this.#metadataPath(object, factsOf(stats).etag)));
-    await this.tree.removeEmptyDirectories(object);
+    await this.tree.removeEmptyDirectories(object, options.keepDirectory);
     return 'deleted';
   }
 

@@ -172,7 +172,8 @@ async function withUpload<T>(
   call: CallOptions | undefined,
   use: (upload: UploadRef) => Promise<T>,
 ): Promise<T> {
-  const upload = { ...object, uploadId: await store.initiate(object, {}, call) };
+  // A job may replace a plain file at its destination, so such a file must not fail the probe.
+  const upload = { ...object, uploadId: await store.initiate(object, { mayReplaceParent: true }, call) };
   try {
     return await use(upload);
   } finally {

@@ -4,10 +4,14 @@ import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
 import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { compareUtf8 } from '../../core/utf8.js';
+import { isWorkInProgress } from '../../core/work-in-progress.js';
+import { hasRealDirectories, type ListPageOptions } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { headFile } from '../requests/head-file.js';
 import { listAll } from '../support/list-all.js';
+import { markerAndManifestsOf } from './marker-and-manifests.js';
+import { OutputDirectories } from './output-directories.js';
 import type { OutputKeys } from './output-keys.js';
 import { OwnKeys } from './own-keys.js';
 
@@ -19,30 +23,44 @@ interface Directory {
   readonly mayBeFile?: boolean;
 }
 
+export interface Conflicts {
+  /** What `replace` deletes, as it is seen now. A key that ends with a slash is a directory. */
+  readonly deletions: DeletionList;
+  /** The deletions that are files on a disk where the job needs a directory: their ETags by URI. */
+  readonly blockers: ReadonlyMap<string, string>;
+}
+
 /**
  * What the conflict mode says of the data objects that are there when the plan is made. Objects at the job's own
  * final keys are no deletions: the publication replaces them.
  *
- * @returns the deletions of `replace`, as they are seen now.
  * @throws CommitterError DESTINATION_EXISTS in mode `fail` where there are any.
  */
-export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys): Promise<DeletionList> {
+export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys): Promise<Conflicts> {
   const { conflictMode } = job.record.options;
   const deletions = new DeletionList();
-  if (conflictMode === 'append') return deletions;
+  const blockers = new Map<string, string>();
+  if (conflictMode === 'append') return { deletions, blockers };
   const own = new OwnKeys(keys);
-  for (const directory of outermost(await directoriesOf(job, keys))) {
-    for await (const object of dataObjectsIn(ctx, directory, job.record.principal)) {
+  const needed = new OutputDirectories(job.destination, keys);
+  for (const directory of outermost(await directoriesOf(ctx, job, keys))) {
+    for await (const object of conflictsIn(ctx, job, directory)) {
       if (conflictMode === 'fail') {
         throw new CommitterError(
           'DESTINATION_EXISTS',
           `${formatUri(directory.uri)} holds data already, as ${uriOf(object)}: choose an empty destination, or another options.conflict_mode than fail (in Hadoop commitbridge.conflict-mode)`,
         );
       }
-      if (!(await own.has(object))) deletions.add(object);
+      if (await own.has(object)) continue;
+      if (object.key.endsWith('/')) {
+        if (await needed.has({ ...object, key: object.key.slice(0, -1) })) continue;
+      } else if (isOnDisk(ctx, object) && (await needed.has(object))) {
+        blockers.set(uriOf(object), object.etag);
+      }
+      deletions.add(object);
     }
   }
-  return deletions;
+  return { deletions, blockers };
 }
 
 /** In the order of a listing, without those that lie in another one. */
@@ -58,8 +76,8 @@ function outermost(directories: readonly Directory[]): Directory[] {
   return kept;
 }
 
-async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]> {
-  const { conflictScope, conflictPaths } = job.record.options;
+async function directoriesOf(ctx: AppContext, job: Job, outputs: OutputKeys): Promise<Directory[]> {
+  const { conflictScope, conflictPaths, conflictMode } = job.record.options;
   switch (conflictScope) {
     case 'destination':
       return [{ uri: job.destination, isShallow: false, mayBeFile: true }];
@@ -75,8 +93,10 @@ async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]
         for (const key of keys) {
           const uri = { key: parentKey(key), ...place };
           const name = formatUri(uri);
-          if (!partitions.has(name))
-            partitions.set(name, { uri, isShallow: name === formatUri(job.destination) });
+          if (partitions.has(name)) continue;
+          // On an object store this check would cost one more request per partition.
+          const mayBeFile = conflictMode === 'replace' && isOnDisk(ctx, { key, ...place });
+          partitions.set(name, { uri, isShallow: name === formatUri(job.destination), mayBeFile });
         }
       }
       return [...partitions.values()];
@@ -84,28 +104,36 @@ async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]
   }
 }
 
-async function* dataObjectsIn(
+function isOnDisk(ctx: AppContext, uri: StoreUri): boolean {
+  return hasRealDirectories(ctx.roots.storeOf(uri).capabilities);
+}
+
+async function* conflictsIn(
   ctx: AppContext,
+  job: Job,
   { uri, isShallow, mayBeFile }: Directory,
-  principal: string,
 ): AsyncGenerator<Deletion> {
   const { scheme, bucket, key: directory } = uri;
+  const store = ctx.roots.storeOf(uri);
   if (mayBeFile === true) {
-    const file = await headFile(ctx.roots.storeOf(uri), uri);
+    const file = await headFile(store, uri);
     if (file !== undefined)
       yield { scheme, bucket, key: directory, etag: file.etag, lastModifiedMs: file.lastModifiedMs };
   }
   const prefix = directory === '' ? '' : `${directory}/`;
-  for await (const { key, etag, lastModifiedMs } of listAll(
-    ctx.roots.storeOf(uri),
-    bucket,
-    prefix,
-    isShallow,
-  )) {
+  const withHidden = job.record.options.replaceHidden === true && !isShallow;
+  const how: ListPageOptions = {
+    ...(isShallow && { delimiter: '/' }),
+    ...(withHidden && { directories: true }),
+  };
+  const rewritten = new Set(markerAndManifestsOf(job).map(formatUri));
+  for await (const { key, etag, lastModifiedMs } of listAll(store, bucket, prefix, how)) {
+    const object = { scheme, bucket, key };
+    const isConflict =
+      isDataObject(directory, key) ||
+      (withHidden && !isWorkInProgress(directory, key) && !rewritten.has(formatUri(object)));
     // A destination may hold the staging root, and roots of others.
-    const isTheirs = !ctx.roots.mayUse({ scheme, bucket, key }, principal);
-    if (isDataObject(directory, key) && !isTheirs) {
+    if (isConflict && ctx.roots.mayUse(object, job.record.principal))
       yield { scheme, bucket, key, etag, lastModifiedMs };
-    }
   }
 }

@@ -98,10 +98,13 @@ async function judge(ctx: AppContext, job: Job, winners: Winners): Promise<Met> 
   const judged = judgeConflicts(ctx, job, keys);
   // It may refuse at once, and the look at the keys may take a request for each.
   if (job.record.options.conflictMode === 'fail') await judged;
-  const [deletions, found] = await allDone(judged, findOverwrites(ctx, keys));
+  const [{ deletions, blockers }, found] = await allDone(judged, findOverwrites(ctx, keys));
   refuseOverwrites(job, found.overwrites);
-  await refuseObstacles(ctx, job, winners, new Set(found.overwrites));
-  return { deletions, ...found };
+  await refuseObstacles(ctx, job, winners, new Set(found.overwrites), blockers);
+  if (blockers.size === 0) return { deletions, ...found };
+  // A blocker is deleted before the new files appear. Like an overwritten object, it rules out a rollback.
+  const overwrittenEtags = new Map([...found.overwrittenEtags, ...blockers]);
+  return { deletions, overwrites: [...overwrittenEtags.keys()].sort(), overwrittenEtags };
 }
 
 /** A refusal that no repetition cures ends the job: the decision is abort, unless there is one already. */

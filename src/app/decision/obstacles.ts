@@ -1,12 +1,12 @@
 import { CommitterError } from '../../core/errors.js';
 import { uriOf, type PendingFile } from '../../core/records/attempt-record.js';
-import { manifestFormats } from '../../core/records/manifest.js';
-import { successMarkerName } from '../../core/records/success-marker.js';
-import { formatUri, joinKey, type StoreUri } from '../../core/uri.js';
+import { formatUri, parentKey, type StoreUri } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { Conflicts } from './conflicts.js';
 import type { Winners } from './find-winners.js';
+import { markerAndManifestsOf } from './marker-and-manifests.js';
 
 /**
  * Where a store can tell beforehand that it will refuse a file, the job ends before anything is visible: one that has
@@ -17,11 +17,12 @@ import type { Winners } from './find-winners.js';
  */
 export async function refuseObstacles(
   ctx: AppContext,
-  { root, destination, record: { options } }: Job,
+  job: Job,
   { keys, sets }: Winners,
   replaced: ReadonlySet<string>,
+  blockers: Conflicts['blockers'],
 ): Promise<void> {
-  const stores = [root.store, ...keys.buckets.map(({ store }) => store)];
+  const stores = [job.root.store, ...keys.buckets.map(({ store }) => store)];
   if (stores.every(({ capabilities }) => capabilities.obstacles === 'none')) return;
 
   const uploads = new Map<string, PendingFile>();
@@ -32,7 +33,9 @@ export async function refuseObstacles(
     const store = ctx.roots.storeOf(file);
     const { obstacles } = store.capabilities;
     if (obstacles === 'none' || (obstacles === 'replacing' && !replaced.has(uriOf(file)))) return;
-    const why = await store.obstacleTo?.({ ...file, upload: uploads.get(uriOf(file)) });
+    // If a parent replaces a file, only that file's own directory exists and can be checked.
+    const checked = blockerOf(file, blockers) ?? { ...file, upload: uploads.get(uriOf(file)) };
+    const why = await store.obstacleTo?.(checked);
     if (why === undefined) return;
     throw new CommitterError(
       'DESTINATION_EXISTS',
@@ -41,9 +44,12 @@ export async function refuseObstacles(
   };
   for await (const { keys: block, ...place } of keys.blocks())
     await eachLimit(block, ctx.options.completeConcurrency, (key) => look({ key, ...place }));
-  const last = [
-    ...(options.successMarker ? [successMarkerName] : []),
-    ...(options.publishManifest === true ? manifestFormats.map(({ name }) => name) : []),
-  ];
-  for (const name of last) await look({ ...destination, key: joinKey(destination.key, name) });
+  for (const file of markerAndManifestsOf(job)) await look(file);
+}
+
+/** The file that is deleted to make room for a parent directory of this one, if there is such a file. */
+function blockerOf(file: StoreUri, blockers: Conflicts['blockers']): StoreUri | undefined {
+  for (let key = parentKey(file.key); key !== '' && blockers.size > 0; key = parentKey(key))
+    if (blockers.has(uriOf({ ...file, key }))) return { ...file, key };
+  return undefined;
 }

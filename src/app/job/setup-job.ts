@@ -29,10 +29,11 @@ export async function setupJob(
   ctx: AppContext,
   input: SetupJobInput,
   principal: string,
-): Promise<{ token: string }> {
+): Promise<{ token: string; replacesHidden: boolean }> {
   const address = ctx.jobs.address(input.job, principal);
   const setupId = parseSetupId(input.setupId);
   refuseUnsupported(address, input);
+  checkReplaceHidden(input.options);
   checkConflictPaths(ctx.roots, address, input.options, principal);
   const [token] = address.tokens;
   if (token === undefined || address.tokens.length !== 1) {
@@ -89,7 +90,7 @@ export async function setupJob(
     destination,
     replay: created.status === 'exists',
   });
-  return { token };
+  return { token, replacesHidden: job.record.options.replaceHidden === true };
 }
 
 /** A daemon that knows no groups finds a job with its records at the driver, and serves it so. */
@@ -143,6 +144,14 @@ function refuseUnsafeManifest({ uri, store }: Root, { publishManifest, conflictM
   throw new CommitterError(
     'UNSUPPORTED',
     `the store of ${formatUri(uri)} cannot replace a manifest only if it is unchanged: there options.publish_manifest (in Hadoop commitbridge.publish-manifest) goes with options.conflict_mode replace only`,
+  );
+}
+
+function checkReplaceHidden({ replaceHidden, conflictMode }: JobOptions): void {
+  if (replaceHidden !== true || conflictMode === 'replace') return;
+  throw new CommitterError(
+    'INVALID_FIELD',
+    `options.replace_hidden requires CONFLICT_MODE_REPLACE, but the conflict mode is ${conflictMode}`,
   );
 }
 

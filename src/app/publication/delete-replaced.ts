@@ -14,6 +14,9 @@ const batchSize = 128;
 const batchConcurrency = 4;
 const maxConflicts = 5;
 
+/** The key of the directory that a disk must keep when this file is deleted. */
+export type KeptDirectory = (file: Deletion) => string;
+
 /**
  * Deletes what `replace` replaces, once the new files are visible. Safe to repeat, by anybody.
  *
@@ -29,23 +32,45 @@ export async function deleteReplaced(
   ctx: AppContext,
   deciding: JobAttempt,
   deletions: DeletionList,
-  decidedHere: boolean,
+  { decidedHere, keepDirectory }: { readonly decidedHere: boolean; readonly keepDirectory: KeptDirectory },
 ): Promise<boolean> {
   if (deletions.length === 0) return true;
   const decidedMs = decidedHere ? Infinity : await deciding.decidedMs();
   if (decidedMs === undefined) return false;
   let isStillPublished = true;
-  await eachLimit(
-    batchesOf(deletions, () => !isStillPublished),
-    batchConcurrency,
-    async (batch) => {
-      if (!(await deleteBatch(ctx, deciding, batch, decidedMs))) isStillPublished = false;
-    },
-  );
+  for (const phase of phasesOf(deletions)) {
+    await eachLimit(
+      batchesOf(phase, () => !isStillPublished),
+      batchConcurrency,
+      async (batch) => {
+        if (!(await deleteBatch(ctx, deciding, batch, decidedMs, keepDirectory))) isStillPublished = false;
+      },
+    );
+  }
   return isStillPublished;
 }
 
-function* batchesOf(deletions: DeletionList, isOver: () => boolean): Generator<readonly Deletion[]> {
+function isDirectory({ key }: Deletion): boolean {
+  return key.endsWith('/');
+}
+
+/** First all files, then the directories level by level from the deepest, so that each is empty when its turn comes. */
+function* phasesOf(deletions: DeletionList): Generator<Iterable<Deletion>> {
+  const levels = new Map<number, Deletion[]>();
+  function* files(): Generator<Deletion> {
+    for (const deletion of deletions) {
+      if (isDirectory(deletion)) {
+        const depth = deletion.key.split('/').length;
+        if (levels.get(depth)?.push(deletion) === undefined) levels.set(depth, [deletion]);
+      } else yield deletion;
+    }
+  }
+  // The caller has read all files, and so filled `levels`, before it asks for the next phase.
+  yield files();
+  for (const [, level] of [...levels].sort(([a], [b]) => b - a)) yield level;
+}
+
+function* batchesOf(deletions: Iterable<Deletion>, isOver: () => boolean): Generator<readonly Deletion[]> {
   let batch: Deletion[] = [];
   for (const deletion of deletions) {
     batch.push(deletion);
@@ -63,20 +88,25 @@ async function deleteBatch(
   deciding: JobAttempt,
   batch: readonly Deletion[],
   decidedMs: number,
+  keepDirectory: KeptDirectory,
 ): Promise<boolean> {
   const { completeConcurrency } = ctx.options;
   let todo = batch.map((deletion) => ({ deletion, refusals: 0 }));
   for (let tries = 1; todo.length > 0; tries++) {
     const signed = await mapLimit(todo, completeConcurrency, async ({ deletion, refusals }) => {
       const store = ctx.roots.storeOf(deletion);
-      const { conditionalDelete } = store.capabilities;
-      const send = await signDelete(store, deletion, conditionalDelete ? { ifMatch: deletion.etag } : {});
+      // A directory has no content to compare. Its ETag on a disk changes whenever a file in it is deleted.
+      const conditionalDelete = store.capabilities.conditionalDelete && !isDirectory(deletion);
+      const send = await signDelete(store, deletion, {
+        keepDirectory: keepDirectory(deletion),
+        ...(conditionalDelete && { ifMatch: deletion.etag }),
+      });
       // The store looks itself, but at the ETag only; and after a 409 nobody knows what it did.
       return {
         deletion,
         refusals,
         send,
-        needsLook: !conditionalDelete || decidedMs !== Infinity || tries > 1,
+        needsLook: !isDirectory(deletion) && (!conditionalDelete || decidedMs !== Infinity || tries > 1),
       };
     });
     if ((await deciding.readOutcome())?.value.outcome !== 'published') return false;
@@ -94,15 +124,26 @@ async function deleteBatch(
         if (isStoreError(error, 'precondition-failed', 'not-found')) return;
         // A 409 may have changed nothing: an old object that stays beside the new ones is data twice.
         const isPassing = isStoreError(error, 'conflict') && tries - refusals < maxConflicts;
-        if (!isPassing && !isTooLate(error, refusals + 1))
-          throw isRefusal(error) ? stays(deciding, deletion, error) : error;
-        left.push({ deletion, refusals: isPassing ? refusals : refusals + 1 });
+        if (isPassing || isTooLate(error, refusals + 1)) {
+          left.push({ deletion, refusals: isPassing ? refusals : refusals + 1 });
+        } else if (mayStay(deletion, error)) {
+          const fields = { job: deciding.token, directory: formatUri(deletion), error: error.message };
+          ctx.logger.warn('could not remove an empty directory that the job replaced', fields);
+        } else throw isRefusal(error) ? stays(deciding, deletion, error) : error;
       }
     };
     await eachLimit(signed, completeConcurrency, remove, ctx.pace);
     todo = left;
   }
   return true;
+}
+
+/** An empty directory holds no rows. But while a `_spark_metadata` directory exists, Spark reads none of the new files. */
+function mayStay(deletion: Deletion, error: unknown): error is StoreError {
+  const isHarmless = isDirectory(deletion) && !deletion.key.includes('/_spark_metadata/');
+  return (
+    isHarmless && isStoreError(error, 'access-denied', 'immutable', 'invalid', 'unsupported', 'conflict')
+  );
 }
 
 function isRefusal(error: unknown): error is StoreError {

@@ -6,6 +6,7 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import type { Plan } from '../../core/records/plan.js';
+import { parentKey } from '../../core/uri.js';
 import { abortLosers } from '../cleanup/abort-losers.js';
 import { removeProcessed, type Processed } from '../cleanup/processed-records.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
@@ -16,7 +17,9 @@ import type { Stored } from '../records/record-store.js';
 import { WinnerSets } from '../records/winner-sets.js';
 import { allDone } from '../support/map-limit.js';
 import type { SendPut } from '../support/sign-before-look.js';
-import { deleteReplaced } from './delete-replaced.js';
+import { createDestination } from './create-destination.js';
+import { deleteBlockers } from './delete-blockers.js';
+import { deleteReplaced, type KeptDirectory } from './delete-replaced.js';
 import { makeVisible } from './make-visible.js';
 import { switchManifests } from './manifests.js';
 import { beginRollback, finishRollback, removeOutputs } from './rollback.js';
@@ -113,6 +116,7 @@ export class Publication {
       const isRepeated = this.#sent !== undefined || !this.#known.decidedHere;
       this.#sent = planned.sets;
       const mustFindNothing = (await this.#readJob())?.options.conflictMode === 'fail';
+      await deleteBlockers(ctx, this.#deciding, planned.plan);
       const made = await makeVisible(ctx, this.#deciding, planned, { mustFindNothing, isRepeated });
       if (made.result === 'foreign') return await this.#giveWay(decision, made.uri);
       if (made.result === 'stopped') return await this.#deciding.readState();
@@ -145,8 +149,13 @@ export class Publication {
     const record = await this.#readJob();
     if (record?.options.publishManifest === true && !(await switchManifests(ctx, job, plan)))
       return this.#deciding.readState();
-    if (!(await deleteReplaced(ctx, this.#deciding, plan.deletions, decidedHere)))
+    // With replaceHidden the plan lists every directory to remove, so a disk removes none on its own.
+    const keepDirectory: KeptDirectory = ({ key }) =>
+      record?.options.replaceHidden === true ? parentKey(key) : job.destination.key;
+    if (!(await deleteReplaced(ctx, this.#deciding, plan.deletions, { decidedHere, keepDirectory })))
       return this.#deciding.readState();
+    if (record?.options.createDestination === true && !record.options.successMarker)
+      await createDestination(ctx, job, sets);
 
     const [seen, processed] = await allDone(
       record?.options.successMarker === true

@@ -1,20 +1,17 @@
 import { pushAll } from '../../core/push-all.js';
-import type { CallOptions, ListedObject, ObjectStore } from '../../ports/object-store.js';
+import type { CallOptions, ListedObject, ListPageOptions, ObjectStore } from '../../ports/object-store.js';
 
-/** Every object under a prefix, page by page, in key order; `isShallow`: not those behind a further slash. */
+/** Every object under a prefix, page by page, in key order. */
 export async function* listAll(
   store: ObjectStore,
   bucket: string,
   prefix: string,
-  isShallow = false,
+  how: Pick<ListPageOptions, 'delimiter' | 'directories'> = {},
   call?: CallOptions,
 ): AsyncGenerator<ListedObject> {
   let continuation: string | undefined;
   do {
-    const options = {
-      ...(isShallow ? { delimiter: '/' as const } : {}),
-      ...(continuation === undefined ? {} : { continuation }),
-    };
+    const options = { ...how, ...(continuation === undefined ? {} : { continuation }) };
     const page = await store.list(bucket, prefix, options, call);
     yield* page.objects;
     continuation = page.next;

@@ -87,6 +87,7 @@ export async function openFile(
   const uploadId = await store.initiate(uri, {
     metadata: { [commitbridgeIdName]: commitbridgeId },
     ...(streamed && { partBytes: plan.sizeOf(1) }),
+    ...(job.record.options.conflictMode === 'replace' && { mayReplaceParent: true }),
     ...(input.contentType === '' ? {} : { contentType: input.contentType }),
   });
   const identity = { uploadId, commitbridgeId, ...uri };

@@ -25,6 +25,10 @@ export interface JobOptions {
   readonly recordGroups?: true | undefined;
   /** The commit replaces the manifests of the destination. */
   readonly publishManifest?: true | undefined;
+  /** `replace` also deletes hidden files and the directories that it empties. */
+  readonly replaceHidden?: true | undefined;
+  /** The commit creates the destination directory if no file implies it. */
+  readonly createDestination?: true | undefined;
 }
 
 /** job.json: written once by SetupJob, after every lower job attempt is settled. */
@@ -66,6 +70,8 @@ const schema = z.object({
     taskRecords: z.enum(taskRecordKeepers).optional(),
     publishManifest: z.literal(true).optional(),
     recordGroups: z.literal(true).optional(),
+    replaceHidden: z.literal(true).optional(),
+    createDestination: z.literal(true).optional(),
   }),
   hmacKey: z.string(),
   adopts: z.int().nonnegative().optional(),

@@ -88,7 +88,10 @@ export interface Plan {
   readonly jobAttempt: number;
   readonly winners: WinnerList;
   readonly deletions: DeletionList;
-  /** Final keys that held an object, as URIs. */
+  /**
+   * Final keys that held an object, as URIs. An entry that is also a deletion is a file on a disk where the job needs a
+   * directory.
+   */
   readonly overwrites: readonly string[];
   /** ETags of those objects, by URI: none in plans of older versions. */
   readonly overwrittenEtags: ReadonlyMap<string, string>;

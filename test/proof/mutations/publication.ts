@@ -198,19 +198,20 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'own keys among the deletions',
     edits: [
-      edit(
-        'app/decision/conflicts.ts',
-        'if (!(await own.has(object))) deletions.add(object);',
-        'deletions.add(object);',
-      ),
-      edit('app/publication/delete-replaced.ts', 'conditionalDelete ? { ifMatch: deletion.etag } : {}', '{}'),
+      edit('app/decision/conflicts.ts', 'if (await own.has(object)) continue;', ''),
+      edit('app/publication/delete-replaced.ts', '...(conditionalDelete && { ifMatch: deletion.etag }),', ''),
     ],
     tryFirst: ['two jobs with the same keys, one after the other, replace'],
   },
   {
+    name: 'an overwrite deletes the work directories of other jobs',
+    edits: [edit('app/decision/conflicts.ts', '!isWorkInProgress(directory, key)', 'true')],
+    tryFirst: ['replace hidden files'],
+  },
+  {
     name: 'an unconditional DELETE of what replace lists',
     edits: [
-      edit('app/publication/delete-replaced.ts', 'conditionalDelete ? { ifMatch: deletion.etag } : {}', '{}'),
+      edit('app/publication/delete-replaced.ts', '...(conditionalDelete && { ifMatch: deletion.etag }),', ''),
     ],
     tryFirst: ['another writer between HEAD and DELETE'],
   },

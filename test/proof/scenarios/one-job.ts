@@ -154,6 +154,26 @@ export const oneJobScenarios: readonly Scenario[] = [
     },
   })),
   {
+    name: 'replace hidden files',
+    about: 'hidden files and directory markers are deleted, and the work directory of another job is kept',
+    async prepare({ checks }) {
+      for (const key of ['out/_log/', 'out/_log/0']) await checks.addForeignObject(key, true);
+      await checks.addForeignObject('out/_temporary/0/part-0');
+    },
+    async run(stage) {
+      const job = stage.driver({ token: 'job', options: { conflictMode: 'replace', replaceHidden: true } });
+      await job.setup();
+      await job.runTask(0, ['part-0']);
+      await job.commit();
+    },
+    check({ checks, drivers: [job] }) {
+      if (job?.told !== 'committed') checks.violate('the job was not committed');
+      if (checks.isThere('out/_log/0') || checks.isThere('out/_log/'))
+        checks.violate('out/_log was not replaced');
+      if (!checks.isThere('out/_temporary/0/part-0')) checks.violate('the work of another job was deleted');
+    },
+  },
+  {
     name: 'fail mode, empty',
     about: 'nothing is there: the job is published',
     async run(stage) {

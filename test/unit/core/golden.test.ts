@@ -189,6 +189,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-replace-hidden.json': format(
+    { ...job, options: { ...job.options, replaceHidden: true, createDestination: true } } as const,
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
   'record-group.json': format(
     { uploads: pendingSet.files, pendingsets: [encodeAttemptRecord(pendingSet)] },
     encodeRecordGroup,

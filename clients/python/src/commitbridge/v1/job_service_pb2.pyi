@@ -50,7 +50,7 @@ ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS: AbortScope
 ABORT_SCOPE_EARLIER_ATTEMPTS: AbortScope
 
 class JobOptions(_message.Message):
-    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest")
+    __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest", "replace_hidden", "create_destination")
     CONFLICT_MODE_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_SCOPE_FIELD_NUMBER: _ClassVar[int]
     SKIP_SUCCESS_MARKER_FIELD_NUMBER: _ClassVar[int]
@@ -58,6 +58,8 @@ class JobOptions(_message.Message):
     ALLOW_OTHER_LOCATIONS_FIELD_NUMBER: _ClassVar[int]
     TASK_RECORDS_FIELD_NUMBER: _ClassVar[int]
     PUBLISH_MANIFEST_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    CREATE_DESTINATION_FIELD_NUMBER: _ClassVar[int]
     conflict_mode: ConflictMode
     conflict_scope: ConflictScope
     skip_success_marker: bool
@@ -65,7 +67,9 @@ class JobOptions(_message.Message):
     allow_other_locations: bool
     task_records: TaskRecords
     publish_manifest: bool
-    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ..., publish_manifest: bool = ...) -> None: ...
+    replace_hidden: bool
+    create_destination: bool
+    def __init__(self, conflict_mode: _Optional[_Union[ConflictMode, str]] = ..., conflict_scope: _Optional[_Union[ConflictScope, str]] = ..., skip_success_marker: bool = ..., conflict_paths: _Optional[_Iterable[str]] = ..., allow_other_locations: bool = ..., task_records: _Optional[_Union[TaskRecords, str]] = ..., publish_manifest: bool = ..., replace_hidden: bool = ..., create_destination: bool = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
     __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records")
@@ -84,10 +88,12 @@ class SetupJobRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
-    __slots__ = ("token",)
+    __slots__ = ("token", "replaces_hidden")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
+    REPLACES_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     token: str
-    def __init__(self, token: _Optional[str] = ...) -> None: ...
+    replaces_hidden: bool
+    def __init__(self, token: _Optional[str] = ..., replaces_hidden: bool = ...) -> None: ...
 
 class SetupTaskRequest(_message.Message):
     __slots__ = ("job", "attempt")

@@ -12,6 +12,8 @@ export interface JobOptions {
   'allowOtherLocations'?: (boolean);
   'taskRecords'?: (_commitbridge_v1_TaskRecords);
   'publishManifest'?: (boolean);
+  'replaceHidden'?: (boolean);
+  'createDestination'?: (boolean);
 }
 
 export interface JobOptions__Output {
@@ -22,4 +24,6 @@ export interface JobOptions__Output {
   'allowOtherLocations': (boolean);
   'taskRecords': (_commitbridge_v1_TaskRecords__Output);
   'publishManifest': (boolean);
+  'replaceHidden': (boolean);
+  'createDestination': (boolean);
 }

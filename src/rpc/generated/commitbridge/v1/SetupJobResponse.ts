@@ -3,8 +3,10 @@
 
 export interface SetupJobResponse {
   'token'?: (string);
+  'replacesHidden'?: (boolean);
 }
 
 export interface SetupJobResponse__Output {
   'token': (string);
+  'replacesHidden': (boolean);
 }

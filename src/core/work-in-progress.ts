@@ -1,0 +1,19 @@
+/** Hidden names that a running writer still needs. docs/protocol.md lists them for users. */
+const workNames: readonly RegExp[] = [
+  /^_temporary/, // Hadoop's FileOutputCommitter and manifest committer
+  /^__magic/, // S3A's magic committer
+  /^\.spark-staging-/,
+  /^\.hive-staging|^[._].*_hive_\d|^_(?:task_)?tmp\./, // hive.exec.stagingdir may change the prefix
+  /^_(?:SCRATCH|DYN)[\d.]/, // HCatalog
+  /^_impala_insert_staging$/,
+  /^\.staging_|^\..*\.inprogress(?:\.|$)/, // Flink
+  /^\.distcp\.tmp\./,
+  /^\.nfs[0-9a-f]{8,}$/, // NFS keeps a deleted file under this name while it is open, and refuses to delete it
+  /^\.commitbridge(?:$|-)/, // probes, and the default staging root of a daemon with other roots
+];
+
+/** Whether a key below a directory belongs to a job that may still be running. */
+export function isWorkInProgress(directoryKey: string, key: string): boolean {
+  const segments = key.slice(directoryKey === '' ? 0 : directoryKey.length + 1).split('/');
+  return segments.some((segment) => workNames.some((name) => name.test(segment)));
+}
