@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Daemon } from '../../scripts/lib/daemon.js';
 import { bindings, stock, uploads } from '../e2e/spark-matrix/bindings.js';
+import { hiddenFiles } from '../e2e/spark-matrix/hidden-files.js';
 import type { SparkRun } from '../support/spark/index.js';
 import {
   expectOverwriteDespiteKill,
@@ -41,6 +42,30 @@ it('check warns of the two conditions that a disk lacks', async () => {
     expect.stringContaining('conditional delete'),
   ]);
 });
+
+// This is the daemon's first job, so the plain file is also in the way of its output probe.
+it('an overwrite replaces a plain file at the destination, unless it fails', async () => {
+  const table = { path: `${top}/plain`, format: 'json' } as const;
+  const write = {
+    do: 'write',
+    ...table,
+    rows: 4,
+    tasks: 2,
+    mode: 'overwrite',
+    conf: uploads.protocol,
+  } as const;
+  writeFileSync(table.path, 'old');
+  expect((await spark.step({ ...write, fault: { task: 1, attempts: 4 } })).ok).toBe(false);
+  expect(readFileSync(table.path, 'utf8')).toBe('old');
+  await succeed(spark, write);
+  expect(await succeed(spark, { do: 'read', ...table })).toMatchObject({ rows: 4, wrong_values: 0 });
+  expect(isOurs(table.path)).toBe(true);
+});
+
+hiddenFiles(
+  () => spark,
+  (directory) => `file://${top}/${directory}`,
+);
 
 it('stock Spark writes a table, overwrites it while an executor dies, and reads it', async () => {
   await expectOverwriteDespiteKill(spark, `file://${top}/table`);

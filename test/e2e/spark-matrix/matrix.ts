@@ -2,12 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { driverKilled } from './driver-killed.js';
 import { executors } from './executors.js';
 import { fileNames } from './file-names.js';
+import { hiddenFiles } from './hidden-files.js';
 import { interrupts } from './interrupts.js';
 import { outputFormats } from './output-formats.js';
 import { overwrites } from './overwrites.js';
 import { replacedTables } from './replaced-tables.js';
 import { installParquetAvroJars, type SparkVersion } from '../../support/spark/index.js';
-import { Stage } from './stage.js';
+import { Stage, uri } from './stage.js';
 import { streaming } from './streaming.js';
 import { tableOptions } from './table-options.js';
 import { fewVersions, versions } from './versions.js';
@@ -45,6 +46,7 @@ function play(name: string, version: SparkVersion): void {
   interrupts(stage);
   streaming(stage);
   const isOneOfFew = fewVersions().some(([few]) => few === name);
+  if (isOneOfFew) hiddenFiles(() => running.spark, uri);
   if (isOneOfFew) executors(stage);
 
   it('at the end no JVM knows an attempt, and no upload, record or temporary file is left', async () => {

@@ -5,6 +5,7 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
+import io.commitbridge.internal.engine.HiddenFiles;
 import io.commitbridge.internal.engine.LateSettings;
 import io.commitbridge.internal.engine.S3aSettings;
 import io.commitbridge.internal.settings.Settings;
@@ -94,7 +95,7 @@ public final class JobSetup {
         .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"))
         .build();
     try {
-      client.setupJob(request);
+      HiddenFiles.warnIfKept(request, client.setupJob(request));
     } catch (CommitbridgeException e) {
       // After a refusal the name may be another driver's job, which abortJob must leave alone.
       mayHaveHappened = mayHaveHappened || isOutcomeUnknown(e);
@@ -149,6 +150,7 @@ public final class JobSetup {
     }
     options.setSkipSuccessMarker(!conf.getBoolean(
         FileOutputCommitter.SUCCESSFUL_JOB_OUTPUT_DIR_MARKER, true));
+    options.setCreateDestination(options.getSkipSuccessMarker());
     // Set for a whole application, it meets writes that no commit protocol is behind: theirs are stored.
     if (isWithDriver(conf) && binding.isToldOfCommits()) {
       options.setTaskRecords(TaskRecords.TASK_RECORDS_DRIVER);

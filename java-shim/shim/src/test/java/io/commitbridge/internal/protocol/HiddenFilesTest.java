@@ -1,0 +1,42 @@
+package io.commitbridge.internal.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.HiddenFiles;
+import io.commitbridge.proto.v1.SetupJobRequest;
+import io.commitbridge.testing.LoggedLines;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which writes ask the daemon to delete hidden files. The fake daemon never confirms that. */
+class HiddenFilesTest extends ProtocolFixture {
+  @Test
+  void overwriteAsksForItAndWarnsIfTheDaemonDoesNotConfirm() throws Exception {
+    List<String> lines = LoggedLines.of(() -> protocol(true).setupJob(job()));
+    assertTrue(wasAsked());
+    assertEquals(1, lines.size(), lines.toString());
+    assertTrue(lines.get(0).contains("Upgrade the daemon"), lines.get(0));
+  }
+
+  @Test
+  void conflictModeReplaceDoesNotAskForIt() throws Exception {
+    conf.set(ConfKeys.CONFLICT_MODE, "replace");
+    assertEquals(Collections.emptyList(), LoggedLines.of(this::setUpJob));
+    assertFalse(wasAsked());
+  }
+
+  @Test
+  void overwriteInPlaceOfHiveDoesNotAskForIt() {
+    conf.setBoolean(HiddenFiles.KEEP, true);
+    protocol(true).setupJob(job());
+    assertFalse(wasAsked());
+  }
+
+  private boolean wasAsked() {
+    return daemon.only(SetupJobRequest.class).getOptions().getReplaceHidden();
+  }
+}
