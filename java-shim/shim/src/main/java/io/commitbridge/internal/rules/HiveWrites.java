@@ -1,5 +1,6 @@
 package io.commitbridge.internal.rules;
 
+import io.commitbridge.internal.engine.HiddenFiles;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
@@ -79,6 +80,7 @@ final class HiveWrites {
     // As Hive: only partitions that are written are replaced, and there is no marker.
     options.put("partitionOverwriteMode", "dynamic");
     options.put(FileOutputCommitter.SUCCESSFUL_JOB_OUTPUT_DIR_MARKER, "false");
+    options.put(HiddenFiles.KEEP, "true");
     return write(insert, query, new Path(table.location()), fixed,
         ByName.call(ByName.call(query, "output"), "takeRight", partitions.fieldNames().length),
         ByName.with(ByName.call(insert, "options"), options),
