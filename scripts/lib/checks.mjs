@@ -1,6 +1,7 @@
 // What is checked without running the product: types, style, the wire contract, versions, the structure of src.
 import { join } from 'node:path';
 import { noCounts, withFailure } from './counts.mjs';
+import { lintJava, requireLintFindsFaults } from './java-lint.mjs';
 import { run, say } from './run.mjs';
 import { bin, root } from './setup.mjs';
 import { checkStructure } from './structure.mjs';
@@ -17,6 +18,8 @@ const checks = {
   types: () => run(tsc, ['-p', 'tsconfig.json', '--noEmit', ...incremental], { cwd: root }),
   eslint: () => run(bin('eslint'), ['.', ...cached('eslint')], { cwd: root }),
   prettier: () => run(bin('prettier'), ['--check', '.', ...cached('prettier')], { cwd: root }),
+  checkstyle: lintJava,
+  'checkstyle finds faults': requireLintFindsFaults,
   'buf lint': () => run(bin('buf'), ['lint'], { cwd: root }),
   'buf format': () => run(bin('buf'), ['format', '--diff', '--exit-code'], { cwd: root }),
   'buf breaking': () => run(bin('buf'), ['breaking', '--against', 'proto/baseline.binpb'], { cwd: root }),

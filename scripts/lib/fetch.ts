@@ -30,9 +30,11 @@ import {
   installSparkJars,
 } from '../../test/support/spark/index.js';
 import { bundleJar } from './bundle-jar.js';
+import { installCheckstyle } from './checkstyle.js';
 import { isAll } from './extent.mjs';
 
 const fetchers: Record<string, () => Promise<unknown>> = {
+  checkstyle: installCheckstyle,
   s3proxy: installS3Proxy,
   versitygw: installVersityGw,
   minio: installMinio,

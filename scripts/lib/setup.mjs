@@ -92,6 +92,7 @@ function filesBelow(path) {
 }
 
 const fetched = {
+  checkstyle: 'Getting Checkstyle, the linter for Java (Maven)',
   s3proxy: 'Getting s3proxy, a real S3 server (Maven)',
   versitygw:
     'Getting versitygw, a second S3 server (go install; the first time it is compiled, which takes minutes)',

@@ -48,6 +48,7 @@ export const preparations = {
     after: ['bundle'],
     make: () => fetchPrograms(['matrix']),
   },
+  checkstyle: { tools: ['java', 'maven'], make: () => fetchPrograms(['checkstyle']) },
   'python-package': { tools: ['python'], make: () => fetchPrograms(['python-package']) },
   pyspark: { tools: ['python'], make: () => fetchPrograms(['pyspark']) },
   aliyun: { tools: ['java', 'maven'], make: () => fetchPrograms(['aliyun']) },
@@ -113,7 +114,7 @@ const everyCore = ['--maxWorkers=100%'];
 export const suites = {
   check: {
     about: 'types, style, wire contract, versions',
-    needs: [],
+    needs: ['checkstyle'],
     entries: ['.'],
     takes: {},
     inTheBackground: true,
