@@ -11,7 +11,7 @@ describe.each(setups())(
     let lab: Lab;
     const outcomes = new Map<string, number>();
     beforeAll(async () => {
-      lab = await Lab.start(version, metastore);
+      lab = await Lab.start(version, metastore, seeds.length > 100);
     });
     afterAll(async () => {
       await lab.stop();

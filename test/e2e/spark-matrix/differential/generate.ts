@@ -68,7 +68,7 @@ class Generator {
   }
 
   program(): Program {
-    const store = this.chance(0.3) ? 's3' : 'disk';
+    const store = this.chance(0.2) ? 's3' : 'disk';
     const conf: StepConf = {};
     for (const [key, value, chance] of settings) if (this.chance(chance)) conf[key] = value;
     // Each program uses only a few kinds of statements, so that those kinds meet each other often.

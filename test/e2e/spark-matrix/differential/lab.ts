@@ -32,7 +32,8 @@ export class Lab {
     private readonly undo: (() => unknown)[],
   ) {}
 
-  static async start(version: SparkVersion, kind: MetastoreKind): Promise<Lab> {
+  /** @param isLong whether the run is long enough for the JVM's optimizing compiler to pay off */
+  static async start(version: SparkVersion, kind: MetastoreKind, isLong: boolean): Promise<Lab> {
     const undo: (() => unknown)[] = [];
     try {
       const disk = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-differential-')));
@@ -66,7 +67,11 @@ export class Lab {
           master: 'local[1]',
           jars: metastore.jars ?? [],
         },
-        driverOptions: ['-Xmx3g', '-XX:ReservedCodeCacheSize=512m', ...derbyOptions],
+        driverOptions: [
+          ...['-Xms2g', '-Xmx3g', '-XX:ReservedCodeCacheSize=512m'],
+          ...derbyOptions,
+          ...(isLong ? ['-XX:TieredStopAtLevel=4'] : []),
+        ],
         conf: {
           ...recommended,
           ...metastore.conf,

@@ -17,6 +17,8 @@ public final class ProgramStep {
 
   /** Runs the step and adds {@code statements} to its result. */
   public static void run(SparkSession spark, JsonNode step, ObjectNode result) throws IOException {
+    // Direct calls of the catalog read the settings of the active session.
+    SparkSession.setActiveSession(spark);
     ArrayNode results = result.putArray("statements");
     for (JsonNode statement : step.get("statements")) {
       ObjectNode outcome = results.addObject();

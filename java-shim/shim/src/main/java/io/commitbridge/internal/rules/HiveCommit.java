@@ -71,10 +71,10 @@ public final class HiveCommit {
   /**
    * Records the published partitions in the catalog.
    *
-   * @param staging Hive's staging directory of the insert, which has no files
+   * @param staging Hive's staging directory of the insert, which was never created
    */
   public void finish(Path staging) throws ReflectiveOperationException {
-    table.add(added);
+    table.add(added, staging);
     // Spark's command has Hive update a static partition. Hive finds dynamic partitions only by
     // listing the staging directory.
     if (insert.kind() == Kind.DYNAMIC) {

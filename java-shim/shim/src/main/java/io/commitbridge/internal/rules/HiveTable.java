@@ -97,8 +97,19 @@ final class HiveTable {
     }
   }
 
-  /** Adds partitions at their default locations. */
-  void add(List<String> names) throws ReflectiveOperationException {
+  /**
+   * Adds partitions at their default locations.
+   *
+   * @param empty a directory that does not exist
+   */
+  void add(List<String> names, Path empty) throws ReflectiveOperationException {
+    // Spark's client for Hive 4 cannot add partitions whose column names have capital letters.
+    if (Arrays.stream(columns).anyMatch(name -> !name.equals(name.toLowerCase(Locale.ROOT)))) {
+      for (String name : names) {
+        update(name, empty);
+      }
+      return;
+    }
     for (int from = 0; from < names.size(); from += ADD_BATCH_SIZE) {
       List<Object> batch = new ArrayList<>();
       for (String name : names.subList(from, Math.min(names.size(), from + ADD_BATCH_SIZE))) {
@@ -112,10 +123,11 @@ final class HiveTable {
   }
 
   /**
-   * Has Hive append no files to a partition. Hive then updates the partition as after any insert:
-   * the partition gets the table's current SerDe and new statistics.
+   * Has Hive append no files to a partition. Hive then adds or updates the partition as after any
+   * insert: it gets the table's current SerDe and new statistics.
    *
-   * @param empty a directory without files
+   * @param empty a directory that does not exist. Given one that exists, Hive would replace the
+   *     directory of a new partition.
    */
   void update(String name, Path empty) throws ReflectiveOperationException {
     catalog.loadPartition(table.database(), table.identifier().table(), empty.toString(),
