@@ -17,14 +17,6 @@ const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const formats = isAll ? ['textfile', 'parquet', 'orc'] : ['textfile', 'orc'];
 const moreFormats = isAll ? ['sequencefile', 'rcfile', 'avro'] : [];
 
-/**
- * Where a statement names the whole partition, stock Spark writes no partitions: it calls the files a little otherwise,
- * and Hive moves the marker with them. To the command of file sources it's a partition as any other.
- */
-function asDynamic(file: string): string[] {
-  return file.endsWith('/_SUCCESS') ? [] : [file.replace(/UUID-c(?=\d+$)/, 'UUID.c')];
-}
-
 describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, version) => {
   let stage: Stage;
   beforeAll(async () => {
@@ -46,12 +38,11 @@ describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, vers
   async function asStock(
     directory: string,
     statements: (name: string, location: string) => string[],
-    comparable = asDynamic,
   ): Promise<string[]> {
     const run = async (name: string, binding: StepConf): Promise<[files: string[], rows: string[]]> => {
       const location = `${name}/${directory}`;
       const rows = await sql(statements(name, uri(location)), binding);
-      return [(await stage.files(location)).flatMap(comparable), rows];
+      return [await stage.files(location), rows];
     };
     const reference = await run('stock', stock);
     const since = stage.observer.lastSeq;
@@ -89,22 +80,18 @@ describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, vers
     expect(rows).toEqual([...first, '[50,1,q 1]', '[10,2,z%]', '[11,2,z%]', '[60,3,c]', '[61,3,c]'].sort());
   });
 
-  it('partition columns with capitals: rows as stock Spark, keys with the capitals', async () => {
-    const rows = await asStock(
-      'capitals',
-      (name, location) => [
-        `create table ${name}_capitals (Id bigint) partitioned by (Day int, inCity string) stored as textfile location '${location}'`,
-        `insert into ${name}_capitals partition (Day = 1, inCity) select id, concat('C ', id % 2) from range(0, 4, 1, 2)`,
-        `insert into ${name}_capitals partition (day = 2, INCITY = 'C') select id from range(10, 12, 1, 2)`,
-        `insert overwrite ${name}_capitals partition (Day, inCity) select id, 1, 'C 1' from range(50, 51, 1, 1)`,
-        `select * from ${name}_capitals`,
-      ],
-      (file) => asDynamic(file).map((key) => key.toLowerCase()),
-    );
+  it('partition columns with capitals: keys and rows as stock Spark', async () => {
+    const rows = await asStock('capitals', (name, location) => [
+      `create table ${name}_capitals (Id bigint) partitioned by (Day int, inCity string) stored as textfile location '${location}'`,
+      `insert into ${name}_capitals partition (Day = 1, inCity) select id, concat('C ', id % 2) from range(0, 4, 1, 2)`,
+      `insert into ${name}_capitals partition (day = 2, INCITY = 'C') select id from range(10, 12, 1, 2)`,
+      `insert overwrite ${name}_capitals partition (Day, inCity) select id, 1, 'C 1' from range(50, 51, 1, 1)`,
+      `select * from ${name}_capitals`,
+    ]);
     expect(rows).toEqual(['[0,1,C 0]', '[10,2,C]', '[11,2,C]', '[2,1,C 0]', '[50,1,C 1]']);
-    expect((await stage.files('ours/capitals')).filter((key) => /^Day=\d\/inCity=/.test(key))).toHaveLength(
-      5,
-    );
+    expect(
+      (await stage.files('ours/capitals')).filter((key) => /^day=\d\/incity=.*\/part-/.test(key)),
+    ).toHaveLength(5);
     // Partitions that Hive has named are written where they are.
     await sql(["insert into stock_capitals partition (Day = 1, inCity) select 60, 'C 0'"]);
     expect(await sql(['select Id from stock_capitals where Day = 1'])).toEqual([
@@ -146,7 +133,7 @@ describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, vers
     expect(await stage.exactFiles(location)).toEqual(before);
   });
 
-  it('a partition in another bucket is overwritten where it is', async () => {
+  it('an insert into a partition in another bucket is left to Hive, and the driver warns', async () => {
     const rows = await sql([
       `create table away (id bigint) partitioned by (p int) stored as textfile location '${uri('ours/away')}'`,
       `alter table away add partition (p = 1) location 's3a://${otherBucket}/hive/1'`,
@@ -155,7 +142,8 @@ describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, vers
       'select * from away',
     ]);
     expect(rows).toEqual(['[7,1]', '[8,1]']);
-    expect(await stage.files('hive/1', otherBucket)).toHaveLength(2);
+    if (!stage.spark.isSilent)
+      expect(stage.spark.log).toMatch(/ WARN .*partition p=1 at .* is not on the filesystem/);
   });
 
   it('with hive-writes=false it’s Hive that moves the files, and the driver warns', async () => {

@@ -73,8 +73,8 @@ class Generator {
     for (const [key, value, chance] of settings) if (this.chance(chance)) conf[key] = value;
     // Each program uses only a few kinds of statements, so that those kinds meet each other often.
     const changes = [0, 1].map(() => this.pick(this.changes()));
-    const otherWrite = this.pick(this.otherWrites());
     this.create();
+    const otherWrite = this.pick(this.otherWrites());
     this.insert();
     for (let rounds = 1 + this.random.below(2); rounds > 0; rounds--) {
       for (const change of changes) if (this.chance(0.7)) change();
@@ -129,7 +129,8 @@ class Generator {
     const saveAsTable = (): void => this.saveAsTable(this.pick(['overwrite', 'overwrite', 'append']));
     const multiInsert = (): void => this.multiInsert();
     return [
-      ...(this.isHive ? [] : [saveAsTable, saveAsTable, multiInsert]),
+      ...(this.isHive ? [] : [saveAsTable, saveAsTable, saveAsTable]),
+      ...('commitbridge.conflict-mode' in this.options ? Array<() => void>(6).fill(multiInsert) : []),
       ...[saveAsTable, multiInsert],
       () => {
         const mode = this.pick(['append', 'overwrite'] as const);

@@ -48,6 +48,9 @@ export function judge(
       return { outcomes: [...outcomes, `refused: ${general(ours.error.split(refusal)[1] ?? '')}`] };
     }
     if (ours.error === undefined) {
+      if (keepsDefaultDirectory(statement, state, fromStock)) {
+        return { outcomes: [...outcomes, 'keeps files outside the partition, which stock deletes'] };
+      }
       if (fromStock.length > 0) return differs('the states differ', fromStock);
       if (isWrite(statement)) {
         const isCommitted = ours.log.some((line) => line.startsWith('INFO Job committed'));
@@ -70,6 +73,29 @@ export function judge(
     before = state;
   }
   return { outcomes };
+}
+
+/**
+ * In a dynamic overwrite of an external Hive table, stock Spark deletes a partition's default directory even if the
+ * partition is elsewhere. That directory may hold another partition, so Commitbridge keeps it.
+ */
+function keepsDefaultDirectory({ sql = '', save }: Statement, state: string[], fromStock: string[]): boolean {
+  const isOverwrite =
+    save?.mode === 'overwrite' || /insert overwrite \$db\.t (?!partition \([^)]*['1]\))/.test(sql);
+  if (!isOverwrite || !state.includes('t type EXTERNAL Some(hive)')) return false;
+  const table = state.map((fact) => /^t location Some\((.*)\)$/.exec(fact)?.[1]).find(Boolean) ?? '';
+  const unused = state.flatMap((fact) => {
+    const [, spec, location = ''] = /^t partition (.*) location Some\((.*)\)$/.exec(fact) ?? [];
+    if (spec === undefined) return [];
+    const name = spec
+      .toLowerCase()
+      .replace('x/y=%', 'x%2Fy%3D%25')
+      .replace(/__\w+__/, (text) => text.toUpperCase());
+    const directory = `${table}/${name.replaceAll(' -> ', '=')}`;
+    return decodeURI(location) === directory ? [] : [`bridged: file ${directory}/`];
+  });
+  const files = fromStock.filter(isFile);
+  return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
 }
 
 function dropsTable({ save }: Statement): boolean {

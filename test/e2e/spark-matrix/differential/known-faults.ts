@@ -5,6 +5,12 @@ import type { Program, Statement } from './program.js';
 
 const text = "row format delimited fields terminated by '|' stored as textfile";
 const partitioned = `create table $db.t (id int, v string) partitioned by (p string) ${text} location '$here/t'`;
+const archived = [
+  partitioned,
+  "insert into $db.t partition (p = 'current') select 1, 'x'",
+  "alter table $db.t partition (p = 'current') rename to partition (p = 'archive')",
+  "alter table $db.t add partition (p = 'current') location '$here/new'",
+];
 const failing = "select if(id = 1, raise_error('on purpose'), id) id from range(2)";
 
 function program(
@@ -75,14 +81,16 @@ export function knownFaults(lab: () => Lab): void {
 
   it('an overwrite of a Hive partition keeps a renamed partition in its default directory', async () => {
     const rows = await asStock(
-      program([
-        partitioned,
-        "insert into $db.t partition (p = 'current') select 1, 'x'",
-        "alter table $db.t partition (p = 'current') rename to partition (p = 'archive')",
-        "alter table $db.t add partition (p = 'current') location '$here/new'",
-        "insert overwrite $db.t partition (p = 'current') select 2, 'y'",
-      ]),
+      program([...archived, "insert overwrite $db.t partition (p = 'current') select 2, 'y'"]),
     );
+    expect(rows).toEqual(['t row [1,x,archive]', 't row [2,y,current]']);
+  });
+
+  it('a dynamic overwrite keeps that renamed partition too, although stock Spark deletes its files', async () => {
+    const results = await lab().run(
+      program([...archived, "insert overwrite $db.t select 2, 'y', 'current'"]),
+    );
+    const rows = results.at(-1)?.state?.filter((fact) => fact.includes(' row '));
     expect(rows).toEqual(['t row [1,x,archive]', 't row [2,y,current]']);
   });
 

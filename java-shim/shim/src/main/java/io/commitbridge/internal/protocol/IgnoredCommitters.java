@@ -25,10 +25,10 @@ final class IgnoredCommitters {
       return;
     }
     String key = name.equals(conf.getTrimmed(PARQUET_COMMITTER)) ? PARQUET_COMMITTER : COMMITTER;
-    LOG.warn("{} is {}, but that committer is not called: io.commitbridge.spark.BridgeCommitProtocol"
-        + " commits writes to bridged destinations itself. Unset the key. If a write needs that"
-        + " committer, set spark.sql.sources.commitProtocolClass={} and"
-        + " spark.hadoop.commitbridge.spark.check=warn in its session", key, name,
-        OtherProtocols.SPARKS);
+    LOG.warn("{} is {}, but that committer is not called, because"
+        + " io.commitbridge.spark.BridgeCommitProtocol commits this write. Unset the key. If a"
+        + " write needs that committer, set spark.sql.sources.commitProtocolClass={} and"
+        + " spark.hadoop.commitbridge.spark.check=warn in its session",
+        key, name, OtherProtocols.SPARKS);
   }
 }

@@ -18,7 +18,6 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
@@ -107,9 +106,7 @@ public final class HiveInsertStrategy extends SparkStrategy {
     Map<String, Path> custom = new TreeMap<>(existing);
     custom.entrySet().removeIf(it -> it.getValue().equals(hive.defaultLocation(it.getKey())));
 
-    boolean clearsDefaults = kind == Kind.DYNAMIC && mode != Mode.APPEND
-        && table.tableType().equals(CatalogTableType.EXTERNAL());
-    reason = unsupportedLocation(hive, custom, staging, clearsDefaults);
+    reason = unsupportedLocation(hive.defaultLocation(""), custom, staging);
     if (kind == Kind.STATIC && mode == Mode.APPEND && existing.isEmpty()
         && hive.hasData(directory)) {
       reason = "the new partition's directory " + directory + " already has files, which Hive"
@@ -142,7 +139,7 @@ public final class HiveInsertStrategy extends SparkStrategy {
       return "the table is transactional";
     }
     if (conf.getBoolean("hive.metastore.dml.events", false)) {
-      return "hive.metastore.dml.events is true, and the events must list the files that Hive moved";
+      return "hive.metastore.dml.events is true, and its events must list the moved files";
     }
     // An accelerator may run the command with a writer and a configuration of its own. The insert
     // would then reach Hive as an append, without a commit that deletes the old files.
@@ -152,14 +149,8 @@ public final class HiveInsertStrategy extends SparkStrategy {
     return null;
   }
 
-  /**
-   * Returns why one of the custom partition locations leaves the insert to Hive, or null.
-   *
-   * @param clearsDefaults whether Spark deletes the default directory of each partition it writes
-   */
-  private static String unsupportedLocation(HiveTable hive, Map<String, Path> custom, Path staging,
-      boolean clearsDefaults) throws IOException {
-    Path table = hive.defaultLocation("");
+  /** Returns why one of the custom partition locations leaves the insert to Hive, or null. */
+  private static String unsupportedLocation(Path table, Map<String, Path> custom, Path staging) {
     for (Map.Entry<String, Path> partition : custom.entrySet()) {
       Path location = partition.getValue();
       String subject = "partition " + partition.getKey() + " at " + location;
@@ -169,9 +160,6 @@ public final class HiveInsertStrategy extends SparkStrategy {
       }
       if ((table + "/").startsWith(location.isRoot() ? location.toString() : location + "/")) {
         return subject + " contains the table's directory";
-      }
-      if (clearsDefaults && hive.hasData(hive.defaultLocation(partition.getKey()))) {
-        return subject + " also has files in its default directory, which Spark deletes";
       }
     }
     return null;

@@ -93,17 +93,19 @@ public final class ReplacedTable {
       return;
     }
     // Spark's analyzer validates the definition and moves the partition columns to the end.
-    CreateDataSourceTableAsSelectCommand create = (CreateDataSourceTableAsSelectCommand) state
-        .executePlan(new CreateTable(wanted, SaveMode.Overwrite,
-            Option.apply((LogicalPlan) ByName.call(command, "query"))), CommandExecutionMode.SKIP())
-        .analyzed();
-    List<CatalogTablePartition> partitions = old.tracksPartitionsInCatalog()
-        ? Catalogs.partitions(Catalogs.external(session), old, Option.empty()) : new ArrayList<>();
+    Option<LogicalPlan> query = Option.apply((LogicalPlan) ByName.call(command, "query"));
+    LogicalPlan plan = state.executePlan(
+        new CreateTable(wanted, SaveMode.Overwrite, query), CommandExecutionMode.SKIP()).analyzed();
+    if (!(plan instanceof CreateDataSourceTableAsSelectCommand)) {
+      leaveToSpark("a session extension creates the table with " + plan.nodeName());
+      return;
+    }
+    CreateDataSourceTableAsSelectCommand create = (CreateDataSourceTableAsSelectCommand) plan;
     boolean tracksPartitions =
         (Boolean) ByName.call(ByName.call(create.table(), "partitionColumnNames"), "nonEmpty")
             && state.conf().manageFilesourcePartitions();
     CatalogTable table = withSchema(create.table(), create.query().schema().asNullable());
-    if (TableDefinitions.areEqual(old, partitions, table, tracksPartitions)) {
+    if (TableDefinitions.areEqual(old, partitionsOf(old), table, tracksPartitions)) {
       overwriteInPlace(create, old, tracksPartitions);
     } else if (DroppedTables.ownsItsFiles(old) && dropDiscardsUploads()) {
       leaveToSpark("its definition changes, and deleting its directory would discard the uploads");
@@ -113,6 +115,13 @@ public final class ReplacedTable {
     }
     ByName.callObject(CommandUtils.class, "updateTableStats", session, table);
     catalog.refreshTable(name);
+  }
+
+  private List<CatalogTablePartition> partitionsOf(CatalogTable table)
+      throws ReflectiveOperationException {
+    return table.tracksPartitionsInCatalog()
+        ? Catalogs.partitions(Catalogs.external(session), table, Option.empty())
+        : new ArrayList<>();
   }
 
   /** Returns why the overwrite is left to Spark, or null. */
@@ -160,7 +169,7 @@ public final class ReplacedTable {
       run(new RepairTableCommand(name, true, true, "MSCK REPAIR TABLE"));
       // The metastore computes a partition's size again if the old figures are removed.
       List<Object> partitions = new ArrayList<>();
-      for (Object partition : Catalogs.partitions(Catalogs.external(session), old, Option.empty())) {
+      for (Object partition : partitionsOf(old)) {
         partitions.add(ByName.copy(
             ByName.copy(partition, "parameters", ByName.emptyMap()), "stats", Option.empty()));
       }
