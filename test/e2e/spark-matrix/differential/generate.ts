@@ -23,6 +23,8 @@ const settings: [key: string, value: string, chance: number][] = [
 ];
 const storedOptions: Record<string, string>[] = [
   { 'commitbridge.conflict-mode': 'replace' },
+  { 'commitbridge.conflict-mode': 'replace' },
+  { 'commitbridge.conflict-mode': 'replace' },
   { 'commitbridge.conflict-mode': 'fail' },
   { partitionOverwriteMode: 'dynamic' },
   { maxRecordsPerFile: '1' },
@@ -122,7 +124,18 @@ class Generator {
       this.pick([rename, rename, drop])();
       add();
     };
-    return [...ofTable, rename, add, drop, move, replace, replace, () => this.sql('msck repair table $db.t')];
+    return [
+      ...ofTable,
+      rename,
+      add,
+      drop,
+      move,
+      replace,
+      replace,
+      replace,
+      replace,
+      () => this.sql('msck repair table $db.t'),
+    ];
   }
 
   private otherWrites(): (() => void)[] {
@@ -229,7 +242,8 @@ class Generator {
   }
 
   private rows(): number {
-    return this.chance(0.15) ? 0 : 1 + this.random.below(3);
+    // The first insert has rows, so that later statements have something to lose.
+    return this.statements.length !== 1 && this.chance(0.2) ? 0 : 1 + this.random.below(3);
   }
 
   private firstId(): number {

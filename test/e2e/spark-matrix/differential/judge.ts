@@ -26,6 +26,12 @@ export function judge(
 ): Verdict {
   const outcomes: string[] = [];
   let before: string[] = [];
+  /** A difference in metadata or file names. It is reported only if it does not hide wrong rows later on. */
+  let minor: Verdict['difference'];
+  const ended = (...last: string[]): Verdict => ({
+    outcomes: [...outcomes, ...last],
+    ...(minor && { difference: minor }),
+  });
   for (const [index, statement] of program.statements.entries()) {
     const [theirs, ours] = [stock[index], bridged[index]];
     if (theirs === undefined || ours === undefined) throw new Error(`Statement ${index} has no result.`);
@@ -40,18 +46,20 @@ export function judge(
 
     if (ours.error === undefined && theirs.error !== undefined) {
       if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
-      return { outcomes: [...outcomes, 'succeeds on another filesystem, where stock fails'] };
+      return ended('succeeds on another filesystem, where stock fails');
     }
     if (ours.error !== undefined && theirs.error === undefined) {
       if (!refusal.test(ours.error)) return differs('only the bridged run fails', [ours.error]);
       if (changes.length > 0) return differs('a refused write changes the state', changes);
-      return { outcomes: [...outcomes, `refused: ${general(ours.error.split(refusal)[1] ?? '')}`] };
+      return ended(`refused: ${general(ours.error.split(refusal)[1] ?? '')}`);
     }
     if (ours.error === undefined) {
       if (keepsDefaultDirectory(statement, state, fromStock)) {
-        return { outcomes: [...outcomes, 'keeps files outside the partition, which stock deletes'] };
+        return ended('keeps files outside the partition, which stock deletes');
       }
-      if (fromStock.length > 0) return differs('the states differ', fromStock);
+      const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
+      if (rows.length > 0) return differs('the rows differ', rows);
+      if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
       if (isWrite(statement)) {
         const isCommitted = ours.log.some((line) => line.startsWith('INFO Job committed'));
         const isSilent = warnings.length === 0 && !isCommitted;
@@ -68,11 +76,13 @@ export function judge(
       const kept =
         dropsTable(statement) || beyondStock.test(theirs.error ?? '') ? changes.filter(isFile) : changes;
       if (kept.length > 0) return differs('both fail, and the states differ', [ours.error, ...fromStock]);
-      return { outcomes: [...outcomes, 'both fail, and only stock loses data'] };
+      return ended('both fail, and only stock loses data');
+    } else if (isWrite(statement)) {
+      outcomes.push('both fail');
     }
     before = state;
   }
-  return { outcomes };
+  return ended();
 }
 
 /**

@@ -141,6 +141,8 @@ export function knownFaults(lab: () => Lab): void {
 
   it('a failed overwrite keeps the old rows if only the session names the scheme', async () => {
     const location = 's3://here/$db/t';
+    // Hadoop caches the FileSystem with the configuration of its first user, which here lacks the session's setting.
+    await lab().run(program([`create table $db.t (id bigint) using json location '${location}'`], {}, 's3'));
     const statements = [
       `create table $db.t using json location '${location}' as select 1L id`,
       `insert overwrite $db.t ${failing}`,
