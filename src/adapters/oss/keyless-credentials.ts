@@ -3,6 +3,7 @@ import { textOf } from '../../core/text-file.js';
 import type { Clock } from '../../ports/clock.js';
 import { StoreError } from '../../ports/object-store.js';
 import { LeanTransport, type HttpRequest, type TransportOptions } from '../http/lean-transport.js';
+import { responseText } from '../http/response-text.js';
 import type { OssCredentials, OssCredentialsOptions } from './oss-options.js';
 
 type Options<Kind extends string> = OssCredentialsOptions & { readonly kind: Kind };
@@ -78,7 +79,7 @@ async function withTransport<T>(
           status,
         });
       }
-      return body.toString();
+      return responseText(body);
     });
   } finally {
     transport.close();

@@ -1,6 +1,7 @@
 import { parseXML } from '@aws-sdk/xml-builder';
 import { StoreError, type ObjectHead } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
+import { responseText } from '../http/response-text.js';
 import { elementOf } from '../http/xml-text.js';
 import type { Dialect } from './dialect.js';
 
@@ -11,7 +12,7 @@ export type XmlElement = Readonly<Record<string, unknown>>;
 /** The root element of an answer. */
 export function xmlOf({ body, status }: HttpAnswer): XmlElement {
   try {
-    const [root] = Object.values(parseXML(body.toString()) as XmlElement);
+    const [root] = Object.values(parseXML(responseText(body)) as XmlElement);
     return asElement(root);
   } catch (cause) {
     throw new StoreError('unavailable', 'the answer is no XML', { status, cause });

@@ -25,9 +25,16 @@ interface Answer {
   readonly body?: string | Buffer;
 }
 
-const refused = (status: number, code: string): Answer => ({ status, headers: { 'x-ms-error-code': code } });
 const isDirectory = (blob: Blob | undefined) => blob?.metadata['hdi_isfolder'] === 'true';
 const element = (name: string, ...content: (string | number)[]) => `<${name}>${content.join('')}</${name}>`;
+/** The real service starts every XML response with a UTF-8 byte order mark. The emulator does not. */
+const document = (name: string, ...content: string[]) =>
+  `\ufeff<?xml version="1.0" encoding="utf-8"?>${element(name, ...content)}`;
+const refused = (status: number, code: string): Answer => ({
+  status,
+  headers: { 'x-ms-error-code': code },
+  body: document('Error', element('Code', code), element('Message', `Refused with ${code}.`)),
+});
 const escaped = (text: string) =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
@@ -101,7 +108,7 @@ export class HierarchicalDouble {
         return this.makeDirectories(name) ?? { status: 201 };
       case 'GET blocklist': {
         const listed = [...blocks.keys()].map((id) => element('Block', element('Name', id)));
-        return { status: 200, body: element('BlockList', element('UncommittedBlocks', ...listed)) };
+        return { status: 200, body: document('BlockList', element('UncommittedBlocks', ...listed)) };
       }
       case 'PUT blocklist': {
         const named = [...body.toString().matchAll(/<Uncommitted>(.*?)</g)].map(([, id]) => blocks.get(id!));
@@ -207,7 +214,7 @@ export class HierarchicalDouble {
     });
     return {
       status: 200,
-      body: element(
+      body: document(
         'EnumerationResults',
         element('Blobs', ...listed),
         element('NextMarker', rank(names[count] ?? '')),

@@ -94,6 +94,11 @@ describe('the RAM role of a pod', () => {
     });
   });
 
+  it('reads a response that starts with a byte order mark', async () => {
+    const body = `\ufeff${JSON.stringify({ Credentials: keys })}`;
+    expect(await tokenBy((await oidc({ status: 200, body }, 'jwt')).credentials)).toBe('T');
+  });
+
   it.each([
     [
       'STS refuses it',
