@@ -3,6 +3,7 @@ package io.commitbridge.internal.application;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.HandedFiles;
+import io.commitbridge.internal.engine.S3aSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -111,6 +112,7 @@ public final class ApplicationDaemon {
     String file = conf.getTrimmed(ConfKeys.DAEMON_CONFIG, "");
     if (file.isEmpty()) {
       environment.putAll(Roots.of(conf));
+      S3aSettings.passedToDaemon(conf);
     } else {
       Collections.addAll(command, "--config", file);
     }

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.application;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.engine.S3aBucket;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -16,24 +17,26 @@ final class S3aStore {
       Pattern.compile("s3(?:[.-]([a-z0-9-]+))?\\.amazonaws\\.com(?:\\.cn)?");
 
   private final String bucket;
-  private final Configuration conf;
+  private final S3aBucket settings;
   private final Map<String, String> store = new LinkedHashMap<>();
 
   private S3aStore(String bucket, Configuration conf) {
     this.bucket = bucket;
-    this.conf = conf;
+    settings = new S3aBucket(bucket, conf);
   }
 
   /** Keys as environment variables have them, behind {@code COMMITBRIDGE_STORES_NAME_}. */
   static Map<String, String> of(String bucket, Configuration conf) throws IOException {
     S3aStore store = new S3aStore(bucket, conf);
     store.address();
+    store.proxy();
     store.credentials();
+    store.role();
     store.objects();
     return store.store;
   }
 
-  private void address() {
+  private void address() throws IOException {
     store.put("TYPE", "s3");
     String endpoint = setting("endpoint");
     Matcher aws = AWS.matcher(endpoint.replaceFirst("^https?://", ""));
@@ -49,17 +52,43 @@ final class S3aStore {
     put("REGION", region);
   }
 
-  /** Without any, the daemon looks where AWS's tools do, as S3A. */
-  private void credentials() throws IOException {
-    put("CREDENTIALS_ACCESS_KEY_ID", secret("access.key"));
-    put("CREDENTIALS_SECRET_ACCESS_KEY", secret("secret.key"));
-    put("CREDENTIALS_SESSION_TOKEN", secret("session.token"));
+  /** The daemon cannot use a proxy over TLS. S3aSettings warns about that. */
+  private void proxy() throws IOException {
+    String host = setting("proxy.host");
+    if (!host.isEmpty() && !setting("proxy.ssl.enabled").equalsIgnoreCase("true")) {
+      String port = setting("proxy.port");
+      put("PROXY_URL", "http://" + host + (port.matches("\\d+") ? ":" + port : ""));
+      put("PROXY_USERNAME", setting("proxy.username"));
+      put("PROXY_PASSWORD", setting("proxy.password"));
+    }
   }
 
-  private void objects() throws CommitbridgeException {
-    put("ENCRYPTION_MODE",
-        encryption(setting("encryption.algorithm", "server-side-encryption-algorithm")));
-    put("ENCRYPTION_KMS_KEY_ID", setting("encryption.key", "server-side-encryption.key"));
+  private void role() throws IOException {
+    if (setting("aws.credentials.provider").contains("AssumedRoleCredentialProvider")
+        && !setting("assumed.role.arn").isEmpty()) {
+      String sts = setting("assumed.role.sts.endpoint");
+      put("CREDENTIALS_STS_ROLE_ARN", setting("assumed.role.arn"));
+      put("CREDENTIALS_STS_SESSION_NAME", setting("assumed.role.session.name"));
+      put("CREDENTIALS_STS_EXTERNAL_ID", setting("assumed.role.external.id"));
+      put("CREDENTIALS_STS_ENDPOINT", sts.isEmpty() || sts.contains("://") ? sts : "https://" + sts);
+    }
+  }
+
+  /** Without any, the daemon looks where AWS's tools do, as S3A. */
+  private void credentials() throws IOException {
+    put("CREDENTIALS_ACCESS_KEY_ID", setting("access.key"));
+    put("CREDENTIALS_SECRET_ACCESS_KEY", setting("secret.key"));
+    put("CREDENTIALS_SESSION_TOKEN", setting("session.token"));
+  }
+
+  private void objects() throws IOException {
+    String mode = encryption(setting("encryption.algorithm", "server-side-encryption-algorithm"));
+    put("ENCRYPTION_MODE", mode);
+    // S3A ignores these two in other modes, and the daemon would reject them.
+    if (mode.startsWith("aws:kms")) {
+      put("ENCRYPTION_KMS_KEY_ID", setting("encryption.key", "server-side-encryption.key"));
+      put("ENCRYPTION_CONTEXT", EncryptionContext.toJson(setting("encryption.context")));
+    }
     put("STORAGE_CLASS", setting("create.storage.class").toUpperCase(Locale.ROOT));
     put("ACL", setting("acl.default").replaceAll("(?<=[a-z])(?=[A-Z])", "-")
         .toLowerCase(Locale.ROOT));
@@ -67,7 +96,7 @@ final class S3aStore {
   }
 
   private String encryption(String algorithm) throws CommitbridgeException {
-    switch (algorithm) {
+    switch (algorithm.toUpperCase(Locale.ROOT)) {
       case "":
         return "";
       case "AES256":
@@ -90,26 +119,7 @@ final class S3aStore {
     }
   }
 
-  /** Of the first name that has a value, for this bucket or for all. */
-  private String setting(String... names) {
-    for (String name : names) {
-      String value = conf.getTrimmed("fs.s3a.bucket." + bucket + "." + name,
-          conf.getTrimmed("fs.s3a." + name, ""));
-      if (!value.isEmpty()) {
-        return value;
-      }
-    }
-    return "";
-  }
-
-  /** From Hadoop's credential providers, too. */
-  private String secret(String name) throws IOException {
-    for (String key : new String[] {"fs.s3a.bucket." + bucket + "." + name, "fs.s3a." + name}) {
-      char[] value = conf.getPassword(key);
-      if (value != null && value.length > 0) {
-        return new String(value).trim();
-      }
-    }
-    return "";
+  private String setting(String... names) throws IOException {
+    return settings.value(names);
   }
 }

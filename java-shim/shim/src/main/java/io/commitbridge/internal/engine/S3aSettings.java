@@ -1,8 +1,8 @@
 package io.commitbridge.internal.engine;
 
 import io.commitbridge.ConfKeys;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,26 +20,36 @@ import org.slf4j.LoggerFactory;
 public final class S3aSettings {
   private static final Logger LOG = LoggerFactory.getLogger(S3aSettings.class);
   private static final Set<String> SAID = ConcurrentHashMap.newKeySet();
-  /** Below {@code fs.s3a.}, with what the daemon has in their place. */
+  private static final String UNSUPPORTED = "not supported";
+  /** The names of each setting below {@code fs.s3a.}, with the daemon's key in its place. */
   private static final Map<String, String> ANSWERS = new LinkedHashMap<>();
+  /** The configuration from which the plugin set up this application's daemon, if it did. */
+  private static volatile Configuration passed;
 
   static {
-    ANSWERS.put("encryption.algorithm", "stores.NAME.encryption.mode");
-    ANSWERS.put("server-side-encryption-algorithm", "stores.NAME.encryption.mode");
-    ANSWERS.put("encryption.key", "stores.NAME.encryption.kmsKeyId");
-    ANSWERS.put("server-side-encryption.key", "stores.NAME.encryption.kmsKeyId");
+    ANSWERS.put("encryption.algorithm,server-side-encryption-algorithm",
+        "stores.NAME.encryption.mode");
+    ANSWERS.put("encryption.key,server-side-encryption.key", "stores.NAME.encryption.kmsKeyId");
     ANSWERS.put("encryption.context", "stores.NAME.encryption.context");
     ANSWERS.put("create.storage.class", "stores.NAME.storageClass");
     ANSWERS.put("acl.default", "stores.NAME.acl");
     ANSWERS.put("requester.pays.enabled", "stores.NAME.requesterPays");
+    for (String name : new String[] {"object.content.encoding", "create.checksum.algorithm",
+        "accesspoint.arn", "endpoint.fips", "proxy.ssl.enabled", "assumed.role.policy"}) {
+      ANSWERS.put(name, UNSUPPORTED);
+    }
   }
 
   private S3aSettings() {}
 
+  /** Records the settings that the application's own daemon is started with. */
+  public static void passedToDaemon(Configuration conf) {
+    passed = new Configuration(conf);
+  }
+
   /** Names those that are set for a destination, once in the life of a JVM. */
   public static void warn(Path destination, Configuration conf) {
-    boolean hasThem = conf.getBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, false);
-    List<String> found = hasThem ? Collections.emptyList() : of(destination, conf);
+    List<String> found = of(destination, conf);
     if (!found.isEmpty() && SAID.add(found.toString())) {
       LOG.warn("What Commitbridge writes doesn't get these settings of S3A, but the daemon's in"
           + " brackets: {}", String.join(", ", found));
@@ -58,21 +68,30 @@ public final class S3aSettings {
         && conf.getBoolean(ofBucket, conf.getBoolean("fs.s3a.multipart.purge", false));
   }
 
+  /** The keys that the daemon does not apply. Values are left out, because they may be secret. */
   static List<String> of(Path destination, Configuration conf) {
     List<String> found = new ArrayList<>();
-    if ("s3a".equals(destination.toUri().getScheme())) {
-      String ofBucket = "fs.s3a.bucket." + destination.toUri().getAuthority() + ".";
-      ANSWERS.forEach((name, answer) -> {
-        for (String key : new String[] {ofBucket + name, "fs.s3a." + name}) {
-          // An old name and its new one share their value. It's not shown, as it may be a secret.
-          String value = conf.getTrimmed(key, "");
-          // Hadoop's own defaults have some as false.
-          if (!value.isEmpty() && !value.equals("false")
-              && found.stream().noneMatch(other -> other.endsWith("(" + answer + ")"))) {
-            found.add(key + " (" + answer + ")");
-          }
+    if (!"s3a".equals(destination.toUri().getScheme())) {
+      return found;
+    }
+    String bucket = destination.toUri().getAuthority();
+    S3aBucket ofJob = new S3aBucket(bucket, conf);
+    S3aBucket ofDaemon = conf.getBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, false)
+        ? new S3aBucket(bucket, passed == null ? conf : passed) : null;
+    try {
+      for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
+        String[] names = answer.getKey().split(",");
+        String value = ofJob.value(names);
+        // Hadoop's own defaults have some as false.
+        boolean isSet = !value.isEmpty() && !value.equals("false") && !value.equals("NONE");
+        if (isSet && (ofDaemon == null || answer.getValue().equals(UNSUPPORTED)
+            || !value.equals(ofDaemon.value(names)))) {
+          found.add(ofJob.key(names) + " (" + answer.getValue() + ")");
         }
-      });
+      }
+    } catch (IOException e) {
+      LOG.warn("Could not read S3A's credential providers, so encryption settings in them may be"
+          + " ignored without a warning: {}", e.toString());
     }
     return found;
   }
