@@ -26,6 +26,8 @@ export interface SparkOptions {
   bundleJar?: string;
   /** Started by spark-submit, which gets the jars of these coordinates from a repository. */
   packages?: { coordinates: string; repository: string };
+  /** A program that reads the job file, in place of `SparkJob`. Not with `packages`. */
+  mainClass?: string;
   /** Others for driver and executors. */
   jars?: string[];
   version?: SparkVersion;
@@ -92,7 +94,7 @@ export class SparkRun {
     await writeFile(jobFile, JSON.stringify({ conf, steps: options.steps, ...follow }), { mode: 0o600 });
     const main =
       options.packages === undefined
-        ? ['-cp', [join(home.jars, '*'), ...added].join(delimiter), jobClass, jobFile]
+        ? ['-cp', [join(home.jars, '*'), ...added].join(delimiter), options.mainClass ?? jobClass, jobFile]
         : submitted(options.packages, home, jobsJar, jobFile);
     const jvm = [
       ...['-Xmx768m', ...jvmOptions, ...home.processOptions, ...home.archiveOptions],

@@ -3,6 +3,7 @@ package io.commitbridge.spark;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.application.ApplicationDaemon;
 import io.commitbridge.internal.daemon.HandedFiles;
+import io.commitbridge.internal.engine.RddWrites;
 import io.commitbridge.internal.engine.SparkSettings;
 import io.commitbridge.internal.protocol.DaemonProtocol;
 import java.io.IOException;
@@ -44,6 +45,7 @@ public class BridgePlugin implements SparkPlugin {
       Configuration hadoop = context.hadoopConfiguration();
       new SparkSettings(key -> conf.get(key, "")).toBind()
           .forEach((key, value) -> set(conf, hadoop, key, value));
+      RddWrites.watch(context);
       if (!hadoop.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()) {
         return Collections.emptyMap();
       }

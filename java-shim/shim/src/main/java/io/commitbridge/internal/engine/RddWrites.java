@@ -25,12 +25,12 @@ import scala.Option;
 /**
  * RDD writes to bridged destinations that don't go through Commitbridge. Spark asks nobody before
  * them, and an output format may make a committer of its own, as Parquet's do. So all that can be
- * done is to say it, once for each class of committers: the function that the write's job runs has
+ * done is to say it, once for each cause: the function that the write's job runs has
  * its committer.
  */
 public final class RddWrites extends SparkListener {
   private static final Logger LOG = LoggerFactory.getLogger(RddWrites.class);
-  private static final String FACTORY = "spark.hadoop.mapreduce.outputcommitter.factory.scheme.";
+  private static final String FACTORY = "spark.hadoop.mapreduce.outputcommitter.factory.";
   private static final Set<SparkContext> WATCHED =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -41,18 +41,28 @@ public final class RddWrites extends SparkListener {
     this.context = context;
   }
 
-  /** Watches the application of this JVM, where it has one that names a daemon. */
-  public static void watch() {
+  /** Watches the application of this JVM. Returns false if it has no active context yet. */
+  public static boolean watch() {
     Option<SparkContext> active = SparkContext$.MODULE$.getActive();
-    if (active.isDefined()
-        && !active.get().hadoopConfiguration().getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
-        && WATCHED.add(active.get())) {
-      active.get().addSparkListener(new RddWrites(active.get()));
+    if (active.isDefined()) {
+      watch(active.get());
+    }
+    return active.isDefined();
+  }
+
+  /** Watches this application, once. */
+  public static void watch(SparkContext context) {
+    if (WATCHED.add(context)) {
+      context.addSparkListener(new RddWrites(context));
     }
   }
 
   @Override
   public void onJobStart(SparkListenerJobStart start) {
+    // Checked for each job, because an application may set the endpoints after its start.
+    if (context.hadoopConfiguration().getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()) {
+      return;
+    }
     try {
       Option<ActiveJob> job = context.dagScheduler().jobIdToActiveJob().get(start.jobId());
       if (job.isDefined() && job.get().finalStage() instanceof ResultStage) {
@@ -77,10 +87,10 @@ public final class RddWrites extends SparkListener {
         String path = (String) field(protocol, "path");
         Configuration conf = context.hadoopConfiguration();
         if (!SparkSettings.isOurs(committer.getClass()) && Destination.isBridged(path, conf)
-            && said.add(committer.getClass().getName())) {
+            && said.add(committer.getClass().getName() + remedy(committer, path))) {
           LOG.warn("What an RDD writes to {} doesn't go through Commitbridge, though {} is set: its"
               + " committer is {}. {}", path, ConfKeys.ENDPOINTS, committer.getClass().getName(),
-              remedy(committer, Destination.scheme(new Path(path), conf)));
+              remedy(committer, path));
         }
       }
     }
@@ -92,14 +102,19 @@ public final class RddWrites extends SparkListener {
     return field.get(protocol);
   }
 
-  private static String remedy(OutputCommitter committer, String scheme) {
+  private static String remedy(OutputCommitter committer, String path) {
     if (committer.getClass().getName().startsWith("org.apache.parquet.")) {
       return "Parquet's output formats make it themselves: use"
           + " io.commitbridge.BridgeParquetOutputFormat in their place";
     }
-    return committer instanceof org.apache.hadoop.mapred.OutputCommitter
-        ? "Set spark.hadoop.mapred.output.committer.class"
-            + " to io.commitbridge.mapred.BridgeOutputCommitter"
-        : "Set " + FACTORY + scheme + " to io.commitbridge.BridgeCommitterFactory";
+    if (committer instanceof org.apache.hadoop.mapred.OutputCommitter) {
+      return "Set spark.hadoop.mapred.output.committer.class"
+          + " to io.commitbridge.mapred.BridgeOutputCommitter";
+    }
+    String scheme = new Path(path).toUri().getScheme();
+    String fix = scheme != null ? "Set " + FACTORY + "scheme." + scheme
+        : "The path has no scheme, so Hadoop ignores the factory keys of all schemes. Write the"
+            + " path with its scheme, or set " + FACTORY + "class";
+    return fix + " to io.commitbridge.BridgeCommitterFactory";
   }
 }
