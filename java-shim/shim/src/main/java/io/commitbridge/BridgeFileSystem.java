@@ -1,5 +1,6 @@
 package io.commitbridge;
 
+import io.commitbridge.internal.engine.SparkContextFinder;
 import io.commitbridge.internal.upload.AttemptWriter;
 import io.commitbridge.internal.upload.WorkPath;
 import io.commitbridge.internal.upload.WriteStatistics;
@@ -29,6 +30,11 @@ import org.apache.hadoop.util.Progressable;
 public class BridgeFileSystem extends FileSystem {
   private static final String WRITE_ONLY =
       "Files under a Commitbridge work path are uploads that are not complete yet: they can't be ";
+
+  static {
+    // This is the only class of the jar that is loaded in an application with a bare SparkContext.
+    SparkContextFinder.start();
+  }
 
   private URI uri;
   private Path workingDirectory;
