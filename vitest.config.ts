@@ -80,8 +80,8 @@ export default defineConfig({
       project(
         'spark',
         ['test/e2e/spark-matrix/**/*.test.ts'],
-        // pip's Spark is 450 MB.
-        isAll ? [] : ['test/e2e/spark-matrix/servers.test.ts'],
+        // pip's Spark is 450 MB, and Delta Lake and Iceberg take minutes.
+        isAll ? [] : ['test/e2e/spark-matrix/{servers,table-formats}.test.ts'],
       ),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),

@@ -30,6 +30,7 @@ import {
   installParquetAvroJars,
   installPipSpark,
   installSparkJars,
+  installTableFormatJars,
 } from '../../test/support/spark/index.js';
 import { bundleJar } from './bundle-jar.js';
 import { installCheckstyle } from './checkstyle.js';
@@ -74,6 +75,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     }
     for (const [, version] of hadoopCloudVersions()) await installHadoopCloudJar(version);
     if (isAll()) for (const [, version] of pipVersions()) await installPipSpark(version);
+    if (isAll()) await installTableFormatJars();
   },
 };
 

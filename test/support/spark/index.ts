@@ -8,6 +8,8 @@ export {
   installOssJars,
   installParquetAvroJars,
   installSparkJars,
+  installTableFormatJars,
+  tableFormatSpark,
   type SparkVersion,
 } from './spark-jars.js';
 export { installPipSpark, PipSpark, type PipSparkVersion } from './pip-spark.js';

@@ -82,6 +82,18 @@ export async function installParquetAvroJars(version: SparkVersion): Promise<str
   return Promise.all(artifacts.map((artifact) => installJar('org.apache.parquet', artifact, parquet)));
 }
 
+/** The Spark that the jars of {@link installTableFormatJars} are built for. */
+export const tableFormatSpark: SparkVersion = { spark: '3.5.8', scala: '2.12', hadoop: '3.3.4' };
+
+/** Fetches Delta Lake and Iceberg. */
+export async function installTableFormatJars(): Promise<string[]> {
+  return [
+    await installJar('io.delta', 'delta-spark_2.12', '3.3.2'),
+    await installJar('io.delta', 'delta-storage', '3.3.2'),
+    await installJar('org.apache.iceberg', 'iceberg-spark-runtime-3.5_2.12', '1.10.1'),
+  ];
+}
+
 /** One jar, without what it depends on. */
 async function installJar(
   group: string,
