@@ -50,6 +50,7 @@ it.each(isAll() ? applications : applications.slice(0, 1))(
       steps: [
         { ...write, call: 'saveAsTextFile', path: `${directory}/old-api` },
         { ...write, path: `file://${directory}/no-key` },
+        { ...write, path: `${directory}/not-bridged`, hadoop: { 'commitbridge.schemes': 's3a' } },
         { ...write, path: `${directory}/no-scheme`, hadoop: { [schemeKey]: factory } },
         { ...write, path: `file://${directory}/by-scheme`, hadoop: { [schemeKey]: factory } },
         { ...write, path: `${directory}/by-class`, hadoop: { [classKey]: factory } },

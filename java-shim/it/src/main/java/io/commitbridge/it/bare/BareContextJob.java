@@ -10,6 +10,7 @@ import org.apache.hadoop.io.NullWritable;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.mapreduce.lib.output.TextOutputFormat;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import scala.Tuple2;
@@ -34,7 +35,11 @@ public final class BareContextJob {
   }
 
   private static void write(JavaSparkContext context, JsonNode step) {
-    JavaRDD<String> lines = context.parallelize(Arrays.asList("a", "b"), 1);
+    JavaRDD<String> lines = context.parallelize(Arrays.asList("a", "b"), 1).map(line -> {
+      // A listener can inspect only a running job. In local mode the task can wait for it.
+      SparkContext.getOrCreate().listenerBus().waitUntilEmpty(Long.MAX_VALUE / 2);
+      return line;
+    });
     String path = step.get("path").asText();
     if (step.get("call").asText().equals("saveAsTextFile")) {
       lines.saveAsTextFile(path);

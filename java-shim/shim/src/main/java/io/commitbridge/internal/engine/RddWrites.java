@@ -14,6 +14,7 @@ import org.apache.hadoop.mapreduce.OutputCommitter;
 import org.apache.spark.SparkContext;
 import org.apache.spark.SparkContext$;
 import org.apache.spark.internal.io.HadoopMapReduceCommitProtocol;
+import org.apache.spark.internal.io.HadoopWriteConfigUtil;
 import org.apache.spark.scheduler.ActiveJob;
 import org.apache.spark.scheduler.ResultStage;
 import org.apache.spark.scheduler.SparkListener;
@@ -59,10 +60,6 @@ public final class RddWrites extends SparkListener {
 
   @Override
   public void onJobStart(SparkListenerJobStart start) {
-    // Checked for each job, because an application may set the endpoints after its start.
-    if (context.hadoopConfiguration().getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()) {
-      return;
-    }
     try {
       Option<ActiveJob> job = context.dagScheduler().jobIdToActiveJob().get(start.jobId());
       if (job.isDefined() && job.get().finalStage() instanceof ResultStage) {
@@ -85,8 +82,9 @@ public final class RddWrites extends SparkListener {
         Object protocol = written.getCapturedArg(i);
         OutputCommitter committer = (OutputCommitter) field(protocol, "committer");
         String path = (String) field(protocol, "path");
-        Configuration conf = context.hadoopConfiguration();
-        if (!SparkSettings.isOurs(committer.getClass()) && Destination.isBridged(path, conf)
+        Configuration conf = configuration(written);
+        if (!conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
+            && !SparkSettings.isOurs(committer.getClass()) && Destination.isBridged(path, conf)
             && said.add(committer.getClass().getName() + remedy(committer, path))) {
           LOG.warn("What an RDD writes to {} doesn't go through Commitbridge, though {} is set: its"
               + " committer is {}. {}", path, ConfKeys.ENDPOINTS, committer.getClass().getName(),
@@ -94,6 +92,23 @@ public final class RddWrites extends SparkListener {
         }
       }
     }
+  }
+
+  /** The write's own configuration, which may have another default filesystem or endpoints. */
+  private Configuration configuration(SerializedLambda written)
+      throws ReflectiveOperationException {
+    Configuration conf = new Configuration(context.hadoopConfiguration());
+    for (int i = 0; i < written.getCapturedArgCount(); i++) {
+      Object captured = written.getCapturedArg(i);
+      if (captured instanceof HadoopWriteConfigUtil) {
+        Field field = captured.getClass().getDeclaredField("conf");
+        field.setAccessible(true);
+        Object wrapper = field.get(captured);
+        Configuration own = (Configuration) wrapper.getClass().getMethod("value").invoke(wrapper);
+        own.forEach(entry -> conf.set(entry.getKey(), entry.getValue()));
+      }
+    }
+    return conf;
   }
 
   private static Object field(Object protocol, String name) throws ReflectiveOperationException {
