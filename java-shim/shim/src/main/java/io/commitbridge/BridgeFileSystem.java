@@ -1,6 +1,7 @@
 package io.commitbridge;
 
 import io.commitbridge.internal.upload.AttemptWriter;
+import io.commitbridge.internal.upload.DestinationRoot;
 import io.commitbridge.internal.upload.WorkPath;
 import io.commitbridge.internal.upload.WriteStatistics;
 import java.io.FileNotFoundException;
@@ -24,7 +25,10 @@ import org.apache.hadoop.util.Progressable;
  *
  * <p>It's for writing: files can be created, overwritten, deleted and looked at, not read, appended
  * to or renamed (UnsupportedOperationException). A file has the length that was written so far.
- * Directories are implied by the files below them.
+ * Directories can be created, listed and deleted, but an empty directory is not published.
+ *
+ * <p>Any path outside the work paths is passed to the destination's FileSystem, because that is
+ * where the path would lead with Hadoop's own work path.
  */
 public class BridgeFileSystem extends FileSystem {
   private static final String WRITE_ONLY =
@@ -33,6 +37,7 @@ public class BridgeFileSystem extends FileSystem {
   private URI uri;
   private Path workingDirectory;
   private AttemptWriter writer;
+  private DestinationRoot destination;
 
   /** Makes it; Hadoop does, by reflection, and calls initialize. */
   public BridgeFileSystem() {}
@@ -43,7 +48,8 @@ public class BridgeFileSystem extends FileSystem {
     setConf(conf);
     WorkPath.requireOwnLoader(name.getAuthority());
     uri = URI.create(WorkPath.SCHEME + "://" + name.getAuthority());
-    workingDirectory = new Path(uri + "/");
+    workingDirectory = WorkPath.top(name.getAuthority());
+    destination = new DestinationRoot(name.getAuthority(), conf);
     writer = new AttemptWriter(conf);
   }
 
@@ -82,8 +88,13 @@ public class BridgeFileSystem extends FileSystem {
   public FSDataOutputStream create(Path path, FsPermission permission, boolean overwrite,
       int bufferSize, short replication, long blockSize, Progressable progress)
       throws IOException {
-    statistics.incrementWriteOps(1);
     Path absolute = absolute(path);
+    Path outside = destination.locate(absolute);
+    if (outside != null) {
+      return destination.fileSystemToCreate(outside)
+          .create(outside, permission, overwrite, bufferSize, replication, blockSize, progress);
+    }
+    statistics.incrementWriteOps(1);
     // The stream counts the bytes, on the task's own thread, where engines look for them.
     return new FSDataOutputStream(
         writer.create(absolute, overwrite, progress), WriteStatistics.of(absolute, statistics));
@@ -100,39 +111,70 @@ public class BridgeFileSystem extends FileSystem {
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
+    Path outside = outside(path);
+    if (outside != null) {
+      return destination.fileSystem().delete(outside, recursive);
+    }
     statistics.incrementWriteOps(1);
     return writer.delete(absolute(path), recursive);
   }
 
   @Override
   public boolean mkdirs(Path path, FsPermission permission) throws IOException {
+    Path outside = outside(path);
+    if (outside != null) {
+      return destination.fileSystem().mkdirs(outside, permission);
+    }
+    writer.mkdirs(absolute(path));
     return true;
   }
 
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
+    Path outside = outside(path);
+    if (outside != null) {
+      return destination.fileSystem().getFileStatus(outside);
+    }
     statistics.incrementReadOps(1);
     return writer.status(absolute(path));
   }
 
   @Override
   public FileStatus[] listStatus(Path path) throws FileNotFoundException, IOException {
+    Path outside = outside(path);
+    if (outside != null) {
+      return destination.fileSystem().listStatus(outside);
+    }
     statistics.incrementReadOps(1);
     return writer.list(absolute(path));
   }
 
   @Override
   public FSDataInputStream open(Path path, int bufferSize) {
+    Path outside = outside(path);
+    if (outside != null) {
+      return DestinationRoot.undeclared(() -> destination.fileSystem().open(outside, bufferSize));
+    }
     throw new UnsupportedOperationException(WRITE_ONLY + "read: " + path);
   }
 
   @Override
   public FSDataOutputStream append(Path path, int bufferSize, Progressable progress) {
+    Path outside = outside(path);
+    if (outside != null) {
+      return DestinationRoot.undeclared(
+          () -> destination.fileSystem().append(outside, bufferSize, progress));
+    }
     throw new UnsupportedOperationException(WRITE_ONLY + "appended to: " + path);
   }
 
   @Override
   public boolean rename(Path source, Path target) {
+    Path from = outside(source);
+    Path to = outside(target);
+    if (from != null && to != null) {
+      return DestinationRoot.undeclared(() -> destination.fileSystem().rename(from, to));
+    }
     throw new UnsupportedOperationException(WRITE_ONLY + "renamed: " + source + " to " + target);
   }
 
@@ -146,7 +188,26 @@ public class BridgeFileSystem extends FileSystem {
     return workingDirectory;
   }
 
+  @Override
+  protected void checkPath(Path path) {
+    if (!destination.hasSchemeOf(path)) {
+      super.checkPath(path);
+    }
+  }
+
+  @Override
+  public Path makeQualified(Path path) {
+    return absolute(path);
+  }
+
+  private Path outside(Path path) {
+    return destination.locate(absolute(path));
+  }
+
   private Path absolute(Path path) {
+    if (destination.hasSchemeOf(path)) {
+      return path;
+    }
     Path qualified = path.makeQualified(uri, workingDirectory);
     checkPath(qualified);
     return qualified;

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.committer;
 
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.HCatalogStaging;
 import io.commitbridge.internal.engine.TableOptions;
 import java.io.IOException;
 import org.apache.hadoop.fs.Path;
@@ -66,7 +67,8 @@ public interface CommitterCalls {
   static <C extends JobContext> CommitterCalls create(
       Path path, C context, PassThroughFactory<C> passThrough) throws IOException {
     TableOptions.ignore(context.getConfiguration());
-    if (Destination.isBridged(path, context.getConfiguration())) {
+    if (Destination.isBridged(path, context.getConfiguration())
+        && !HCatalogStaging.contains(path, context.getConfiguration())) {
       return new DaemonCommitter(path, context);
     }
     return new PassThroughCommitter(path, passThrough.create(path, context));

@@ -26,6 +26,7 @@ import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.SetupTaskResponse;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
@@ -47,6 +48,9 @@ public final class DaemonCommitter implements CommitterCalls {
   private final JobContext created;
   private final JobBinding binding;
   private final JobSetup setup;
+  /** Null under Spark's commit protocol, which gives the path of every file to its writer. */
+  private final HadoopWorkPaths hadoopWorkPaths;
+  private final FailedCommit failedCommit = new FailedCommit();
   private boolean committed;
   private byte[] pendingset = {};
   /** What the last commitTask committed; null after the attempt began anew or was aborted. */
@@ -64,6 +68,7 @@ public final class DaemonCommitter implements CommitterCalls {
     created = context;
     this.binding = binding;
     setup = new JobSetup(outputPath, destination, binding);
+    hadoopWorkPaths = binding.isToldOfCommits() ? null : new HadoopWorkPaths(outputPath);
     // A jar that was added to a running JVM comes too late for the services that Hadoop has read.
     conf.setIfUnset("fs." + WorkPath.SCHEME + ".impl", "io.commitbridge.BridgeFileSystem");
     conf.setIfUnset(
@@ -85,7 +90,11 @@ public final class DaemonCommitter implements CommitterCalls {
 
   @Override
   public Path getTaskAttemptPath(TaskAttemptContext context) throws IOException {
-    return work(context).path(new Settings(context.getConfiguration()));
+    WorkPath work = work(context);
+    if (hadoopWorkPaths != null && OtherCommitter.commits(work, context)) {
+      return hadoopWorkPaths.of(context);
+    }
+    return work.path(new Settings(context.getConfiguration()));
   }
 
   /** Where the given attempt writes what goes into another directory than the destination. */
@@ -107,8 +116,7 @@ public final class DaemonCommitter implements CommitterCalls {
   /** There is none. The FileSystem refuses to write here, which the destination's wouldn't. */
   @Override
   public Path getJobAttemptPath(JobContext context) {
-    return new Path(
-        WorkPath.SCHEME, WorkPath.authority(new Settings(context.getConfiguration())), "/");
+    return WorkPath.top(new Settings(context.getConfiguration()), destination);
   }
 
   @Override
@@ -136,24 +144,44 @@ public final class DaemonCommitter implements CommitterCalls {
 
   /** As commitJob, publishing what the tasks' {@link #pendingset} says. */
   public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets) throws IOException {
-    SummaryFiles.remove(outputPath, context.getConfiguration());
-    CommitJobWithPendingsetsResponse response =
-        client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets);
-    committed = true;
-    LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
-        response.getFiles(), response.getBytes(), response.getTasks());
-    SummaryFiles.write(outputPath, context.getConfiguration());
+    publish(context, () -> {
+      CommitJobWithPendingsetsResponse response =
+          client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets);
+      LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
+          response.getFiles(), response.getBytes(), response.getTasks());
+    });
   }
 
   private void commitJob(JobContext context, CommitJobRequest.Builder request)
       throws IOException {
-    SummaryFiles.remove(outputPath, context.getConfiguration());
-    CommitJobResponse response =
-        client(context).commitJob(request.setJob(jobOfDriver(context)).build());
+    publish(context, () -> {
+      CommitJobResponse response =
+          client(context).commitJob(request.setJob(jobOfDriver(context)).build());
+      LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
+          response.getFiles(), response.getBytes(), response.getTasks());
+    });
+  }
+
+  private void publish(JobContext context, Interrupts.Action commit) throws IOException {
+    Configuration conf = context.getConfiguration();
+    SummaryFiles.remove(outputPath, conf);
+    try {
+      commit.run();
+    } catch (InterruptedIOException e) {
+      // No daemon has received the commit.
+      throw e;
+    } catch (IOException e) {
+      if (!setup.mayHaveHappened()
+          || !(binding.isToldOfCommits() || FailedCommit.isFollowedByAbort(conf))) {
+        throw e;
+      }
+      failedCommit.resolve(e, () -> requestAbort(context, JobStatus.State.FAILED), commit);
+    }
     committed = true;
-    LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
-        response.getFiles(), response.getBytes(), response.getTasks());
-    SummaryFiles.write(outputPath, context.getConfiguration());
+    if (hadoopWorkPaths != null) {
+      Interrupts.putOff(() -> hadoopWorkPaths.endJob(context, false));
+    }
+    SummaryFiles.write(outputPath, conf);
   }
 
   @Override
@@ -163,13 +191,25 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   private void sendAbortJob(JobContext context, JobStatus.State state) throws IOException {
+    if (!failedCommit.answersAbort()) {
+      logAbort(requestAbort(context, state), state);
+    }
+    if (hadoopWorkPaths != null && !committed && setup.mayHaveHappened()) {
+      hadoopWorkPaths.endJob(context, true);
+    }
+  }
+
+  private boolean requestAbort(JobContext context, JobStatus.State state) throws IOException {
     AbortJobRequest.Builder request = AbortJobRequest.newBuilder().setJob(jobOfDriver(context))
         .setReason(String.valueOf(state));
     // An application master that didn't recover aborts under its own number before it sets that up.
     request.setScope(setup.mayHaveHappened()
         ? AbortScope.ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS
         : AbortScope.ABORT_SCOPE_EARLIER_ATTEMPTS);
-    boolean published = client(context).abortJob(request.build()).getPublished();
+    return client(context).abortJob(request.build()).getPublished();
+  }
+
+  private void logAbort(boolean published, JobStatus.State state) {
     if (published && committed) {
       // MapReduce's application master aborts after every job, also after this.
       LOG.info("The job was committed, its output stays: destination={}", destination);
@@ -230,6 +270,9 @@ public final class DaemonCommitter implements CommitterCalls {
   private void begin(WorkPath work, Settings settings, SetupTaskResponse response,
       TaskAttemptContext context) throws IOException {
     committedTask = null;
+    if (hadoopWorkPaths != null) {
+      hadoopWorkPaths.setupTask(context);
+    }
     AttemptRegistry.begin(work, new InlineBudget(
         Math.min(settings.inlineLimitBytes, response.getMaxInlineBytes()),
         response.getMaxInlineBytesPerAttempt()));
@@ -269,6 +312,9 @@ public final class DaemonCommitter implements CommitterCalls {
       // Done, as for FileOutputCommitter: an attempt that was committed takes no more files.
       return;
     }
+    if (hadoopWorkPaths != null) {
+      hadoopWorkPaths.moveInto(work.path(new Settings(context.getConfiguration())), context);
+    }
     AttemptFiles written = written(work, context);
     List<ClosedFile> files = written == null ? Collections.emptyList() : written.closedFiles();
     CommitTaskResponse response = client(context)
@@ -298,6 +344,9 @@ public final class DaemonCommitter implements CommitterCalls {
     committedTask = null;
     AttemptFiles written = AttemptRegistry.end(work);
     List<PendingFile> files = written == null ? Collections.emptyList() : written.abort();
+    if (hadoopWorkPaths != null) {
+      hadoopWorkPaths.abortTask(context);
+    }
     try {
       client(context).abortTask(job(work), attempt(context), files);
     } catch (CommitbridgeException e) {

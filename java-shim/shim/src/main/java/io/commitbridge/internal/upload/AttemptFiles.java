@@ -14,6 +14,7 @@ public final class AttemptFiles {
   /** What its files may use up by travelling inline. */
   final InlineBudget inline;
   final AttemptUploads uploads;
+  final AttemptDirectories directories = new AttemptDirectories();
   private final WorkPath attempt;
   private final TreeMap<String, OutputFile> files = new TreeMap<>();
   /** Uploads that were given up while AbortFile didn't go through. */

@@ -44,6 +44,11 @@ public final class AttemptRegistry {
     BUDGETS.put(key, budget);
   }
 
+  /** Returns whether the attempt was set up, has written, or has ended in this JVM. */
+  public static synchronized boolean knows(WorkPath key) {
+    return BUDGETS.containsKey(key) || ATTEMPTS.containsKey(key) || ENDED.containsKey(key);
+  }
+
   /** The attempt's files, to add one. */
   static synchronized AttemptFiles forWriting(WorkPath key, Settings settings, Executor threads)
       throws IOException {

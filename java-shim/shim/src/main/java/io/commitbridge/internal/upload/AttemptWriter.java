@@ -12,9 +12,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -53,10 +53,11 @@ public final class AttemptWriter {
       throw new FileAlreadyExistsException("The task attempt has written this file already: "
           + location.finalUri());
     }
-    if (!attempt.below(location.key()).isEmpty()) {
-      throw new FileAlreadyExistsException("The task attempt has files below this path: "
+    if (attempt.directories.contains(location.key())) {
+      throw new FileAlreadyExistsException("The task attempt has a directory at this path: "
           + location.finalUri());
     }
+    attempt.directories.add(location.parent(), key -> attempt.get(key) != null);
     OutputFile file = new OutputFile(location.key(),
         settings.uniqueFilenames ? location.uniqueUri() : location.finalUri());
     Progress progress = Progress.of(progressable);
@@ -71,7 +72,21 @@ public final class AttemptWriter {
     return new UploadStream(file, session, uploader, attempt, progress);
   }
 
-  /** Gives files up. True where there were any. */
+  /** As FileSystem.mkdirs. The work path and the directories above it always exist. */
+  public void mkdirs(Path path) throws IOException {
+    Location location = WorkPath.parse(path);
+    if (location == null || location.relative.isEmpty()) {
+      return;
+    }
+    AttemptFiles attempt = AttemptRegistry.forWriting(location.work, settings, uploadThreads);
+    if (attempt.get(location.key()) != null) {
+      throw new FileAlreadyExistsException("The task attempt has a file at this path: "
+          + location.finalUri());
+    }
+    attempt.directories.add(location, key -> attempt.get(key) != null);
+  }
+
+  /** Gives files and directories up. True where there were any. */
   public boolean delete(Path path, boolean recursive) throws IOException {
     Location location = WorkPath.parse(path);
     AttemptFiles attempt = location == null ? null : AttemptRegistry.find(location.work);
@@ -84,7 +99,7 @@ public final class AttemptWriter {
       found.add(file);
     } else {
       found.addAll(attempt.below(location.key()));
-      if (!found.isEmpty() && !recursive) {
+      if (!recursive && !(found.isEmpty() && attempt.directories.below(location.key()).isEmpty())) {
         throw new PathIsNotEmptyDirectoryException(path.toString());
       }
     }
@@ -92,7 +107,7 @@ public final class AttemptWriter {
       attempt.remove(each);
       giveUp(location, attempt, each);
     }
-    return !found.isEmpty();
+    return attempt.directories.remove(location.key()) || !found.isEmpty();
   }
 
   /** As FileSystem.getFileStatus. */
@@ -107,7 +122,7 @@ public final class AttemptWriter {
       if (file != null) {
         return status(path, file);
       }
-      if (!attempt.below(location.key()).isEmpty()) {
+      if (attempt.directories.contains(location.key())) {
         return directory(path);
       }
     }
@@ -122,15 +137,18 @@ public final class AttemptWriter {
       return new FileStatus[] {self};
     }
     AttemptFiles attempt = location == null ? null : AttemptRegistry.find(location.work);
-    Map<String, FileStatus> children = new LinkedHashMap<>();
+    Map<String, FileStatus> children = new TreeMap<>();
     if (attempt != null) {
       int skip = location.key().isEmpty() ? 0 : location.key().length() + 1;
       for (OutputFile file : attempt.below(location.key())) {
-        String rest = file.key.substring(skip);
-        int slash = rest.indexOf('/');
-        String name = slash < 0 ? rest : rest.substring(0, slash);
-        Path child = new Path(path, new Path(null, null, name));
-        children.put(name, slash < 0 ? status(child, file) : directory(child));
+        if (file.key.indexOf('/', skip) < 0) {
+          children.put(file.key, status(new Path(path, "./" + file.key.substring(skip)), file));
+        }
+      }
+      for (String key : attempt.directories.below(location.key())) {
+        if (key.indexOf('/', skip) < 0) {
+          children.put(key, directory(new Path(path, "./" + key.substring(skip))));
+        }
       }
     }
     return children.values().toArray(new FileStatus[0]);

@@ -13,7 +13,7 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Where a task attempt writes:
- * {@code commitbridge://s<settings>-<loader>/<tokens>/<job attempt>/<attempt>/<destination>}. A pure
+ * {@code commitbridge://<authority>/_commitbridge/<tokens>/<job attempt>/<attempt>/<destination>}. A pure
  * function of configuration and attempt within a JVM: Spark's RDD writes make two committers an
  * attempt and write to the path that the one hands out while the other commits.
  *
@@ -31,6 +31,9 @@ public final class WorkPath {
    */
   private static final String LOADER = UUID.randomUUID().toString().substring(0, 8);
 
+  /** Begins every work path. All other paths of the scheme belong to the {@link DestinationRoot}. */
+  private static final String RESERVED = "/_commitbridge";
+
   public final List<String> tokens;
   public final int jobAttempt;
   public final String attemptId;
@@ -44,8 +47,22 @@ public final class WorkPath {
   }
 
   /** Begins with a letter: URI tries a digit as an IPv4 address, an exception for every Path. */
-  public static String authority(Settings settings) {
-    return "s" + settings.hash() + "-" + LOADER;
+  static String authority(Settings settings, String destination) {
+    return "s" + settings.hash() + "-" + DestinationRoot.numberOf(destination) + "-" + LOADER;
+  }
+
+  /** Returns the directory above all work paths, in which no file can be created. */
+  public static Path top(Settings settings, String destination) {
+    return new Path(SCHEME, authority(settings, destination), RESERVED);
+  }
+
+  /** Returns the same directory for an existing authority. */
+  public static Path top(String authority) {
+    return new Path(SCHEME, authority, RESERVED);
+  }
+
+  static boolean isReserved(String path) {
+    return path.equals(RESERVED) || path.startsWith(RESERVED + "/");
   }
 
   /** Refuses an authority made by another copy of these classes. */
@@ -68,8 +85,8 @@ public final class WorkPath {
   }
 
   private Path path(Settings settings, String last) {
-    return new Path(SCHEME, authority(settings),
-        "/" + String.join(",", tokens) + "/" + jobAttempt + "/" + attemptId + "/" + last);
+    return new Path(SCHEME, authority(settings, destination),
+        RESERVED + "/" + String.join(",", tokens) + "/" + jobAttempt + "/" + attemptId + "/" + last);
   }
 
   private static String encode(String uri) {
@@ -93,6 +110,12 @@ public final class WorkPath {
       this.work = work;
       this.directory = directory;
       this.relative = relative;
+    }
+
+    /** Returns the parent directory. The work path itself is its own parent. */
+    Location parent() {
+      return new Location(
+          work, directory, relative.substring(0, Math.max(0, relative.lastIndexOf('/'))));
     }
 
     /** URI of the final object; nothing in it is URL-encoded or decoded. */
@@ -127,7 +150,7 @@ public final class WorkPath {
    * @throws IOException where it isn't a work path
    */
   static Location parse(Path path) throws IOException {
-    String[] segments = path.toUri().getPath().split("/", 6);
+    String[] segments = path.toUri().getPath().substring(RESERVED.length()).split("/", 6);
     // segments[0] is what stands before the leading slash.
     if (segments.length < 5 || segments[4].isEmpty()) {
       return null;

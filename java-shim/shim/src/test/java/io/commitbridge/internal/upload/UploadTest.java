@@ -50,7 +50,7 @@ class UploadTest extends UploadFixture {
     try (OutputStream out = fileSystem(path).create(path)) {
       out.write(bytes(7 * MIB));
       out.flush();
-      assertEquals(0, daemon.calls.size());
+      assertEquals(0, daemon.calls(OpenFileRequest.class).size());
       out.write(bytes(2 * MIB));
       assertEquals(1, daemon.calls(OpenFileRequest.class).size());
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.BridgeParquetOutputCommitter;
 import io.commitbridge.ConfKeys;
+import io.commitbridge.proto.v1.SetupTaskRequest;
 import io.commitbridge.testing.Fixture;
 import java.io.IOException;
 import java.net.URI;
@@ -25,13 +26,13 @@ class WorkPathTest extends Fixture {
     assertNotEquals(first, committer(task(3, 2)).getWorkPath());
     assertNotEquals(first, new BridgeOutputCommitter(new Path("s3a://bucket/other"), task(3, 1))
         .getWorkPath());
-    assertEquals(0, daemon.calls.size(), "constructors and paths send nothing");
+    assertEquals(daemon.calls(SetupTaskRequest.class), daemon.calls, "only a check of the job");
   }
 
   @Test
   void settingsAreInTheAuthority() throws Exception {
     Path first = committer(task(3, 1)).getWorkPath();
-    conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:1");
+    conf.set(ConfKeys.ENDPOINTS, daemon.endpoint().replace("127.0.0.1", "localhost"));
     assertNotEquals(first.toUri().getAuthority(),
         committer(task(3, 1)).getWorkPath().toUri().getAuthority());
     conf.set(ConfKeys.ENDPOINTS, daemon.endpoint());

@@ -1,0 +1,203 @@
+package io.commitbridge.internal.committer;
+
+import io.commitbridge.internal.daemon.Attempts;
+import io.commitbridge.internal.daemon.Progress;
+import io.commitbridge.internal.engine.SparkApplication;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
+import org.apache.hadoop.security.AccessControlException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the files that a job's tasks write below Hadoop's own work path ({@code _temporary})
+ * although Commitbridge commits the job. Output formats do this if they construct a
+ * FileOutputCommitter to get a path, as those of Parquet and HCatalog do.
+ *
+ * <p>Other jobs may use the same {@code _temporary}, so only directories that are named after this
+ * job's attempts are read or deleted.
+ */
+final class HadoopWorkPaths {
+  private static final Logger LOG = LoggerFactory.getLogger(HadoopWorkPaths.class);
+  private static final String TEMPORARY = FileOutputCommitter.PENDING_DIR_NAME;
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  private final Path destination;
+  private volatile long writesBeforeTask;
+  private volatile boolean taskWasAborted;
+
+  HadoopWorkPaths(Path destination) {
+    this.destination = destination;
+  }
+
+  /** Returns the directory that FileOutputCommitter of the context's API gives to the attempt. */
+  Path of(TaskAttemptContext context) {
+    String configured = context.getConfiguration().get(MRJobConfig.TASK_OUTPUT_DIR, "");
+    boolean isOldApi = context instanceof org.apache.hadoop.mapred.TaskAttemptContext;
+    return isOldApi && configured.startsWith(destination.toUri().getScheme() + ":")
+        ? new Path(configured) : FileOutputCommitter.getTaskAttemptPath(context, destination);
+  }
+
+  /**
+   * Spark sets a task up before the task writes, so earlier writes of the executor belong to other
+   * tasks. Other engines make no such promise.
+   */
+  void setupTask(TaskAttemptContext context) {
+    if (!SparkApplication.id(context.getConfiguration()).isEmpty()) {
+      writesBeforeTask = StoreWrites.count();
+    }
+  }
+
+  /** Moves the attempt's files into its Commitbridge work path, so that they are committed too. */
+  void moveInto(Path workPath, TaskAttemptContext context) throws IOException {
+    Configuration conf = context.getConfiguration();
+    if (!StoreWrites.arePossible(destination, conf, writesBeforeTask)) {
+      return;
+    }
+    FileSystem fs = destination.getFileSystem(conf);
+    for (Path directory : directories(context)) {
+      FileStatus[] children;
+      try {
+        children = fs.listStatus(directory);
+      } catch (FileNotFoundException | AccessDeniedException | AccessControlException e) {
+        // A task that may not list the directory could not use FileOutputCommitter either.
+        LOG.debug("The task has no files in {}: {}", directory, e.toString());
+        continue;
+      }
+      int files = copy(fs, children, workPath, context, Progress.of(context));
+      if (files > 0) {
+        LOG.warn("An output format wrote {} file(s) to Hadoop's work path {} instead of the"
+            + " committer's. They are committed with the task, at the cost of one more download and"
+            + " upload. To avoid that for Parquet, use io.commitbridge.BridgeParquetOutputFormat.",
+            files, directory);
+      }
+      delete(directory, context);
+    }
+  }
+
+  private Set<Path> directories(TaskAttemptContext context) {
+    Set<Path> directories = new LinkedHashSet<>();
+    directories.add(FileOutputCommitter.getTaskAttemptPath(context, destination));
+    // The format may also have committed the task with its own FileOutputCommitter.
+    directories.add(FileOutputCommitter.getCommittedTaskPath(context, destination));
+    Path configured = of(context);
+    if (configured.toString().startsWith(new Path(destination, TEMPORARY) + "/")
+        && configured.getName().endsWith(context.getTaskAttemptID().toString())) {
+      directories.add(configured);
+    }
+    return directories;
+  }
+
+  private static int copy(FileSystem fs, FileStatus[] sources, Path directory,
+      TaskAttemptContext context, Progress progress) throws IOException {
+    FileSystem workFs = directory.getFileSystem(context.getConfiguration());
+    int files = 0;
+    for (FileStatus source : sources) {
+      // The leading "./" keeps a colon in the name from being parsed as the end of a scheme.
+      Path target = new Path(directory, "./" + source.getPath().getName());
+      if (source.isDirectory()) {
+        files += copy(fs, fs.listStatus(source.getPath()), target, context, progress);
+        continue;
+      }
+      // Never overwrite. A repeated commitTask must fail if a copy was cut short before.
+      try (InputStream in = fs.open(source.getPath());
+          OutputStream out =
+              workFs.create(target, null, false, BUFFER_BYTES, (short) 1, 0, progress::tick)) {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+          out.write(buffer, 0, count);
+          progress.tick();
+        }
+      }
+      files++;
+    }
+    return files;
+  }
+
+  /** Deletes the attempt's files. If another process wrote them, the end of the job does that. */
+  void abortTask(TaskAttemptContext context) {
+    taskWasAborted = true;
+    if (StoreWrites.arePossible(destination, context.getConfiguration(), writesBeforeTask)) {
+      delete(FileOutputCommitter.getTaskAttemptPath(context, destination), context);
+    }
+  }
+
+  private void delete(Path directory, TaskAttemptContext context) {
+    try {
+      FileSystem fs = destination.getFileSystem(context.getConfiguration());
+      // On a disk, removing a parent could fail another task that is between creating that parent
+      // and creating its own directory. There, the end of the job removes the parents.
+      if (fs.delete(directory, true) && !"file".equals(destination.toUri().getScheme())) {
+        deleteEmpty(fs, directory.getParent());
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("Could not delete {}. Delete it after the job has ended. Cause: {}", directory,
+          e.toString());
+    }
+  }
+
+  /**
+   * Deletes what failed attempts have left. A successful job whose driver saw no failure skips this
+   * step, because the first request of a connector takes seconds.
+   */
+  void endJob(JobContext context, boolean isAborted) {
+    Configuration conf = context.getConfiguration();
+    JobID job = context.getJobID();
+    // Without an identifier (Spark SQL's driver, Flink), the names could be another job's.
+    if (job == null || job.getJtIdentifier().isEmpty()) {
+      return;
+    }
+    int last = Attempts.jobAttempt(conf);
+    boolean sawFailure = isAborted || taskWasAborted || last > 1;
+    // A count of -1 never matches, so only a missing connector rules the cleanup out.
+    if (!StoreWrites.arePossible(destination, conf, sawFailure ? -1 : 0)) {
+      return;
+    }
+    // YARN counts job attempts from 1. Other engines have only attempt 0.
+    for (int number = Math.min(1, last); number <= last; number++) {
+      deleteAttempts(new Path(destination, TEMPORARY + "/" + number + "/" + TEMPORARY), job, conf);
+    }
+  }
+
+  private void deleteAttempts(Path attempts, JobID job, Configuration conf) {
+    String prefix = job.toString().replaceFirst("^job", "attempt") + "_";
+    try {
+      FileSystem fs = destination.getFileSystem(conf);
+      for (FileStatus attempt : fs.listStatus(attempts)) {
+        if (attempt.getPath().getName().startsWith(prefix)) {
+          fs.delete(attempt.getPath(), true);
+        }
+      }
+      deleteEmpty(fs, attempts);
+    } catch (FileNotFoundException e) {
+      LOG.debug("No task wrote to {}", attempts);
+    } catch (IOException | RuntimeException e) {
+      LOG.info("Could not check {} for files of failed attempts: {}", attempts, e.toString());
+    }
+  }
+
+  /** Deletes a directory and its parents below the destination, as long as they are empty. */
+  private void deleteEmpty(FileSystem fs, Path directory) {
+    try {
+      for (Path path = directory; path.depth() > destination.depth(); path = path.getParent()) {
+        fs.delete(path, false);
+      }
+    } catch (IOException e) {
+      LOG.debug("A parent of {} is still in use: {}", directory, e.toString());
+    }
+  }
+}
