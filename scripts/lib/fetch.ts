@@ -3,6 +3,7 @@ import { benchSpark } from '../../bench/lib/bench-spark.js';
 import { installOssClients } from '../../test/oss/clients/install.js';
 import { versions as hadoopVersions } from '../../test/e2e/mapreduce/versions.js';
 import { installAzurite } from '../../test/support/azure/azurite.js';
+import { buildFormatProgram, formatPrograms } from '../../test/support/hadoop/format-programs.js';
 import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
 import {
   installMinio,
@@ -61,6 +62,9 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   },
   mapreduce: async () => {
     for (const version of hadoopVersions()) await buildHadoopJobs(version, bundleJar);
+    for (const version of hadoopVersions()) {
+      for (const program of formatPrograms) await buildFormatProgram(program, version, bundleJar);
+    }
   },
   matrix: async () => {
     for (const [, version] of versions()) {
