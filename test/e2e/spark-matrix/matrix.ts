@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { driverKilled } from './driver-killed.js';
 import { executors } from './executors.js';
+import { failedCommit } from './failed-commit.js';
 import { fileNames } from './file-names.js';
 import { hiddenFiles } from './hidden-files.js';
 import { interrupts } from './interrupts.js';
@@ -44,6 +45,7 @@ function play(name: string, version: SparkVersion): void {
   tableOptions(stage);
   fileNames(stage);
   interrupts(stage);
+  failedCommit(stage);
   streaming(stage);
   const isOneOfFew = fewVersions().some(([few]) => few === name);
   if (isOneOfFew) hiddenFiles(() => running.spark, uri);
