@@ -55,7 +55,8 @@ async function chooseToken(
   } catch (error) {
     if (!isCommitterError(error, 'JOB_NOT_FOUND')) throw error;
   }
-  await refuseOtherDestination(ctx, address);
+  const earlier = await tokenOfDestination(ctx, address);
+  if (earlier !== undefined) return earlier;
   if (jobAttempt > 0) {
     for (const token of tokens) {
       const prefix = tokenPrefix(root.staging.key, token);
@@ -65,24 +66,32 @@ async function chooseToken(
   return tokens[0] as JobToken;
 }
 
-/** A token that was set up for another destination names another job, which is not the caller's to end. */
-async function refuseOtherDestination(
+/**
+ * The first token that any job attempt has set up for the caller's destination. A job with several outputs has a token for
+ * each, and its callers also list the token of the first output.
+ *
+ * @throws CommitterError JOB_NOT_FOUND if the only jobs found have other destinations. The caller may not end those.
+ */
+async function tokenOfDestination(
   ctx: AppContext,
   { root, tokens, ...address }: JobAddress,
-): Promise<void> {
+): Promise<JobToken | undefined> {
   const destination = formatUri(address.destination);
+  let other: Job | undefined;
   for (const token of tokens) {
     const attempts = await listAttempts({ root, token });
     const jobs = await mapLimit(attempts, ctx.options.recordConcurrency, (number) =>
       Job.read(new JobAttempt(root, token, number)),
     );
     const job = jobs.find((each) => each !== undefined && each.record.destination !== destination);
-    if (job === undefined) continue;
-    throw new CommitterError(
-      'JOB_NOT_FOUND',
-      `job ${token} was set up for ${job.record.destination}, not for ${destination}; nothing was aborted`,
-    );
+    if (job === undefined && jobs.some((each) => each !== undefined)) return token;
+    other ??= job;
   }
+  if (other === undefined) return undefined;
+  throw new CommitterError(
+    'JOB_NOT_FOUND',
+    `job ${other.token} was set up for ${other.record.destination}, not for ${destination}; nothing was aborted`,
+  );
 }
 
 /**
