@@ -1,5 +1,6 @@
 package io.commitbridge;
 
+import io.commitbridge.internal.settings.DetachedConf;
 import io.commitbridge.internal.upload.AttemptWriter;
 import io.commitbridge.internal.upload.WorkPath;
 import io.commitbridge.internal.upload.WriteStatistics;
@@ -40,7 +41,7 @@ public class BridgeFileSystem extends FileSystem {
   @Override
   public void initialize(URI name, Configuration conf) throws IOException {
     super.initialize(name, conf);
-    setConf(conf);
+    setConf(DetachedConf.of(conf));
     WorkPath.requireOwnLoader(name.getAuthority());
     uri = URI.create(WorkPath.SCHEME + "://" + name.getAuthority());
     workingDirectory = new Path(uri + "/");

@@ -104,7 +104,7 @@ public final class Channels {
     synchronized (OPEN) {
       Channels channels = OPEN.get(key);
       if (channels == null) {
-        channels = new Channels(key, settings);
+        channels = new Channels(key, settings.detached());
         OPEN.put(key, channels);
       }
       channels.leases++;

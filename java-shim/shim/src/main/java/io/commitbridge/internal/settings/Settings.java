@@ -54,8 +54,12 @@ public final class Settings {
    * @throws IllegalArgumentException for a value that a key can't have
    */
   public Settings(Configuration conf) {
+    this(conf, HadoopUser.current());
+  }
+
+  private Settings(Configuration conf, String user) {
     this.conf = conf;
-    user = HadoopUser.current();
+    this.user = user;
     endpoints = Collections.unmodifiableList(
         new ArrayList<>(conf.getTrimmedStringCollection(ConfKeys.ENDPOINTS)));
     tokenFile = conf.getTrimmed(ConfKeys.AUTH_TOKEN_FILE, "");
@@ -83,6 +87,11 @@ public final class Settings {
         ms(conf, ConfKeys.UPLOAD_CONNECT_TIMEOUT, ConfKeys.UPLOAD_CONNECT_TIMEOUT_DEFAULT));
     uploadReadTimeoutMs = (int) Math.min(Integer.MAX_VALUE,
         ms(conf, ConfKeys.UPLOAD_READ_TIMEOUT, ConfKeys.UPLOAD_READ_TIMEOUT_DEFAULT));
+  }
+
+  /** The same settings for an object that outlives the job. See {@link DetachedConf}. */
+  public Settings detached() {
+    return new Settings(DetachedConf.of(conf), user);
   }
 
   private static List<DataPlane> dataPlanes(Configuration conf) {

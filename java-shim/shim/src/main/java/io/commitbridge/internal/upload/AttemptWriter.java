@@ -36,7 +36,7 @@ public final class AttemptWriter {
 
   /** Nothing is sent. The configuration may be another job's with the same settings. */
   public AttemptWriter(Configuration conf) {
-    settings = new Settings(conf);
+    settings = new Settings(conf).detached();
   }
 
   /**
