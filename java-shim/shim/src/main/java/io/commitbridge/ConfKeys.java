@@ -88,6 +88,12 @@ public final class ConfKeys {
   public static final String JOB_TOKEN = "commitbridge.job.token";
 
   /**
+   * Identifies one run of an engine that passes an empty Hadoop JobID, such as Flink. All workers
+   * with the same value write to one job, so every run needs a new value. Default: Flink's job id.
+   */
+  public static final String JOB_RUN_ID = "commitbridge.job.run-id";
+
+  /**
    * How long setupJob waits for a daemon's first answer before the job fails; at most 5 seconds of
    * it where nothing listens. Default {@value #CONNECT_TIMEOUT_DEFAULT}.
    */
@@ -262,6 +268,9 @@ public final class ConfKeys {
    * write.
    */
   public static final String INTERNAL_JOB_TOKEN = "commitbridge.internal.job.token";
+
+  /** Set by the shim, never by users: the attempt number of this execution of a Flink subtask. */
+  public static final String INTERNAL_ATTEMPT_NUMBER = "commitbridge.internal.attempt-number";
 
   private ConfKeys() {}
 }

@@ -33,6 +33,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.JobStatus;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.TaskAttemptID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +115,11 @@ public final class DaemonCommitter implements CommitterCalls {
   @Override
   public void setupJob(JobContext context) throws IOException {
     setup.run(context);
+    TaskAttemptContext subtask = setup.shareWithTask(context, created);
+    if (subtask != null) {
+      // Flink never calls setupTask.
+      setupTask(subtask);
+    }
   }
 
   @Override
@@ -204,7 +210,10 @@ public final class DaemonCommitter implements CommitterCalls {
   @Override
   public boolean isRecoverySupported(JobContext context) throws IOException {
     JobContext known = context == null ? created : context;
-    return client(known).isRecoverySupported(jobOfDriver(known));
+    // Tez passes the DAG's attempt number to recoverTask in place of the task's. The daemon would
+    // take a task with another number for one without output, so Tez has to run its tasks again.
+    return !TezDags.isDag(known.getConfiguration())
+        && client(known).isRecoverySupported(jobOfDriver(known));
   }
 
   @Override
@@ -318,7 +327,7 @@ public final class DaemonCommitter implements CommitterCalls {
     Configuration conf = context.getConfiguration();
     List<String> tokens =
         binding.names(conf, context.getTaskAttemptID().getJobID(), destination);
-    return new WorkPath(tokens, Attempts.jobAttempt(conf), context.getTaskAttemptID().toString(),
+    return new WorkPath(tokens, Attempts.jobAttempt(conf), attemptId(context).toString(),
         destination);
   }
 
@@ -336,7 +345,14 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   public static TaskAttemptRef attempt(TaskAttemptContext context) {
-    return Attempts.attempt(context.getTaskAttemptID());
+    return Attempts.attempt(attemptId(context));
+  }
+
+  /** The engine's attempt id, renumbered if the engine's numbers are not unique in the job. */
+  private static TaskAttemptID attemptId(TaskAttemptContext context) {
+    TaskAttemptID id = context.getTaskAttemptID();
+    return FlinkJobs.isAnonymous(id.getJobID())
+        ? FlinkSubtasks.attemptId(context) : TezDags.attemptId(context.getConfiguration(), id);
   }
 
   private static DaemonClient client(JobContext context) {

@@ -14,6 +14,7 @@ import io.commitbridge.internal.settings.Values;
 import io.commitbridge.proto.v1.ConflictMode;
 import io.commitbridge.proto.v1.GetServerInfoResponse;
 import io.commitbridge.proto.v1.JobOptions;
+import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.proto.v1.TaskRecords;
 import java.io.IOException;
@@ -23,7 +24,10 @@ import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.TaskAttemptID;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
+import org.apache.hadoop.mapreduce.task.TaskAttemptContextImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,15 +89,58 @@ public final class JobSetup {
     }
     String name = token != null
         ? token : binding.nameForSetup(conf, context.getJobID(), destination);
-    SetupJobRequest request = SetupJobRequest.newBuilder()
-        .setJob(Attempts.job(
-            Collections.singletonList(name), Attempts.jobAttempt(conf), destination))
-        .setSetupId(setupId)
+    String sharedId = SetupRequests.sharedSetupId(conf, context.getJobID());
+    SetupJobRequest.Builder request = SetupJobRequest.newBuilder()
+        .setSetupId(sharedId == null ? setupId : sharedId)
         .setOptions(options.toBuilder().setPublishManifest(settings.publishManifest))
         .setDescription(description(context, settings.user))
         .setProtocolVersion(PROTOCOL_VERSION)
-        .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"))
-        .build();
+        .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"));
+    try {
+      send(client, request.setJob(job(name, conf)).build());
+    } catch (CommitbridgeException e) {
+      String further = JobTokens.forFurtherOutput(name, destination);
+      if (!e.getReason().equals("JOB_EXISTS")
+          || !binding.names(conf, context.getJobID(), destination).contains(further)
+          || !SetupRequests.isForOtherDestination(client, request.getJob())) {
+        throw SetupRequests.withAdvice(e, conf, context.getJobID());
+      }
+      send(client, request.setJob(job(further, conf)).build());
+    }
+  }
+
+  /**
+   * For an engine that passes an empty JobID, stores what setupJob has learned in the task's
+   * configuration. Call it after {@link #run}.
+   *
+   * @param created the context of the committer's constructor, which may have its own copy
+   * @return the context of the Flink subtask that called setupJob, or null for any other caller
+   */
+  TaskAttemptContext shareWithTask(JobContext context, JobContext created) throws IOException {
+    if (!FlinkJobs.isAnonymous(context.getJobID())) {
+      return null;
+    }
+    Configuration conf = context.getConfiguration();
+    Configuration taskConf = created.getConfiguration();
+    TaskAttemptID subtask = FlinkJobs.subtask(conf, context.getJobID());
+    if (subtask == null) {
+      // The caller is the driver and the only task, as in Pig's direct fetch.
+      taskConf.set(ConfKeys.INTERNAL_JOB_TOKEN, token);
+      return null;
+    }
+    int number = FlinkSubtasks.reserveAttemptNumber(
+        new DaemonClient(settings(conf), Progress.of(context)), job(token, conf), subtask);
+    conf.setInt(ConfKeys.INTERNAL_ATTEMPT_NUMBER, number);
+    taskConf.setInt(ConfKeys.INTERNAL_ATTEMPT_NUMBER, number);
+    return new TaskAttemptContextImpl(taskConf, subtask);
+  }
+
+  private JobRef job(String name, Configuration conf) {
+    return Attempts.job(Collections.singletonList(name), Attempts.jobAttempt(conf), destination);
+  }
+
+  private void send(DaemonClient client, SetupJobRequest request) throws IOException {
+    String name = request.getJob().getTokens(0);
     try {
       HiddenFiles.warnIfKept(request, client.setupJob(request));
     } catch (CommitbridgeException e) {
@@ -209,7 +256,10 @@ public final class JobSetup {
 
   private static String description(JobContext context, String user) {
     String name = context.getConfiguration().get("spark.app.name", "");
-    if (name.isEmpty() && context.getJobName() != null) {
+    if (TezDags.isDag(context.getConfiguration())) {
+      // Vertices may have different job names, and the daemon refuses a replay that differs.
+      name = context.getConfiguration().getTrimmed(JobTokens.TEZ_COMMITTER_UUID);
+    } else if (name.isEmpty() && context.getJobName() != null) {
       name = context.getJobName();
     }
     String text = name + " (" + user + ")";

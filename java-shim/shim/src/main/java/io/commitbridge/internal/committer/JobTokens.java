@@ -51,17 +51,41 @@ public final class JobTokens {
     }
     String tez = conf.getTrimmed(TEZ_COMMITTER_UUID, "");
     if (!tez.isEmpty()) {
-      names.add(clean(tez));
+      addEngineToken(names, clean(tez), destination);
     }
     // A JobID that Spark made comes from a clock and isn't unique between applications.
-    if (jobId != null && application.isEmpty() && writeUuid.isEmpty()) {
-      names.add(mapReduce(conf, jobId, destination));
+    // All DAGs of a Tez session have the same JobIDs.
+    if (jobId != null && application.isEmpty() && writeUuid.isEmpty() && !TezDags.isDag(conf)) {
+      if (FlinkJobs.isAnonymous(jobId)) {
+        String run = FlinkJobs.token(conf);
+        if (!run.isEmpty()) {
+          addEngineToken(names, run, destination);
+        }
+      } else if (jobId.toString().startsWith("job_local")) {
+        names.add(localRunner(conf, jobId, destination));
+      } else {
+        addEngineToken(names, clean(jobId.toString()), destination);
+      }
     }
     String made = conf.getTrimmed(ConfKeys.INTERNAL_JOB_TOKEN, "");
     if (!made.isEmpty()) {
       names.add(clean(made));
     }
     return new ArrayList<>(names);
+  }
+
+  /** An engine's id covers all outputs of a job. The first output that is set up gets the id. */
+  private static void addEngineToken(Set<String> names, String token, String destination) {
+    boolean isUsedForSetup = names.isEmpty();
+    names.add(token);
+    if (isUsedForSetup) {
+      names.add(forFurtherOutput(token, destination));
+    }
+  }
+
+  /** The token of an output whose job has used its own token for another destination. */
+  static String forFurtherOutput(String token, String destination) {
+    return clean(token + "-" + Settings.shortHash(destination));
   }
 
   /** The name that the user gave the job, or an empty text. */
@@ -83,6 +107,10 @@ public final class JobTokens {
     if (!names.isEmpty()) {
       return names.get(0);
     }
+    if (FlinkJobs.subtask(conf, jobId) != null) {
+      // A random token would reach neither the other subtasks nor the JobMaster.
+      throw FlinkJobs.unidentified(destination);
+    }
     String made = UUID.randomUUID().toString();
     conf.set(ConfKeys.INTERNAL_JOB_TOKEN, made);
     return made;
@@ -92,6 +120,9 @@ public final class JobTokens {
   static List<String> required(Configuration conf, JobID jobId, String destination)
       throws CommitbridgeException {
     List<String> names = candidates(conf, jobId, destination);
+    if (names.isEmpty() && FlinkJobs.isAnonymous(jobId)) {
+      throw FlinkJobs.unidentified(destination);
+    }
     if (names.isEmpty()) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
           "Nothing says which job the output for " + destination + " belongs to: there is no JobID"
@@ -103,12 +134,8 @@ public final class JobTokens {
   }
 
   /** LocalJobRunner numbers its jobs from a small random number: add what is the job's own. */
-  private static String mapReduce(Configuration conf, JobID jobId, String destination) {
-    String id = jobId.toString();
-    if (!id.startsWith("job_local")) {
-      return clean(id);
-    }
-    return clean(id) + "-"
+  private static String localRunner(Configuration conf, JobID jobId, String destination) {
+    return clean(jobId.toString()) + "-"
         + Settings.shortHash(destination + "\n" + conf.get(MRJobConfig.MAPREDUCE_JOB_DIR, ""));
   }
 

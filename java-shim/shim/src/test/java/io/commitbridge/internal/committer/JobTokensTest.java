@@ -53,7 +53,7 @@ class JobTokensTest {
 
   @Test
   void mapReduceUsesTheJobId() throws Exception {
-    assertEquals(Collections.singletonList("job_20260101120000_0003"), names(ID));
+    assertEquals("job_20260101120000_0003", JobTokens.forSetup(conf, ID, DESTINATION));
   }
 
   @Test
