@@ -70,7 +70,7 @@ export default defineConfig({
         'e2e',
         ['test/e2e/**/*.test.ts'],
         [
-          'test/e2e/{spark-matrix,mapreduce}/**',
+          'test/e2e/{spark-matrix,mapreduce,engines}/**',
           // To compile promtool takes minutes, and other tests stop one daemon at a time.
           ...(isAll
             ? []
@@ -85,6 +85,12 @@ export default defineConfig({
       ),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),
+      project(
+        'engines',
+        ['test/e2e/engines/**/*.test.ts'],
+        // It starts a YARN cluster for two jobs.
+        isAll ? [] : ['test/e2e/engines/pig-on-yarn.test.ts'],
+      ),
       project('azure', ['test/azure/**/*.test.ts']),
       project('file', ['test/file/**/*.test.ts']),
       project('gcs', ['test/gcs/**/*.test.ts']),

@@ -2,6 +2,7 @@
 import { benchSpark } from '../../bench/lib/bench-spark.js';
 import { installOssClients } from '../../test/oss/clients/install.js';
 import { versions as hadoopVersions } from '../../test/e2e/mapreduce/versions.js';
+import { buildEngineJobs } from '../../test/e2e/engines/engine-jars.js';
 import { installAzurite } from '../../test/support/azure/azurite.js';
 import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
 import {
@@ -62,6 +63,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   mapreduce: async () => {
     for (const version of hadoopVersions()) await buildHadoopJobs(version, bundleJar);
   },
+  engines: buildEngineJobs,
   matrix: async () => {
     for (const [, version] of versions()) {
       await buildSparkJobs(version, bundleJar);

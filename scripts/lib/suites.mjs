@@ -72,6 +72,7 @@ export const preparations = {
     after: ['bundle'],
     make: () => fetchPrograms(['hadoop', 'mapreduce']),
   },
+  engines: { tools: ['jdk', 'java', 'maven'], after: ['hadoop'], make: () => fetchPrograms(['engines']) },
 };
 
 const javaModules = ['shim', 'bundle'].map((name) => join(root, 'java-shim', name));
@@ -137,6 +138,10 @@ export const suites = {
   mapreduce: vitest('mapreduce', 'MapReduce on YARN', [...servers, 'bundle', 'hadoop'], {
     options: ['--maxWorkers=1'],
     takes: { clusters: 2 },
+  }),
+  engines: vitest('engines', 'Flink, Tez and Pig', ['daemon', 's3proxy', 'bundle', 'hadoop', 'engines'], {
+    options: ['--maxWorkers=1'],
+    takes: { clusters: 1 },
   }),
   oss: vitest(
     'oss',

@@ -10,6 +10,8 @@ export interface Sources {
   readonly only?: (file: string) => boolean;
   /** A directory of jars. */
   readonly jars: string;
+  /** A second directory of jars. */
+  readonly moreJars?: string;
   readonly bundleJar?: string | undefined;
   /** What else the classes depend on. */
   readonly version: unknown;
@@ -28,7 +30,10 @@ export async function compileJar(sources: Sources): Promise<string> {
   if (bundleJar !== undefined) hash.update(await readFile(bundleJar));
   const built = await installOnce(join(cacheDir, sources.name), hash.digest('hex'), async (workDir) => {
     const classes = join(workDir, 'classes');
-    const classPath = [join(jars, '*'), ...(bundleJar === undefined ? [] : [bundleJar])].join(delimiter);
+    const moreJars = sources.moreJars === undefined ? [] : [join(sources.moreJars, '*')];
+    const classPath = [join(jars, '*'), ...moreJars, ...(bundleJar === undefined ? [] : [bundleJar])].join(
+      delimiter,
+    );
     const paths = files.map((name) => join(directory, name));
     const options = ['-nowarn', '-proc:none', '-encoding', 'UTF-8', '-cp', classPath, '-d', classes];
     await runTool('javac', [...options, ...paths], { purpose });

@@ -1,0 +1,77 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { repoRoot, runTool } from '../../support/servers/index.js';
+import { uri, type Conf } from '../mapreduce/stage.js';
+import { everyRow } from '../mapreduce/versions.js';
+import { range, type Engines, type Job } from './engines.js';
+
+const apis = ['mapreduce', 'mapred'];
+
+function job(api: string, conf: Conf = {}): Job {
+  return (outputs) => ({ 'it.api': api, 'it.outputs': outputs.join(','), ...conf });
+}
+
+export function flinkTests(engines: () => Engines): void {
+  it.each(apis)('%s: two sinks of two subtasks with a restart write the same rows as stock', async (api) => {
+    const restarted = job(api, { 'it.failures': 1, 'it.restarts': 1 });
+    const rows = await engines().matchesStock('flink', [restarted], [`flink/${api}/a`, `flink/${api}/b`]);
+    expect(rows).toEqual([range(0, 99), range(0, 99)]);
+  });
+
+  it.each(everyRow ? apis : ['mapred'])('%s: a later run publishes no file of a failed run', async (api) => {
+    const { stage } = engines();
+    const directory = `flink/${api}/failed`;
+    // The third subtask commits five rows when it fails. The later run has no third subtask.
+    const failing = job(api, { 'it.parallelism': 3, 'it.failures': 1 });
+    expect(await engines().run('flink', failing([uri(directory)]))).toContain('The task fails on purpose');
+    expect(await stage.files(directory)).toEqual([]);
+    const [token = ''] = await engines().tokens(directory);
+
+    await engines().succeeds('flink', job(api, { 'it.first': 100, 'it.last': 199 })([uri(directory)]));
+    expect(await engines().rows(directory)).toEqual(range(100, 199));
+
+    // Flink never calls abortJob, so the operator or gc has to end the failed run.
+    expect(await stage.reader.listUploads(`${directory}/`)).not.toEqual([]);
+    const abort = [join(repoRoot, 'dist/main.js'), 'jobs', 'abort', token];
+    await runTool(process.execPath, [...abort, '--config', stage.daemon.configFile], { purpose: 'the CLI' });
+    await engines().expectNothingLeft(directory);
+    expect(await engines().rows(directory)).toEqual(range(100, 199));
+  });
+
+  if (!everyRow) return;
+
+  it.each(apis)('%s: two jobs in a row into one directory write the same rows as stock', async (api) => {
+    const jobs = [job(api), job(api, { 'it.first': 100, 'it.last': 199 })];
+    const [rows] = await engines().matchesStock('flink', jobs, [`flink/${api}/twice`]);
+    // The old API reuses its file names. In the new API, Flink first renames the earlier job's files.
+    expect(rows).toEqual(range(api === 'mapred' ? 100 : 0, 199));
+  });
+
+  it.each(apis)('%s: a DataStream job with a restart writes the same rows as stock', async (api) => {
+    const conf = { 'it.datastream': 'true', 'it.failures': 1, 'it.restarts': 1 };
+    const rows = await engines().matchesStock('flink', [job(api, conf)], [`flink/${api}/stream`]);
+    expect(rows).toEqual([range(0, 99)]);
+  });
+
+  it('refuses a job id that is not random, and accepts it together with a run id', async () => {
+    const fixed = { 'it.job-id': '000000006e6b13320000000000000000' };
+    const failure = await engines().run('flink', job('mapreduce', fixed)([uri('flink/fixed')]));
+    expect(failure).toContain('Set commitbridge.job.run-id');
+
+    const named = job('mapreduce', {
+      'it.job-id': '000000006e6b13330000000000000000',
+      'commitbridge.job.run-id': 'first-run',
+    });
+    await engines().commits('flink', named, ['flink/fixed']);
+    expect(await engines().rows('flink/fixed')).toEqual(range(0, 99));
+  });
+
+  it('refuses a job that reuses the token of a failed job', async () => {
+    const token = { 'commitbridge.job.token': 'reused' };
+    const outputs = [uri('flink/reused')];
+    const failing = job('mapred', { ...token, 'it.failures': 1 });
+    expect(await engines().run('flink', failing(outputs))).toContain('The task fails on purpose');
+    expect(await engines().run('flink', job('mapred', token)(outputs))).toContain('by another driver');
+    expect(await engines().stage.files('flink/reused')).toEqual([]);
+  });
+}
