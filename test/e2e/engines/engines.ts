@@ -55,6 +55,11 @@ export class Engines {
     await this.stage.stop();
   }
 
+  /** The tail of the JVM's log. */
+  get log(): string {
+    return this.jvm.output;
+  }
+
   /** Runs a job. Returns its stack trace, or an empty string if it succeeded. */
   async run(engine: Engine, conf: Conf): Promise<string> {
     const body = Object.entries(conf)
@@ -66,7 +71,7 @@ export class Engines {
 
   async succeeds(engine: Engine, conf: Conf): Promise<void> {
     const failure = await this.run(engine, conf);
-    expect(failure, this.jvm.output.slice(-8_000)).toBe('');
+    expect(failure, this.log.slice(-8_000)).toBe('');
   }
 
   /** Runs a job through Commitbridge. Checks that nothing is visible before the commit or left after it. */

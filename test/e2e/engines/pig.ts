@@ -10,6 +10,8 @@ function settings({ stage }: Engines, mode: Mode): Conf {
   return {
     'it.mode': mode,
     'pig.jobcontrol.sleep': 100,
+    // The cluster's tasks already have this collector, and a JVM refuses two.
+    'pig.gc.default.params': '-XX:+UseSerialGC',
     'pig.temp.dir': join(stage.gateway.home, 'tmp'),
     'tez.local.mode.without.network': 'true',
     'tez.am.tez-ui.webservice.enable': 'false',
@@ -39,10 +41,12 @@ export function pigTests(engines: () => Engines, mode: Mode): void {
   it('leaves nothing of a job with two STOREs that fails', async () => {
     const { stage } = engines();
     const directories = [`pig/${mode}/failed-low`, `pig/${mode}/failed-high`];
-    const job = twoStores(engines(), mode, `ASSERT numbers BY n < 90, 'The task fails on purpose';`);
-    expect(await engines().run('pig', job(directories.map(uri)))).toContain('The script failed');
+    const job = twoStores(engines(), mode, `ASSERT numbers BY n < 90, 'fails in ${mode}';`);
+    const failure = await engines().run('pig', job(directories.map(uri)));
+    expect(failure).toContain('The script failed');
+    // LocalJobRunner reports a task's exception only in the log.
+    expect(failure + engines().log).toContain(`Assertion violated: fails in ${mode}`);
     for (const directory of directories) {
-      // The job got as far as setting up this output, so the assertion is what failed it.
       expect(await engines().tokens(directory)).toHaveLength(1);
       expect(await stage.files(directory)).toEqual([]);
       await engines().expectNothingLeft(directory);

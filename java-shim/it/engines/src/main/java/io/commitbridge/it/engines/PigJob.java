@@ -11,6 +11,7 @@ import org.apache.hadoop.mapred.JobConf;
 import org.apache.pig.PigServer;
 import org.apache.pig.backend.executionengine.ExecJob;
 import org.apache.pig.data.Tuple;
+import org.apache.pig.impl.util.JarManager;
 import org.apache.pig.tools.pigstats.PigStats;
 import org.apache.pig.tools.pigstats.ScriptState;
 
@@ -31,6 +32,10 @@ final class PigJob {
     ScriptState.start(null);
     PigServer pig = new PigServer(settings.getProperty("it.mode"), settings);
     try {
+      // Pig's tasks need these libraries, which Hadoop's nodes no longer have.
+      pig.registerJar(JarManager.findContainingJar(org.apache.commons.collections.Bag.class));
+      pig.registerJar(JarManager.findContainingJar(org.codehaus.jackson.JsonFactory.class));
+      pig.registerJar(JarManager.findContainingJar(org.codehaus.jackson.map.ObjectMapper.class));
       pig.setBatchOn();
       pig.registerQuery("numbers = LOAD '" + writeInput(settings) + "' AS (n:int);");
       pig.registerScript(new ByteArrayInputStream(
