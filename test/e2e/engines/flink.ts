@@ -66,6 +66,12 @@ export function flinkTests(engines: () => Engines): void {
     expect(await engines().rows('flink/fixed')).toEqual(range(0, 99));
   });
 
+  it('fails a job with two sinks for one directory', async () => {
+    const failure = await engines().run('flink', job('mapred')([uri('flink/same'), uri('flink/same')]));
+    // The first message appears if the sinks overlap in time, and the second if they do not.
+    expect(failure).toMatch(/by task attempt start-of-an-execution|Give each sink its own directory/);
+  });
+
   it('refuses a job that reuses the token of a failed job', async () => {
     const token = { 'commitbridge.job.token': 'reused' };
     const outputs = [uri('flink/reused')];

@@ -124,7 +124,11 @@ public final class DaemonCommitter implements CommitterCalls {
 
   @Override
   public void commitJob(JobContext context) throws IOException {
+    boolean isRepeated = committed;
     commitJob(context, CommitJobRequest.newBuilder());
+    if (!isRepeated) {
+      FlinkSinks.refuseSecondCommit(context, destination);
+    }
   }
 
   /** As commitJob, publishing exactly the given attempts. */

@@ -58,6 +58,18 @@ class FlinkCallsTest extends Fixture {
   }
 
   @Test
+  void secondSinkForOneDirectoryFailsTheJob() throws IOException {
+    TaskAttemptContext context = new TaskAttemptContextImpl(conf, subtask(1));
+    BridgeOutputCommitter first = committer(context);
+    first.commitJob(context);
+    first.commitJob(context);
+    new BridgeOutputCommitter(new Path(DESTINATION, "other"), context).commitJob(context);
+
+    IOException e = assertThrows(IOException.class, () -> committer(context).commitJob(context));
+    assertTrue(e.getMessage().contains("Give each sink its own directory"), e.getMessage());
+  }
+
+  @Test
   void runsInARowUseDifferentJobs() throws IOException {
     runNewApiSubtask(1);
     conf.set(RUN_ID, uuid + "-next");
