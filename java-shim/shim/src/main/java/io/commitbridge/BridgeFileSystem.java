@@ -1,6 +1,7 @@
 package io.commitbridge;
 
 import io.commitbridge.internal.engine.SparkContextFinder;
+import io.commitbridge.internal.settings.DetachedConf;
 import io.commitbridge.internal.upload.AttemptWriter;
 import io.commitbridge.internal.upload.DestinationRoot;
 import io.commitbridge.internal.upload.WorkPath;
@@ -51,7 +52,7 @@ public class BridgeFileSystem extends FileSystem {
   @Override
   public void initialize(URI name, Configuration conf) throws IOException {
     super.initialize(name, conf);
-    setConf(conf);
+    setConf(DetachedConf.of(conf));
     WorkPath.requireOwnLoader(name.getAuthority());
     uri = URI.create(WorkPath.SCHEME + "://" + name.getAuthority());
     workingDirectory = WorkPath.top(name.getAuthority());
