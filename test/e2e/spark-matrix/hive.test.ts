@@ -133,6 +133,14 @@ describe.each(hiveVersions())('Hive’s formats on stock Spark %s', (_name, vers
     expect(await stage.exactFiles(location)).toEqual(before);
   });
 
+  it('concurrent appends to one new partition keep each other’s rows', async () => {
+    await sql([
+      `create table together (id bigint) partitioned by (p int) stored as textfile location '${uri('ours/together')}'`,
+    ]);
+    await Promise.all([1, 2, 3, 4].map((id) => sql([`insert into together select ${id}, 7`])));
+    expect(await sql(['select * from together'])).toEqual(['[1,7]', '[2,7]', '[3,7]', '[4,7]']);
+  });
+
   it('an insert into a partition in another bucket is left to Hive, and the driver warns', async () => {
     const rows = await sql([
       `create table away (id bigint) partitioned by (p int) stored as textfile location '${uri('ours/away')}'`,

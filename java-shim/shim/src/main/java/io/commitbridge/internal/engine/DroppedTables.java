@@ -14,6 +14,7 @@ import org.apache.spark.sql.catalyst.catalog.DropTablePreEvent;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogEvent;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogEventListener;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.internal.SharedState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,13 +69,20 @@ public final class DroppedTables implements ExternalCatalogEventListener {
       if (ownsItsFiles(table)
           && !conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
           && !table.storage().locationUri().isEmpty()
-          && Destination.isBridged(new Path(table.storage().locationUri().get()), conf)
+          && Destination.isBridged(new Path(table.storage().locationUri().get()), withSessionSchemes())
           && SAID.compareAndSet(false, true)) {
         LOG.warn("saveAsTable drops the managed table {} with its rows before it writes: both are gone"
             + " where the write fails. INSERT OVERWRITE and insertInto keep them until the new rows"
             + " are published", table.identifier().unquotedString());
       }
     }
+  }
+
+  private Configuration withSessionSchemes() {
+    Configuration copy = new Configuration(conf);
+    copy.set(ConfKeys.SCHEMES,
+        SQLConf.get().getConfString(ConfKeys.SCHEMES, conf.get(ConfKeys.SCHEMES, "")));
+    return copy;
   }
 
   /** The catalog is told in the thread that writes. DROP TABLE does what its user wants. */

@@ -5,6 +5,7 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.rules.HiveInsert.Kind;
 import io.commitbridge.internal.rules.HiveInsert.Mode;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,9 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 
 /** The catalog's part in the commit of a {@link HiveInsert}. It runs on the driver. */
 public final class HiveCommit {
+  private static final int POLLS = 20;
+  private static final long POLL_MILLIS = 500;
+
   private final HiveInsert insert;
   private final HiveTable table;
   private final List<String> existing = new ArrayList<>();
@@ -51,21 +55,42 @@ public final class HiveCommit {
     return insert.mode() != Mode.OVERWRITE_IF_NOT_EXISTS || existing.isEmpty();
   }
 
-  private void check(String name, Path written, Map<String, Path> locations) throws IOException {
+  private void check(String name, Path written, Map<String, Path> locations)
+      throws ReflectiveOperationException, IOException {
+    Path location = locations.get(name);
+    if (location == null && !insert.isOverwrite() && table.hasData(written)) {
+      location = awaitPartition(name, written);
+    }
     // Another session may have moved the table or the partition since the insert was planned.
-    if (!written.equals(locations.getOrDefault(name, table.defaultLocation(name)))) {
+    if (!written.equals(location != null ? location : table.defaultLocation(name))) {
       throw refusal("the location of partition " + name + " changed while the insert wrote to "
           + written + ". Run the insert again");
     }
-    boolean exists = locations.containsKey(name);
-    // Hive would delete these files. They may belong to a job that has just published them and has
-    // not yet added the partition, so neither deleting nor keeping them is safe.
-    if (!exists && !insert.isOverwrite() && table.hasData(written)) {
-      throw refusal("partition " + name + " is not in the catalog, but " + written + " has files."
-          + " To keep them, add the partition with ALTER TABLE ADD PARTITION. To replace them, use"
-          + " INSERT OVERWRITE, or set " + ConfKeys.SPARK_HIVE_WRITES + "=false");
+    (location != null ? existing : added).add(name);
+  }
+
+  /**
+   * Waits for a partition whose directory has files to appear in the catalog. A concurrent insert
+   * may have published them and be about to add the partition, so deleting them as Hive does is not
+   * safe. They may also be left from a dropped partition, so keeping them is not safe either.
+   */
+  private Path awaitPartition(String name, Path directory)
+      throws ReflectiveOperationException, IOException {
+    for (int polls = 0; polls < POLLS; polls++) {
+      Path location = table.locations(name).get(name);
+      if (location != null) {
+        return location;
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("The insert was interrupted before its commit");
+      }
     }
-    (exists ? existing : added).add(name);
+    throw refusal("partition " + name + " is not in the catalog, but " + directory + " has files."
+        + " To keep them, add the partition with ALTER TABLE ADD PARTITION. To replace them, use"
+        + " INSERT OVERWRITE, or set " + ConfKeys.SPARK_HIVE_WRITES + "=false");
   }
 
   /**
