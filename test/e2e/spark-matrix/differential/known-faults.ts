@@ -131,6 +131,23 @@ export function knownFaults(lab: () => Lab): void {
     expect(facts).toEqual(['t partition p -> a location Some($here/t/p=a)', 't row [2,y,b]']);
   });
 
+  it("Hive's overwrite deletes hidden files in a partition and keeps those in a table", async () => {
+    const hide = (directory: string): string =>
+      `insert overwrite directory '$here/${directory}/_x' using json select 0`;
+    const files = await asStock(
+      program([
+        partitioned,
+        `create table $db.u (id int) ${text} location '$here/u'`,
+        "insert into $db.t select 1, 'x', 'a'",
+        ...[hide('t/p=a'), hide('u')],
+        "insert overwrite $db.t select 2, 'y', 'a'",
+        'insert overwrite $db.u select 2',
+      ]),
+      /\/_x\//,
+    );
+    expect(files).toEqual([expect.stringContaining('$here/u/_x/')]);
+  });
+
   it("the metastore has a Hive table's size after an insert", async () => {
     const writes = [
       'create table $db.t (id bigint) stored as textfile',

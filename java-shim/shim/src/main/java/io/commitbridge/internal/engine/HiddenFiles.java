@@ -2,26 +2,14 @@ package io.commitbridge.internal.engine;
 
 import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.proto.v1.SetupJobResponse;
-import org.apache.hadoop.conf.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Whether an overwrite deletes names that begin with a dot or an underscore. Spark deletes the
- * whole directory. Hive, when it loads a table or a partition, keeps such names.
- */
+/** Hidden files have names that begin with a dot or an underscore. An overwrite deletes them. */
 public final class HiddenFiles {
-  /** A write option that the jar sets to true for a write that stands in for Hive's own load. */
-  public static final String KEEP = "io.commitbridge.internal.keep-hidden-files";
-
   private static final Logger LOG = LoggerFactory.getLogger(HiddenFiles.class);
 
   private HiddenFiles() {}
-
-  /** Whether an overwrite with this job configuration deletes hidden files. */
-  public static boolean areReplaced(Configuration conf) {
-    return !conf.getBoolean(KEEP, false);
-  }
 
   /** Warns if the job asked to delete hidden files and the daemon does not know that option. */
   public static void warnIfKept(SetupJobRequest request, SetupJobResponse response) {

@@ -4,7 +4,6 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.committer.JobTokens;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.HiddenFiles;
 import io.commitbridge.proto.v1.ConflictMode;
 import io.commitbridge.proto.v1.ConflictScope;
 import io.commitbridge.proto.v1.JobOptions;
@@ -25,25 +24,20 @@ final class ProtocolBinding implements JobBinding {
   private final String token;
   private final boolean dynamicOverwrite;
   private final List<Path> replaced;
-  private final boolean replacesHidden;
 
-  private ProtocolBinding(String id, String token, boolean dynamicOverwrite, List<Path> replaced,
-      boolean replacesHidden) {
-    this.replacesHidden = replacesHidden;
+  private ProtocolBinding(String id, String token, boolean dynamicOverwrite, List<Path> replaced) {
     this.id = id;
     this.token = token;
     this.dynamicOverwrite = dynamicOverwrite;
     this.replaced = replaced;
   }
 
-  static ProtocolBinding ofDriver(
-      String id, boolean dynamicOverwrite, List<Path> replaced, Configuration conf) {
-    return new ProtocolBinding(
-        id, null, dynamicOverwrite, outermost(replaced), HiddenFiles.areReplaced(conf));
+  static ProtocolBinding ofDriver(String id, boolean dynamicOverwrite, List<Path> replaced) {
+    return new ProtocolBinding(id, null, dynamicOverwrite, outermost(replaced));
   }
 
   static ProtocolBinding ofTask(String id, String token) {
-    return new ProtocolBinding(id, token, false, Collections.emptyList(), false);
+    return new ProtocolBinding(id, token, false, Collections.emptyList());
   }
 
   @Override
@@ -89,7 +83,7 @@ final class ProtocolBinding implements JobBinding {
   public void apply(JobOptions.Builder options) {
     // Which partitions have a location of their own is only known to the tasks.
     options.setAllowOtherLocations(true);
-    options.setReplaceHidden(replacesHidden && (dynamicOverwrite || !replaced.isEmpty()));
+    options.setReplaceHidden(dynamicOverwrite || !replaced.isEmpty());
     if (dynamicOverwrite) {
       options.setConflictMode(ConflictMode.CONFLICT_MODE_REPLACE)
           .setConflictScope(ConflictScope.CONFLICT_SCOPE_PARTITIONS);

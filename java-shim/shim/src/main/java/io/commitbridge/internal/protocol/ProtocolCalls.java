@@ -46,7 +46,7 @@ public final class ProtocolCalls {
   public static ProtocolCalls ofDriver(String id, String path, boolean dynamicOverwrite,
       List<Path> replaced, JobContext context) {
     return new ProtocolCalls(new DaemonCommitter(new Path(path), context,
-        ProtocolBinding.ofDriver(id, dynamicOverwrite, replaced, context.getConfiguration())));
+        ProtocolBinding.ofDriver(id, dynamicOverwrite, replaced)));
   }
 
   /**

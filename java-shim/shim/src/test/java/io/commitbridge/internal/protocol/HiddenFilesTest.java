@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.engine.HiddenFiles;
 import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.testing.LoggedLines;
 import java.util.Collections;
@@ -26,13 +25,6 @@ class HiddenFilesTest extends ProtocolFixture {
   void conflictModeReplaceDoesNotAskForIt() throws Exception {
     conf.set(ConfKeys.CONFLICT_MODE, "replace");
     assertEquals(Collections.emptyList(), LoggedLines.of(this::setUpJob));
-    assertFalse(wasAsked());
-  }
-
-  @Test
-  void overwriteInPlaceOfHiveDoesNotAskForIt() {
-    conf.setBoolean(HiddenFiles.KEEP, true);
-    protocol(true).setupJob(job());
     assertFalse(wasAsked());
   }
 
