@@ -34,7 +34,7 @@ export function knownFaults(lab: () => Lab): void {
   /** Returns the facts of the bridged run's final state that match a pattern. The daemon must commit every write. */
   async function asStock(tried: Program, facts = / row /): Promise<string[]> {
     const { difference, outcomes, state } = await lab().compare(tried);
-    expect(difference).toBeUndefined();
+    expect(difference, difference?.details.join('\n')).toBeUndefined();
     expect(
       outcomes.filter((outcome) => !/^(committed|failed task|warned: saveAsTable drops the m)/.test(outcome)),
     ).toEqual([]);
@@ -57,6 +57,11 @@ export function knownFaults(lab: () => Lab): void {
       saveAsTable(`select ${row}`, { table: '$db.unrenamable' }),
     );
     expect(await asStock(program(writes))).toEqual(['unrenamable row [3]']);
+  });
+
+  it('saveAsTable overwrites a table that CREATE TABLE made', async () => {
+    const writes = ['create table $db.t (id int) using json', saveAsTable('select 1 id')];
+    expect(await asStock(program(writes))).toEqual(['t row [1]']);
   });
 
   it('DROP TABLE deletes the files of a managed table that saveAsTable overwrote', async () => {

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileJar, installMavenJars } from '../../../support/java/index.js';
 import { freePort, ManagedChild, repoRoot, smallJvm, type S3Access } from '../../../support/servers/index.js';
@@ -25,6 +25,11 @@ const inMemory = {
   'hive.metastore.schema.verification': 'false',
 };
 
+const embedded = {
+  ...inMemory,
+  'hive.metastore.pre.event.listeners': 'io.commitbridge.it.hive.RefuseRenames',
+};
+
 /** Fetches Hive 4. Spark 3 has no client for it, and its Hive 2 client works only with a server up to 4.0.0. */
 export async function installHive4({ spark }: SparkVersion): Promise<string[]> {
   const version = spark.startsWith('3.') ? '4.0.0' : '4.0.1';
@@ -46,12 +51,15 @@ export async function startMetastore(
   spark: SparkVersion,
   s3: S3Access,
 ): Promise<Metastore> {
-  if (kind === 'built-in') return builtIn(spark);
+  if (kind === 'built-in') {
+    return { conf: sparkConf(embedded), jars: [await buildListener(await installSparkJars(spark))] };
+  }
   const jars = await installHive4(spark);
   if (spark.spark.startsWith('3.')) return startServer(jars, spark, s3);
+  jars.push(await buildListener(dirname(jars[0] ?? '')));
   return {
     conf: {
-      ...sparkConf(inMemory),
+      ...sparkConf(embedded),
       'spark.sql.hive.metastore.version': '4.0.1',
       'spark.sql.hive.metastore.jars': 'path',
       'spark.sql.hive.metastore.jars.path': jars.map((jar) => `file://${jar}`).join(','),
@@ -59,16 +67,15 @@ export async function startMetastore(
   };
 }
 
-async function builtIn(spark: SparkVersion): Promise<Metastore> {
-  const listener = await compileJar({
-    name: `hive-listener-${spark.spark}-${spark.scala}`,
+/** Compiles the listener that refuses renames against the Hive in a directory of jars. */
+function buildListener(jars: string): Promise<string> {
+  return compileJar({
+    name: `${basename(dirname(jars))}-listener`,
     directory: join(repoRoot, 'java-shim/it/hive/src/main/java'),
-    jars: await installSparkJars(spark),
-    version: spark,
+    jars,
+    version: jars,
     purpose: 'the metastore listener of the tests',
   });
-  const listeners = { 'hive.metastore.pre.event.listeners': 'io.commitbridge.it.hive.RefuseRenames' };
-  return { conf: sparkConf({ ...inMemory, ...listeners }), jars: [listener] };
 }
 
 async function startServer(hive: string[], spark: SparkVersion, s3: S3Access): Promise<Metastore> {

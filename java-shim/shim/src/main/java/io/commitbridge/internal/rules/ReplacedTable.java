@@ -119,7 +119,7 @@ public final class ReplacedTable {
 
   private List<CatalogTablePartition> partitionsOf(CatalogTable table)
       throws ReflectiveOperationException {
-    return table.tracksPartitionsInCatalog()
+    return table.tracksPartitionsInCatalog() && table.partitionSchema().fields().length > 0
         ? Catalogs.partitions(Catalogs.external(session), table, Option.empty())
         : new ArrayList<>();
   }
