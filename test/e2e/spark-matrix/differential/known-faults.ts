@@ -183,6 +183,18 @@ export function knownFaults(lab: () => Lab): void {
     ]);
   });
 
+  it('a write to two partitions with one directory is refused', async () => {
+    const [, , insert] = await lab().run(
+      program([
+        partitioned,
+        "alter table $db.t add partition (p = 'b') location '$here/t/p=a'",
+        "insert into $db.t select 1, 'x', if(id = 0, 'a', 'b') from range(0, 2, 1, 1)",
+      ]),
+    );
+    expect(insert?.error).toContain('two of its partitions have the directory $here/t/p=a');
+    expect(insert?.state?.filter((fact) => fact.startsWith('file '))).toEqual([]);
+  });
+
   it("an append does not adopt the files in a new dynamic partition's directory", async () => {
     const { difference, outcomes, state } = await lab().compare(
       program([

@@ -8,8 +8,10 @@ import java.io.Serializable;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -50,6 +52,8 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
   /** What the commit replaces; collected on the driver, before setupJob. */
   private final transient List<Path> replaced = new ArrayList<>();
   private transient ProtocolCalls calls;
+  /** The files that this task attempt has created in partitions. */
+  private final Set<String> partitionFiles = new HashSet<>();
 
   /** Nothing is sent. The parameters are those of every commit protocol of Spark's. */
   public DaemonProtocol(String jobId, String path, boolean dynamicPartitionOverwrite) {
@@ -160,6 +164,7 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
 
   @Override
   public void setupTask(TaskAttemptContext context) {
+    partitionFiles.clear();
     calls = ProtocolCalls.ofTask(jobId, token, path, context);
     try {
       calls.setupTask(context);
@@ -177,8 +182,12 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
   public String newTaskTempFile(
       TaskAttemptContext context, Option<String> dir, FileNameSpec spec) {
     try {
-      return reachable(context, task(context).newFile(
-          context, dir.isEmpty() ? null : dir.get(), names.of(context, spec)));
+      String name = names.of(context, spec);
+      if (dir.isDefined()) {
+        requireUnused(new Path(path, dir.get()), name);
+      }
+      return reachable(
+          context, task(context).newFile(context, dir.isEmpty() ? null : dir.get(), name));
     } catch (IOException e) {
       throw unchecked(e);
     }
@@ -194,10 +203,20 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
   public String newTaskTempFileAbsPath(
       TaskAttemptContext context, String absoluteDir, FileNameSpec spec) {
     try {
-      return reachable(
-          context, task(context).newFileAt(context, absoluteDir, names.of(context, spec)));
+      String name = names.of(context, spec);
+      requireUnused(new Path(absoluteDir), name);
+      return reachable(context, task(context).newFileAt(context, absoluteDir, name));
     } catch (IOException e) {
       throw unchecked(e);
+    }
+  }
+
+  /** A task gives its files the same names in each partition, so a repeat means a shared directory. */
+  private void requireUnused(Path directory, String name) throws CommitbridgeException {
+    if (!partitionFiles.add(directory + "/" + name)) {
+      throw new CommitbridgeException("DUPLICATE_KEY", "The write to " + path + " was not committed:"
+          + " two of its partitions have the directory " + directory + ". Give one of them another"
+          + " directory with ALTER TABLE PARTITION SET LOCATION");
     }
   }
 
