@@ -165,7 +165,10 @@ class Generator {
     this.known.clear();
     this.columns = ['id', 'v'];
     this.options = !this.isHive && this.chance(0.5) ? this.pick(storedOptions) : {};
-    if (!this.isHive && this.chance(0.4)) return this.saveAsTable('errorifexists');
+    if (!this.isHive && this.chance(0.4)) {
+      this.saveAsTable('errorifexists');
+      return;
+    }
     const options = Object.entries(this.options).map(([key, value]) => `'${key}' = '${value}'`);
     const isCtas = this.chance(0.2);
     const types = this.partitionBy.map((name) => `, ${name} ${name === 'q' ? 'int' : 'string'}`);
