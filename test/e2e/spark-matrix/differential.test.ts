@@ -21,7 +21,7 @@ describe.each(setups())(
       console.info(['How the compared writes ended:', ...counts].join('\n'));
     });
 
-    knownFaults(() => lab);
+    knownFaults(() => lab, metastore);
 
     it.each(seeds)('program %i gives the same result', async (seed) => {
       const program = generate(seed);

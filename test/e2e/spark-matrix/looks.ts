@@ -34,7 +34,8 @@ export class Looks {
 
   /** Inline files are put; and before its first job a daemon completes an upload in the staging root. */
   private isPublished({ kind, key }: ObservedRequest): boolean {
-    return (kind === 'complete' || kind === 'put') && key.startsWith(`${this.directory}/`);
+    const isFile = key.startsWith(`${this.directory}/`) && !key.endsWith('/');
+    return (kind === 'complete' || kind === 'put') && isFile;
   }
 
   end(): void {

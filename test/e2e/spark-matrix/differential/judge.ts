@@ -40,7 +40,7 @@ export function judge(
       difference: { statement: index, kind, details },
     });
     const state = ours.state ?? [];
-    const fromStock = diff(theirs.state ?? [], state, 'stock', 'bridged');
+    const fromStock = withoutExtraSizes(diff(theirs.state ?? [], state, 'stock', 'bridged'));
     const changes = diff(before, state, 'before', 'after');
     const warnings = ours.log.filter((line) => line.startsWith('WARN '));
 
@@ -106,6 +106,17 @@ function keepsDefaultDirectory({ sql = '', save }: Statement, state: string[], f
   });
   const files = fromStock.filter(isFile);
   return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
+}
+
+/** Hive 4 records no size when it loads an existing dynamic partition. Commitbridge has Hive record it. */
+function withoutExtraSizes(fromStock: string[]): string[] {
+  const unsized = fromStock.flatMap(
+    (fact) => /^stock: (\w+ partition .* statistics) None$/.exec(fact)?.[1] ?? [],
+  );
+  return fromStock.filter(
+    (fact) =>
+      !unsized.some((name) => fact === `stock: ${name} None` || fact.startsWith(`bridged: ${name} Some`)),
+  );
 }
 
 function dropsTable({ save }: Statement): boolean {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { StepConf } from '../../../support/spark/index.js';
 import type { Lab } from './lab.js';
+import type { MetastoreKind } from './metastore.js';
 import type { Program, Statement } from './program.js';
 
 const text = "row format delimited fields terminated by '|' stored as textfile";
@@ -30,7 +31,7 @@ function saveAsTable(query: string, more: Partial<NonNullable<Statement['save']>
 }
 
 /** Programs that once gave wrong data. Each must equal stock Spark, and the right result is stated too. */
-export function knownFaults(lab: () => Lab): void {
+export function knownFaults(lab: () => Lab, metastore: MetastoreKind): void {
   /** Returns the facts of the bridged run's final state that match a pattern. The daemon must commit every write. */
   async function asStock(tried: Program, facts = / row /): Promise<string[]> {
     const { difference, outcomes, state } = await lab().compare(tried);
@@ -100,15 +101,16 @@ export function knownFaults(lab: () => Lab): void {
   });
 
   it("an overwritten Hive partition gets the table's current SerDe", async () => {
-    const rows = await asStock(
-      program([
-        partitioned,
-        "insert into $db.t values (1, 'x', 'a'), (1, 'x', 'b')",
-        "alter table $db.t set serdeproperties ('field.delim' = ',', 'serialization.format' = ',')",
-        "insert overwrite $db.t partition (p = 'a') select 2, 'y'",
-        "insert overwrite $db.t select 3, 'z', 'b'",
-      ]),
-    );
+    const writes = [
+      partitioned,
+      "insert into $db.t values (1, 'x', 'a'), (1, 'x', 'b')",
+      "alter table $db.t set serdeproperties ('field.delim' = ',', 'serialization.format' = ',')",
+      "insert overwrite $db.t partition (p = 'a') select 2, 'y'",
+    ];
+    expect(await asStock(program(writes))).toEqual(['t row [1,x,b]', 't row [2,y,a]']);
+    // Hive 4 keeps a dynamic partition's old SerDe, so stock Spark reads nulls and is no oracle here.
+    const results = await lab().run(program([...writes, "insert overwrite $db.t select 3, 'z', 'b'"]));
+    const rows = results.at(-1)?.state?.filter((fact) => fact.includes(' row '));
     expect(rows).toEqual(['t row [2,y,a]', 't row [3,z,b]']);
   });
 
@@ -153,12 +155,14 @@ export function knownFaults(lab: () => Lab): void {
     expect(files).toEqual([expect.stringContaining('$here/u/_x/')]);
   });
 
-  it("the metastore has a Hive table's size after an insert", async () => {
+  it('the metastore has the same size for a Hive table as with stock Spark', async () => {
     const writes = [
       'create table $db.t (id bigint) stored as textfile',
       'insert into $db.t select id from range(1000)',
     ];
-    expect(await asStock(program(writes), /statistics/)).toEqual([expect.stringContaining('(3890,')]);
+    // Hive 4 records no size for stock Spark either.
+    const size = metastore === 'Hive 4' ? 'None' : '(3890,';
+    expect(await asStock(program(writes), /statistics/)).toEqual([expect.stringContaining(size)]);
   });
 
   it('a failed overwrite keeps the old rows if only the session names the scheme', async () => {

@@ -8,10 +8,10 @@ import java.io.Serializable;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -52,8 +52,8 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
   /** What the commit replaces; collected on the driver, before setupJob. */
   private final transient List<Path> replaced = new ArrayList<>();
   private transient ProtocolCalls calls;
-  /** The files that this task attempt has created in partitions. */
-  private final Set<String> partitionFiles = new HashSet<>();
+  /** This task attempt's files in partitions, and whether each is at a custom location. */
+  private final Map<String, Boolean> partitionFiles = new HashMap<>();
 
   /** Nothing is sent. The parameters are those of every commit protocol of Spark's. */
   public DaemonProtocol(String jobId, String path, boolean dynamicPartitionOverwrite) {
@@ -184,7 +184,7 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
     try {
       String name = names.of(context, spec);
       if (dir.isDefined()) {
-        requireUnused(new Path(path, dir.get()), name);
+        requireUnused(new Path(path, dir.get()), name, false);
       }
       return reachable(
           context, task(context).newFile(context, dir.isEmpty() ? null : dir.get(), name));
@@ -204,16 +204,18 @@ public final class DaemonProtocol extends FileCommitProtocol implements Serializ
       TaskAttemptContext context, String absoluteDir, FileNameSpec spec) {
     try {
       String name = names.of(context, spec);
-      requireUnused(new Path(absoluteDir), name);
+      requireUnused(new Path(absoluteDir), name, true);
       return reachable(context, task(context).newFileAt(context, absoluteDir, name));
     } catch (IOException e) {
       throw unchecked(e);
     }
   }
 
-  /** A task gives its files the same names in each partition, so a repeat means a shared directory. */
-  private void requireUnused(Path directory, String name) throws CommitbridgeException {
-    if (!partitionFiles.add(directory + "/" + name)) {
+  /** Refuses a file that the task writes both to a custom and to a default partition location. */
+  private void requireUnused(Path directory, String name, boolean isCustom)
+      throws CommitbridgeException {
+    Boolean wasCustom = partitionFiles.put(directory + "/" + name, isCustom);
+    if (wasCustom != null && wasCustom != isCustom) {
       throw new CommitbridgeException("DUPLICATE_KEY", "The write to " + path + " was not committed:"
           + " two of its partitions have the directory " + directory + ". Give one of them another"
           + " directory with ALTER TABLE PARTITION SET LOCATION");

@@ -44,6 +44,9 @@ public final class HiveCommit {
           + HiveInsert.MAX_PARTITIONS + " is " + insert.maxPartitions() + ". Raise that limit");
     }
     Map<String, Path> locations = table.locations(insert.staticPartition());
+    if (insert.mode() == Mode.OVERWRITE_IF_NOT_EXISTS && !locations.isEmpty()) {
+      return false;
+    }
     if (insert.kind() == Kind.STATIC) {
       check(insert.staticPartition(), insert.directory(), locations);
     }
@@ -52,7 +55,7 @@ public final class HiveCommit {
       check(insert.partitionName(part),
           custom != null ? custom : new Path(insert.directory(), part), locations);
     }
-    return insert.mode() != Mode.OVERWRITE_IF_NOT_EXISTS || existing.isEmpty();
+    return true;
   }
 
   private void check(String name, Path written, Map<String, Path> locations)

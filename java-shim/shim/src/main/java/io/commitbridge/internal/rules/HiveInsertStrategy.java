@@ -103,6 +103,10 @@ public final class HiveInsertStrategy extends SparkStrategy {
             ? Mode.OVERWRITE_IF_NOT_EXISTS : Mode.OVERWRITE;
     Map<String, Path> existing = hive.locations(name);
     Path directory = existing.getOrDefault(name, hive.defaultLocation(name));
+    if (mode == Mode.OVERWRITE_IF_NOT_EXISTS && !existing.isEmpty()) {
+      // This job will be aborted. In the partition itself, it would remove the success marker.
+      directory = new Path(directory, "_discarded");
+    }
     Map<String, Path> custom = new TreeMap<>(existing);
     custom.entrySet().removeIf(it -> it.getValue().equals(hive.defaultLocation(it.getKey())));
 
