@@ -57,6 +57,7 @@ export function judge(
       if (keepsDefaultDirectory(statement, state, fromStock)) {
         return ended('keeps files outside the partition, which stock deletes');
       }
+      if (updatesSerde(state, fromStock)) return ended('updates a SerDe that stock leaves stale');
       const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
       if (rows.length > 0) return differs('the rows differ', rows);
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
@@ -116,6 +117,16 @@ function withoutExtraSizes(fromStock: string[]): string[] {
   return fromStock.filter(
     (fact) =>
       !unsized.some((name) => fact === `stock: ${name} None` || fact.startsWith(`bridged: ${name} Some`)),
+  );
+}
+
+/** Hive 4 keeps an existing dynamic partition's old SerDe, although the new files were written with the table's. */
+function updatesSerde(state: string[], fromStock: string[]): boolean {
+  const options = fromStock.flatMap((fact) => /^bridged: t partition .* option (.*)$/.exec(fact)?.[1] ?? []);
+  return (
+    options.length > 0 &&
+    options.every((option) => state.includes(`t option ${option}`)) &&
+    !fromStock.some(isFile)
   );
 }
 
