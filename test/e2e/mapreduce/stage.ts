@@ -227,10 +227,7 @@ export class Stage {
     const found = await Promise.all(
       jobFiles.map(async (key) => {
         const text = (await this.reader.getObject(key))?.toString() ?? '';
-        // The daemon stores s3a:// destinations as s3://.
-        return text.includes(`"${uri(directory).replace('s3a://', 's3://')}"`)
-          ? key.split('/')[2]
-          : undefined;
+        return text.includes(`"${uri(directory)}"`) ? key.split('/')[2] : undefined;
       }),
     );
     return new Set(found.filter((token) => token !== undefined));
