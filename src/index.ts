@@ -64,7 +64,7 @@ async function withConnection<T>(
   if (daemon !== undefined && Object.keys(store).length > 0) {
     throw failure(
       'INVALID_FIELD',
-      `the daemon at ${daemon.endpoints} writes with its own settings: remove the option store, or do not use a daemon`,
+      `the daemon at ${daemon.endpoints} uses its own store settings: remove the "store" option, or do not use a daemon`,
     );
   }
   const connection = await configured(async () =>

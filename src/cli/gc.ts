@@ -67,7 +67,7 @@ function render(io: CliIo, report: GcReport): void {
   for (const { uri, token } of uploads?.kept ?? []) {
     printLine(io, `kept an upload of ${uri}: job ${token ?? ''} has not ended`);
   }
-  print(io, `${report.seen} jobs checked, ${jobs.length} with cleanup work.`);
+  print(io, `${report.seen} jobs checked, of which ${jobs.length} had something to clean up.`);
   if (report.uploadsProblem !== undefined) printNotice(io, printable(report.uploadsProblem));
   if (dryRun) print(io, 'Nothing was changed. Add --yes to make these changes.');
 }

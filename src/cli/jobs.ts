@@ -126,7 +126,7 @@ function refuseUndecided({ token, state, destination, records, conflictMode }: J
 /** The warning after an operator commits an undecided job. Only the driver knew how many tasks the job had. */
 function manualCommitWarning({ token, tasks }: JobView): string {
   return (
-    `Job ${token} was not decided by its driver. It is now committed with the ` +
+    `Job ${token} was neither committed nor aborted by its driver. It is now committed with the ` +
     `${typeof tasks === 'number' ? tasks : 'known'} tasks that had committed. Only the driver knew whether ` +
     'these were all of its tasks, so the output may be incomplete despite its success marker. Check the ' +
     'output before you rerun the job, because a rerun writes all the data again.'

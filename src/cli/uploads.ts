@@ -112,7 +112,7 @@ async function abort(app: App, query: Query, parsed: ParsedCommand, { io }: Comm
   for (const { uri, token } of kept)
     printLine(io, `kept an upload of ${uri}: job ${token ?? ''} has not ended`);
   for (const { uri } of absent)
-    printLine(io, `did not abort an upload of ${uri}: the store no longer knows it`);
+    printLine(io, `did not abort an upload of ${uri}: it no longer exists in the store`);
   print(
     io,
     dryRun

@@ -118,7 +118,7 @@ async function commit(session: Session, winners: readonly AttemptRef[]): Promise
     } catch (cause) {
       throw failure(
         'OUTCOME_UNKNOWN',
-        `job ${token} could be neither committed nor aborted, and may be published in part: ${messageOf(cause)}. End it with \`commitbridge jobs commit ${token} ${job.destination}\`, or with \`jobs abort\``,
+        `job ${token} could be neither committed nor aborted, so it may be partly published: ${messageOf(cause)}. End it with \`commitbridge jobs commit ${token} ${job.destination}\`, or with \`jobs abort\``,
         cause,
       );
     }
@@ -129,7 +129,7 @@ async function commit(session: Session, winners: readonly AttemptRef[]): Promise
   }
 }
 
-/** Returns true if the job was published before. */
+/** Aborts the job, with retries. Returns true if the job had already been published, so nothing was aborted. */
 function abort({ connection, job }: Session, cause: unknown, patienceMs?: number): Promise<boolean> {
   return retry(() => connection.abortJob(job, shortened(messageOf(cause))), { patienceMs });
 }

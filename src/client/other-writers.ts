@@ -25,7 +25,7 @@ export async function watchForOtherWriters(session: Session): Promise<() => Prom
       if (files[0]?.foreign !== true) continue;
       throw failure(
         'DESTINATION_EXISTS',
-        `the commit would delete ${session.job.destination}/${path}, which was written during the job but not through it: write it through the job, or set ignoreOtherWriters to delete such files`,
+        `the commit would delete ${session.job.destination}/${path}, which was written during the job by another writer: write the file through the job, or set ignoreOtherWriters to delete such files`,
       );
     }
   };

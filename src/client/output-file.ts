@@ -64,6 +64,8 @@ export class OutputFile extends Writable {
   #refuseAfterEnd(): void {
     if (!this.writableEnded) return;
     this.session.requireRunning(`write to ${this.uri}`);
-    this.session.fail(failure('INCOMPLETE_FILE', `${this.uri} is incomplete: it was written to after end()`));
+    this.session.fail(
+      failure('INCOMPLETE_FILE', `${this.uri} is incomplete: write() was called after end()`),
+    );
   }
 }

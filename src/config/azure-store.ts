@@ -18,7 +18,7 @@ export function azureStoreOf(
   const names = new Set(hosts.map(({ account, cloud }) => `${account}.blob.${cloud}`));
   if (names.size > 1)
     problems.push(
-      `${path} can serve only one account, but its roots name ${[...names].join(', ')}: give each a store of its own.`,
+      `${path} can serve only one account, but its roots name ${[...names].join(', ')}: configure a separate store for each account.`,
     );
   if (uris.length === 0)
     problems.push(

@@ -63,7 +63,8 @@ export function ossCredentialsOf(
   if (own.kind === 'default-chain' && own.profile !== undefined) {
     problems.push(`${path}.profile needs ${path}.file, which is not set.`);
   }
-  if (role?.externalId !== undefined) problems.push(`${path}.sts.externalId is for stores of type s3.`);
+  if (role?.externalId !== undefined)
+    problems.push(`${path}.sts.externalId applies only to stores of type s3.`);
   const found =
     own.kind === 'static' ? { key: own, tokenName: `${path}.sessionToken` } : keyInEnvironment(env);
   const key = found?.key;

@@ -21,8 +21,9 @@ export function s3EncryptionOf(
 ): S3EncryptionConfig | undefined {
   if (mode === 'KMS') problems.push(wrongModeMessage(path, mode, 'aws:kms'));
   const isKms = mode === 'aws:kms' || mode === 'aws:kms:dsse';
-  if (kmsKeyId !== undefined && !isKms) problems.push(`${path}.kmsKeyId needs ${path}.mode aws:kms.`);
-  if (context !== undefined && !isKms) problems.push(`${path}.context needs ${path}.mode aws:kms.`);
+  if (kmsKeyId !== undefined && !isKms)
+    problems.push(`${path}.kmsKeyId requires ${path}.mode to be aws:kms.`);
+  if (context !== undefined && !isKms) problems.push(`${path}.context requires ${path}.mode to be aws:kms.`);
   if (context !== undefined && !isContext(context))
     problems.push(
       `${path}.context must be a JSON object with string values, such as {"department":"finance"}.`,
@@ -37,8 +38,9 @@ export function ossEncryptionOf(
   problems: string[],
 ): OssEncryptionConfig | undefined {
   if (mode === 'aws:kms' || mode === 'aws:kms:dsse') problems.push(wrongModeMessage(path, mode, 'KMS'));
-  if (kmsKeyId !== undefined && mode !== 'KMS') problems.push(`${path}.kmsKeyId needs ${path}.mode KMS.`);
-  if (context !== undefined) problems.push(`${path}.context is for stores of type s3.`);
+  if (kmsKeyId !== undefined && mode !== 'KMS')
+    problems.push(`${path}.kmsKeyId requires ${path}.mode to be KMS.`);
+  if (context !== undefined) problems.push(`${path}.context applies only to stores of type s3.`);
   if (mode === 'KMS') return { mode, kmsKeyId };
   return mode === undefined ? undefined : { mode: 'AES256' };
 }

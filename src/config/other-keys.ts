@@ -23,7 +23,7 @@ export function refuseOtherKeys(
     for (const [name, value] of Object.entries<unknown>(values)) {
       const key = section + name;
       if (value === undefined || value === false || allowed.some((each) => key.startsWith(each))) continue;
-      problems.push(`${path}.${key} is not for stores of type ${store.type}: remove it.`);
+      problems.push(`${path}.${key} does not apply to stores of type ${store.type}: remove it.`);
     }
   }
 }

@@ -70,7 +70,9 @@ export function rootsOf(
     const stateStore =
       stagingStore === undefined ? store : storeNamed(stagingStore, `${path}.stagingStore`, stores, problems);
     if (stagingStore !== undefined && root.staging === undefined)
-      problems.push(`${path}.stagingStore is set without ${path}.staging: name a URI on that store.`);
+      problems.push(
+        `${path}.stagingStore is set without ${path}.staging: set ${path}.staging to a URI on that store.`,
+      );
     if (stagingStore !== undefined && (store?.type === 'file' || store?.type === 'azure')) {
       problems.push(
         `${path}.staging must be on the root's own store ${root.store}: a store of type ${store.type} keeps its uploads in the staging root.`,

@@ -47,11 +47,12 @@ export function storeOf(
     refuseOtherKeys(path, store, ['fsync'], problems);
     return { ...commonOf(name, store, problems), type: 'file', fsync: store.fsync ?? true };
   }
-  if (store.fsync !== undefined) problems.push(`${path}.fsync is for stores of type file.`);
+  if (store.fsync !== undefined) problems.push(`${path}.fsync applies only to stores of type file.`);
   if (store.credentials.accountKey !== undefined)
-    problems.push(`${path}.credentials.accountKey is for stores of type azure.`);
+    problems.push(`${path}.credentials.accountKey applies only to stores of type azure.`);
   if (store.type === 'gcs') return gcsStoreOf(name, store, problems);
-  if (store.userProject !== undefined) problems.push(`${path}.userProject is for stores of type gcs.`);
+  if (store.userProject !== undefined)
+    problems.push(`${path}.userProject applies only to stores of type gcs.`);
   return store.type === 'oss'
     ? ossStoreOf(name, withEndpointOf(uris, name, store, problems), env, problems)
     : s3StoreOf(name, store, store.type, env, problems);
@@ -79,7 +80,7 @@ function s3StoreOf(
 ): S3StoreConfig {
   const path = `stores.${name}`;
   for (const key of ossKeys) {
-    if (store[key] !== undefined) problems.push(`${path}.${key} is for stores of type oss.`);
+    if (store[key] !== undefined) problems.push(`${path}.${key} applies only to stores of type oss.`);
   }
   const { minPartBytes, maxPartBytes = Infinity } = store.capabilities;
   if (type === 's3' && minPartBytes === undefined && maxPartBytes < s3MinPartBytes)
@@ -88,7 +89,7 @@ function s3StoreOf(
     );
   if (store.credentials.instanceRole !== undefined)
     problems.push(
-      `${path}.credentials.instanceRole is for stores of type oss. On AWS, the instance role is found automatically.`,
+      `${path}.credentials.instanceRole applies only to stores of type oss. On AWS, the instance role is found automatically.`,
     );
   return {
     ...commonOf(name, store, problems),
@@ -108,7 +109,7 @@ function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsSt
   const refuse = <T>(section: string, values: T, keys: readonly (keyof T & string)[]): void => {
     for (const key of keys)
       if (values[key] !== undefined)
-        problems.push(`${section}.${key} is not for stores of type gcs: remove it.`);
+        problems.push(`${section}.${key} does not apply to stores of type gcs: remove it.`);
   };
   refuse(path, store, ['region', 'pathStyle', 'acl', ...ossKeys]);
   refuse(`${path}.credentials`, credentials, ['sessionToken', 'profile', 'instanceRole']);
@@ -127,13 +128,13 @@ function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsSt
 
 function ossStoreOf(name: string, store: StoreValues, env: Environment, problems: string[]): OssStoreConfig {
   const path = `stores.${name}`;
-  if (store.acl !== undefined) problems.push(`${path}.acl is for stores of type s3.`);
+  if (store.acl !== undefined) problems.push(`${path}.acl applies only to stores of type s3.`);
   if (store.region === undefined)
-    problems.push(`${path}.region is missing: OSS needs it, such as cn-hangzhou.`);
+    problems.push(`${path}.region is missing: OSS needs a region, such as cn-hangzhou.`);
   const [, internalRegion] = /^(?:oss-)?(.+)-internal$/.exec(store.region ?? '') ?? [];
   if (internalRegion !== undefined) {
     problems.push(
-      `${path}.region is ${store.region}, the name of an endpoint: set it to ${internalRegion}, and ${path}.internal to true.`,
+      `${path}.region is ${store.region}, which names an endpoint and not a region: set it to ${internalRegion}, and ${path}.internal to true.`,
     );
   }
   const { cname = false, pathStyle = false, internal = false } = store;
@@ -141,7 +142,7 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
   if (cname && store.endpoint === undefined)
     problems.push(`${path}.cname needs ${path}.endpoint, the domain that is bound to the bucket.`);
   if (internal && store.endpoint !== undefined)
-    problems.push(`${path}.internal chooses the endpoint, but ${path}.endpoint is set: remove one.`);
+    problems.push(`${path}.internal and ${path}.endpoint both select the endpoint: remove one of them.`);
   const version = store.endpoint === undefined ? 0 : addressVersion(store.endpoint);
   if (version === 6) {
     problems.push(

@@ -173,6 +173,6 @@ function refusalOf(state: JobState): readonly [Refusal | 'INTERNAL', string] {
     case 'done':
       return ['JOB_COMMITTED', ' was committed'];
     case 'undecided':
-      return ['INTERNAL', ' is not decided'];
+      return ['INTERNAL', ' has not been committed or aborted yet'];
   }
 }

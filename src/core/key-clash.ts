@@ -39,7 +39,7 @@ export class KeyClash {
     if (last !== undefined && key[last.length] === '/') {
       throw new CommitterError(
         'DUPLICATE_KEY',
-        `${this.#uri(last)} is a committed file, and so is ${this.#uri(key)} below it: readers would not find the nested file; rename one of them`,
+        `${this.#uri(last)} is a committed file, but it is also a directory in the path of the committed file ${this.#uri(key)}. Readers would not find the nested file: rename one of them`,
       );
     }
     this.#prefixes.push(key);

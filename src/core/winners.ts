@@ -41,7 +41,7 @@ export class WinnerChoice {
     if (named === undefined) return record.kind === 'pendingset';
     if (record.kind === 'tombstone') throw notCommitted(named, 'it was aborted');
     if (record.attempt.id !== named.id)
-      throw notCommitted(named, `the record for that number belongs to ${record.attempt.id}`);
+      throw notCommitted(named, `the record for that attempt number belongs to ${record.attempt.id}`);
     this.#seen.add(named.task);
     return true;
   }

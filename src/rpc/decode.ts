@@ -41,7 +41,10 @@ export function closedFile(file: ClosedFile__Output): ClosedFileRef {
   const { inline } = file;
   if (inline !== null) {
     if (file.pending !== null) {
-      throw new CommitterError('INVALID_FIELD', 'files: a file is either pending or inline, not both');
+      throw new CommitterError(
+        'INVALID_FIELD',
+        'files: each entry must be either a pending upload or an inline file, not both',
+      );
     }
     return { inline };
   }

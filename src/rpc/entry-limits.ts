@@ -96,7 +96,7 @@ export function checkEntryCounts(request: MessageDescriptor, bytes: Buffer): voi
         count(message, field, reader.bytes().length);
       } else {
         // The decoder ignores the wire type of a known field, so it would find entries that this scan skips.
-        throw new Error(`${message.name}.${field.name} has the wrong wire type`);
+        throw new Error(`${message.name}.${field.name} has the wrong protobuf wire type`);
       }
     }
   };

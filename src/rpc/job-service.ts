@@ -142,12 +142,16 @@ async function receiveCommit(
       commit = await TaskCommit.begin(ctx, input, principal);
     } else {
       if (files === null || files === undefined) {
-        throw new CommitterError('INVALID_FIELD', 'messages of CommitTask after the first must carry files');
+        throw new CommitterError(
+          'INVALID_FIELD',
+          'every CommitTask message after the header must contain files',
+        );
       }
       commit.add(files.files.map(decode.closedFile));
     }
   }
-  if (commit === undefined) throw new CommitterError('INVALID_FIELD', 'CommitTask carried no message');
+  if (commit === undefined)
+    throw new CommitterError('INVALID_FIELD', 'the CommitTask stream ended without any message');
   const { pendingset, ...result } = await commit.commit();
   return pendingset === undefined ? result : { ...result, pendingset: Buffer.from(pendingset) };
 }
@@ -176,13 +180,16 @@ async function receivePendingsets(
       if (batch === null || batch === undefined) {
         throw new CommitterError(
           'INVALID_FIELD',
-          'messages of CommitJobWithPendingsets after the first must carry a batch',
+          'every CommitJobWithPendingsets message after the header must contain a batch',
         );
       }
       await commit.add(batch.pendingsets);
     }
   }
   if (commit === undefined)
-    throw new CommitterError('INVALID_FIELD', 'CommitJobWithPendingsets carried no message');
+    throw new CommitterError(
+      'INVALID_FIELD',
+      'the CommitJobWithPendingsets stream ended without any message',
+    );
   return commit.commit();
 }

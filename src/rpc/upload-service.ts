@@ -83,7 +83,7 @@ async function receivePart(
     if (value === undefined || (bytes > 0 && bytes <= batchLimits.maxBatchBytes)) return value?.data;
     throw new CommitterError(
       'INVALID_FIELD',
-      `messages of UploadPart after the first must carry 1 to ${batchLimits.maxBatchBytes} bytes of data; got ${bytes}`,
+      `every UploadPart message after the header must contain between 1 and ${batchLimits.maxBatchBytes} bytes of data; got ${bytes}`,
     );
   };
   try {

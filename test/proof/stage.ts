@@ -38,12 +38,15 @@ export interface Scenario {
   readonly leavesToGc?: 'records' | 'uploads';
   /** Whether the operator has to abort the job with `--force` after the recovery. */
   readonly needsForce?: boolean;
-  /** A running daemon's repair loop takes the place of the recovery `gc`. */
+  /** If true, runs that would recover with `gc` use a running daemon's background repair instead. */
   readonly repairs?: boolean;
   /** Sets up the store. Its requests are not counted and get no faults. */
   prepare?(stage: Stage): Promise<void>;
   run(stage: Stage): Promise<void>;
-  /** Checks in addition to G1 to G4, for runs in which the clients do the recovery. */
+  /**
+   * The scenario's own assertions, in addition to the protocol's guarantees G1 to G4. They apply only to runs in
+   * which the clients recover from the faults themselves.
+   */
   check?(stage: Stage): void;
   /** What must hold after every kind of recovery. */
   verify?(stage: Stage): void;

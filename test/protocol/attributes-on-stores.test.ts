@@ -133,11 +133,11 @@ it('on Cloud Storage, files get headers and metadata, and tags are refused', asy
   await commit({ ...headers, metadata });
   for (const key of files)
     expect(double.memory.peek({ bucket, key })).toMatchObject({ attributes: headers, metadata: lowered });
-  await expectError(commit({ tags }), 'UNSUPPORTED', /no object tags/);
+  await expectError(commit({ tags }), 'UNSUPPORTED', /does not support object tags/);
 });
 
 it('on a local disk, every object attribute is rejected', async () => {
   const commit = await serveRoot(`file://${temporaryDirectory()}`, { TYPE: 'file' });
   for (const attributes of [headers, { tags }, { metadata }])
-    await expectError(commit(attributes), 'UNSUPPORTED', /no object headers, tags or metadata/);
+    await expectError(commit(attributes), 'UNSUPPORTED', /does not support object headers, tags or metadata/);
 });

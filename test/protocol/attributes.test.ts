@@ -109,7 +109,7 @@ describe('object attributes', () => {
     await same.recover(task);
     const other = same.nextAttempt();
     await other.setup({ objectAttributes: headers }, version2);
-    await expectError(other.recover(task), 'ATTEMPT_NOT_FOUND', /other object attributes/);
+    await expectError(other.recover(task), 'ATTEMPT_NOT_FOUND', /different object attributes/);
   });
 });
 

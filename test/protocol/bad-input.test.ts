@@ -169,12 +169,20 @@ describe('paths', () => {
     const attempt = job.attempt(0);
     await attempt.write('a', '1');
     await attempt.write('a/b', '2');
-    await expectError(attempt.commit(), 'DUPLICATE_KEY', /\/a is a committed file.*\/a\/b below/);
+    await expectError(
+      attempt.commit(),
+      'DUPLICATE_KEY',
+      /\/a is a committed file, but .*committed file .*\/a\/b/,
+    );
     const there = new TestJob(daemon.client, daemon.memory);
     await there.setup();
     await there.runTask(0, { 'x/a/b': '1' });
     await there.runTask(1, { 'x/a': '2' });
-    await expectError(there.commit(), 'DUPLICATE_KEY', /\/x\/a is a committed file.*\/x\/a\/b below/);
+    await expectError(
+      there.commit(),
+      'DUPLICATE_KEY',
+      /\/x\/a is a committed file, but .*committed file .*\/x\/a\/b/,
+    );
     await there.abort();
     expect([there.visible(), there.openUploads()]).toEqual([{}, []]);
   });
@@ -207,11 +215,11 @@ describe('a CommitTask stream', () => {
     };
     const header = { header: attempt.header };
     const files = { files: { files: [file] } };
-    await expectError(send(), 'INVALID_FIELD', /no message/);
+    await expectError(send(), 'INVALID_FIELD', /without any message/);
     await expectError(send(files), 'INVALID_FIELD', /header/);
     await expectError(send(files, header), 'INVALID_FIELD', /header/);
-    await expectError(send(header, header), 'INVALID_FIELD', /must carry files/);
-    await expectError(send(header, files, {}), 'INVALID_FIELD', /must carry files/);
+    await expectError(send(header, header), 'INVALID_FIELD', /must contain files/);
+    await expectError(send(header, files, {}), 'INVALID_FIELD', /must contain files/);
     await expectError(send({}, header), 'INVALID_FIELD', /header/);
     expect(job.recordsLeft()).toEqual([]);
     expect(await send(header, files, { files: { files: [] } })).toMatchObject({ files: '1' });

@@ -215,8 +215,8 @@ describe('CommitJobWithPendingsets', () => {
     const twice = daemon.client.commitJobStream();
     twice.send({ header: { job: job.ref, pendingsetCount: 0 } });
     twice.send({ header: { job: job.ref, pendingsetCount: 0 } });
-    await expectError(twice.end(), 'INVALID_FIELD', /must carry a batch/);
-    await expectError(daemon.client.commitJobStream().end(), 'INVALID_FIELD', /no message/);
+    await expectError(twice.end(), 'INVALID_FIELD', /must contain a batch/);
+    await expectError(daemon.client.commitJobStream().end(), 'INVALID_FIELD', /without any message/);
     expect(job.visible()).toEqual({});
   });
 
@@ -252,7 +252,7 @@ describe('CommitJobWithPendingsets', () => {
     const set = await carried(x);
     await y.abort();
     await x.abort();
-    await expectError(job.handOver(set), 'WINNER_NOT_COMMITTED', /its number was used by/);
+    await expectError(job.handOver(set), 'WINNER_NOT_COMMITTED', /its attempt number was also used by/);
     expect(job.fact('decision.json')).toBeUndefined();
     await job.abort();
     await expectEnd({});

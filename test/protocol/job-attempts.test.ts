@@ -321,7 +321,7 @@ describe('RecoverTask', () => {
     await second.setup();
     const listed = JSON.parse(planLine(first)) as { winner: { attempt: { id: string } } };
     await second.recover(first.attempt(0, 0, listed.winner.attempt.id));
-    await expectError(second.recover(first.attempt(1), true), 'ATTEMPT_NOT_FOUND', /without it/);
+    await expectError(second.recover(first.attempt(1), true), 'ATTEMPT_NOT_FOUND', /without this task/);
     await second.commit();
     await expectEnd(daemon, second, { a: 'a', b: 'b', c: 'c' });
   });

@@ -349,13 +349,13 @@ describe('the tokens of a call', () => {
   });
 
   it('a call must have 1 to 8 job tokens, and SetupJob exactly 1', async () => {
-    await expectError(newJob({ tokens: [] }).attempt(0).setup(), 'INVALID_FIELD', /1 to 8/);
+    await expectError(newJob({ tokens: [] }).attempt(0).setup(), 'INVALID_FIELD', /between 1 and 8/);
     await expectError(
       newJob({ tokens: Array(9).fill('t') })
         .attempt(0)
         .setup(),
       'INVALID_FIELD',
-      /1 to 8/,
+      /between 1 and 8/,
     );
     await expectError(newJob({ tokens: ['t-1', 't-2'] }).setup(), 'INVALID_FIELD', /exactly one/);
   });

@@ -99,7 +99,7 @@ describe('exact winners', () => {
     await expectError(
       job.commit([job.attempt(0, 0, 'other-id')]),
       'WINNER_NOT_COMMITTED',
-      /record for that number belongs to/,
+      /record for that attempt number belongs to/,
     );
     expect(job.fact('decision.json')).toBeUndefined();
     await job.commit([good]);

@@ -94,5 +94,7 @@ it('a later job attempt does not group its task records, so that the next job at
 it('`jobs commit` fails if an aborted attempt has the same number as a committed one', async () => {
   await job.runTask(0, { a: '1' });
   await job.attempt(0, 0, 'other').abort();
-  await expect(daemon.app.admin.commit(job.token)).rejects.toThrow('its number was used by other');
+  await expect(daemon.app.admin.commit(job.token)).rejects.toThrow(
+    'its attempt number was also used by task attempt other',
+  );
 });

@@ -214,7 +214,7 @@ describe('a waiting commit', () => {
     await expectError(job.commit(), 'STORE_UNAVAILABLE');
     daemon.faults.watch();
     await job.runTask(1, { 'day=2/a': 'a' });
-    await expectError(job.commit(), 'JOB_ABORTED', /other directories/);
+    await expectError(job.commit(), 'JOB_ABORTED', /a different set of directories/);
     expect(table.names()).toEqual([]);
   });
 });

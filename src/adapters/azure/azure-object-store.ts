@@ -180,7 +180,7 @@ export class AzureObjectStore implements ObjectStore {
   }
 
   prepareDeleteMany(): Promise<never> {
-    return Promise.reject(new StoreError('unsupported', 'Blob Batch is not used'));
+    return Promise.reject(new StoreError('unsupported', 'the Azure adapter does not support batch deletes'));
   }
 
   sendDeleteMany(): Promise<never> {

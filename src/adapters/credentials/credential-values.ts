@@ -57,7 +57,7 @@ export function credentialValues(
     const { accessKeyId: id, secret: key } = isJson ? names.json : firstNames(names.lines);
     const missing = [accessKeyId === undefined ? id : [], secret === undefined ? key : []].flat();
     if (!isJson && /^\s*\{/m.test(text))
-      throw new MalformedCredentials('it has text before its JSON: remove that text');
+      throw new MalformedCredentials('it has text before its JSON object: remove that text');
     const lacks = `it lacks ${missing.join(' and ')}`;
     // A line in another format, such as CSV, is the more likely cause.
     const line = isJson ? 0 : text.split('\n').findIndex((each) => !wellFormedLine.test(each)) + 1;
@@ -169,7 +169,7 @@ function plain(value: string, name: string, line: number): string {
   if (/^(["'“‘]).*["'”’]$/.test(value)) throw new MalformedCredentials(`${where} is in quotes: remove them`);
   // Matches whitespace, control and zero-width characters, and the replacement character for invalid UTF-8.
   if (/[\s\p{C}\ufffd]/u.test(value))
-    throw new MalformedCredentials(`${where} holds a space or an invisible character`);
+    throw new MalformedCredentials(`${where} holds a space or an invisible character: remove it`);
   return value;
 }
 

@@ -23,7 +23,7 @@ export function withDeadline<T>(
     };
     const cancelTimer = clock.after(ms, () => {
       ended();
-      const timedOut = new StoreError('timeout', `the request timed out: after_ms=${ms}`);
+      const timedOut = new StoreError('timeout', `the request timed out after ${ms} ms`);
       reject(timedOut);
       signal.abort(timedOut);
     });

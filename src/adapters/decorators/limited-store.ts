@@ -73,7 +73,7 @@ class Slots {
   private isTurnOfCompletes = false;
 
   constructor(private readonly count: number) {
-    if (!(count >= 1)) throw new RangeError(`the request limit must be at least 1: count=${count}`);
+    if (!(count >= 1)) throw new RangeError(`the request limit must be at least 1; got ${count}`);
     this.limit = count;
   }
 

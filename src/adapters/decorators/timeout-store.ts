@@ -30,7 +30,7 @@ export class TimeoutStore extends InterceptedStore {
     super(inner);
     if (options.requestMs > MAX_REQUEST_MS) {
       throw new RangeError(
-        `the request timeout must not exceed ${MAX_REQUEST_MS} ms: requestMs=${options.requestMs}`,
+        `the request timeout must not exceed ${MAX_REQUEST_MS} ms; got ${options.requestMs} ms`,
       );
     }
   }

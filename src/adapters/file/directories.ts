@@ -17,7 +17,10 @@ export class Directories {
     await this.tree.enter(marker);
     const path = this.tree.pathOf(marker.key);
     if ((await statOf(path.slice(0, -1)))?.isFile() === true)
-      throw new StoreError('precondition-failed', `${path.slice(0, -1)} is a file`);
+      throw new StoreError(
+        'precondition-failed',
+        `${path.slice(0, -1)} is a file, but a directory is needed there`,
+      );
     stillWanted();
     const { etag } = headFromStats(await this.disk.inDirectory(path, () => lstat(path, { bigint: true })));
     return { etag };

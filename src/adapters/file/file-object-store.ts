@@ -191,7 +191,9 @@ export class FileObjectStore implements ObjectStore {
   }
 
   prepareDeleteMany(): Promise<never> {
-    return Promise.reject(new StoreError('unsupported', 'a disk has no conditional batch delete'));
+    return Promise.reject(
+      new StoreError('unsupported', 'a store of type file does not support conditional batch deletes'),
+    );
   }
 
   sendDeleteMany(): Promise<never> {

@@ -92,18 +92,20 @@ export class MemoryBucket {
 
   private chooseParts(upload: StoredUpload, parts: readonly CompletedPart[]): StoredPart[] {
     const { minPartBytes, maxParts, maxObjectBytes, equalParts } = this.capabilities;
-    if (parts.length === 0) throw invalidParts('MalformedXML', 'a Complete needs at least one part');
+    if (parts.length === 0)
+      throw invalidParts('MalformedXML', 'CompleteMultipartUpload needs at least one part');
     if (parts.length > maxParts)
       throw invalidParts('InvalidArgument', 'the upload has more parts than the store allows');
     const chosen: StoredPart[] = [];
     let previous = 0;
     let totalBytes = 0;
     for (const { partNumber, etag } of parts) {
-      if (partNumber <= previous) throw invalidParts('InvalidPartOrder', 'part numbers must ascend');
+      if (partNumber <= previous)
+        throw invalidParts('InvalidPartOrder', 'the part numbers must be in ascending order');
       previous = partNumber;
       const part = upload.parts.get(partNumber);
       if (part === undefined || unquoted(part.etag) !== unquoted(etag)) {
-        throw invalidParts('InvalidPart', `part ${partNumber} was not found or has another ETag`);
+        throw invalidParts('InvalidPart', `part ${partNumber} was not found or has a different ETag`);
       }
       chosen.push(part);
       totalBytes += part.body.byteLength;
@@ -114,7 +116,7 @@ export class MemoryBucket {
       if (!isLast && body.byteLength < minPartBytes) {
         throw invalidParts(
           'EntityTooSmall',
-          `a part of ${body.byteLength} bytes is too small unless it is the last`,
+          `a part of ${body.byteLength} bytes is too small: only the last part may be below the minimum size`,
         );
       }
       if (equalParts && (isLast ? body.byteLength > firstBytes : body.byteLength !== firstBytes)) {

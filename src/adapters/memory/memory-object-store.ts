@@ -92,7 +92,7 @@ export class MemoryObjectStore extends MemoryUploads implements ObjectStore {
 
   deleteMany(bucket: string, keys: readonly string[], call?: CallOptions): Promise<DeleteManyResult> {
     return this.effect(call, () => {
-      if (keys.length > 1_000) throw new StoreError('invalid', 'more than 1,000 keys in one call');
+      if (keys.length > 1_000) throw new StoreError('invalid', 'a batch delete accepts at most 1,000 keys');
       const { objects } = this.bucket(bucket);
       for (const key of keys) objects.delete(key);
       return { failed: [] };

@@ -11,7 +11,7 @@ export function headOf({ etag, body, lastModifiedMs, metadata }: StoredObject): 
 
 export function checkMatch(existing: StoredObject | undefined, etag: string): void {
   if (existing === undefined || unquoted(existing.etag) !== unquoted(etag)) {
-    throw preconditionFailed('the object does not have this ETag');
+    throw preconditionFailed('the ETag of the object does not match the ETag in the request');
   }
 }
 
@@ -41,7 +41,10 @@ function lowerCaseNames(metadata: Readonly<Record<string, string>>): Readonly<Re
     0,
   );
   if (bytes > MAX_METADATA_BYTES) {
-    throw new StoreError('invalid', 'more than 2 KiB of metadata', { status: 400, code: 'MetadataTooLarge' });
+    throw new StoreError('invalid', 'the object has more than 2 KiB of metadata', {
+      status: 400,
+      code: 'MetadataTooLarge',
+    });
   }
   return lowered;
 }

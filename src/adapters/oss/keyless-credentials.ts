@@ -74,7 +74,7 @@ async function withTransport<T>(
     return await work(async (request) => {
       const { status, body } = await transport.send(request, call.signal);
       if (status >= 500) {
-        throw new StoreError('unavailable', `${request.origin} returned no credentials status=${status}`, {
+        throw new StoreError('unavailable', `${request.origin} returned no credentials (HTTP ${status})`, {
           status,
         });
       }

@@ -101,7 +101,7 @@ export class StoreProbe {
       return probed?.value === false ? probed.seen : undefined;
     }
     if (this.capabilities[name]) return undefined;
-    return this.#shown?.[name]?.seen ?? `isn't known to have the capability ${name}`;
+    return this.#shown?.[name]?.seen ?? `could not be confirmed to have the capability ${name}`;
   }
 
   /** Cancels a running probe, and waits until it has removed its test objects. */

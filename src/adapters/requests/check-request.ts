@@ -17,7 +17,7 @@ export function checkKey({ maxKeyBytes }: StoreCapabilities, key: string): void 
 
 export function checkPartNumber({ maxParts }: StoreCapabilities, partNumber: number): void {
   if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > maxParts) {
-    throw new StoreError('invalid-parts', `a part number must be 1 to ${maxParts}`);
+    throw new StoreError('invalid-parts', `a part number must be between 1 and ${maxParts}`);
   }
 }
 
@@ -37,7 +37,8 @@ export function checkComplete(
   { ifNoneMatch }: CompleteOptions,
 ): void {
   if (ifNoneMatch !== undefined) requireCapability(capabilities, 'conditionalComplete');
-  if (parts.length === 0) throw new StoreError('invalid-parts', 'a Complete needs at least one part');
+  if (parts.length === 0)
+    throw new StoreError('invalid-parts', 'CompleteMultipartUpload needs at least one part');
 }
 
 export function checkDelete(capabilities: StoreCapabilities, { ifMatch }: DeleteOptions): void {

@@ -10,6 +10,6 @@ type CallCapability = {
  */
 export function requireCapability(capabilities: StoreCapabilities, name: CallCapability): void {
   if (!capabilities[name]) {
-    throw new StoreError('unsupported', `the store lacks a capability: capability=${name}`);
+    throw new StoreError('unsupported', `the store lacks the capability ${name}, which this request needs`);
   }
 }

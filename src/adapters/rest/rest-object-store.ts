@@ -154,7 +154,7 @@ export abstract class RestObjectStore implements ObjectStore {
     if (!isNamed || requestIdOf(answer) !== undefined) return undefined;
     throw new StoreError(
       'unavailable',
-      'got a 404 without a request ID, which probably came from a proxy and not from the store',
+      'the response is a 404 without a request ID, so it probably came from a proxy and not from the store',
       {
         status: 404,
       },

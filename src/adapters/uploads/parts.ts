@@ -41,5 +41,10 @@ export function pageOfParts(
 
 /** Implements `presignPart` and `sendPart` for stores that do not support part URLs. */
 export function noPartUrls(): Promise<never> {
-  return Promise.reject(new StoreError('unsupported', 'the store lacks a capability: capability=partUrls'));
+  return Promise.reject(
+    new StoreError(
+      'unsupported',
+      'the store lacks the capability partUrls, so it cannot sign URLs for parts',
+    ),
+  );
 }

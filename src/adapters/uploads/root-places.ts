@@ -52,5 +52,5 @@ export function isUploadId(text: string): boolean {
 }
 
 export function noSuchUpload(): StoreError {
-  return new StoreError('no-such-upload', 'the upload was completed or aborted');
+  return new StoreError('no-such-upload', 'the upload was already completed or aborted');
 }

@@ -75,6 +75,9 @@ async function refuseAborted(
     // Attempts with the same number share one tombstone key. If another attempt's tombstone is there, an AbortTask of
     // this attempt could not have written its own, so this attempt may be aborted too.
     const { id } = stored.value.attempt;
-    throw notCommitted(attempt, id === attempt.id ? 'it was aborted' : `its number was used by ${id}`);
+    throw notCommitted(
+      attempt,
+      id === attempt.id ? 'it was aborted' : `its attempt number was also used by task attempt ${id}`,
+    );
   });
 }

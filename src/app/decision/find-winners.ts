@@ -144,7 +144,10 @@ async function* byTask(listing: AsyncIterable<ListedRecord>): AsyncGenerator<rea
     if (listed.key === before) continue;
     // In an unsorted listing a task could appear in two groups, and two of its attempts would be published.
     if (before !== undefined && listed.key < before)
-      throw unreadable(listed.key, `the store lists it after ${before}, not in the order of keys`);
+      throw unreadable(
+        listed.key,
+        `the store lists it after ${before}, but the listing must be sorted by key`,
+      );
     before = listed.key;
     if (group[0] !== undefined && group[0].task !== listed.task) {
       yield group;

@@ -32,7 +32,7 @@ export async function readGroupedWinners(
   if (exact === undefined && !isByHand) {
     throw new CommitterError(
       'WINNER_NOT_COMMITTED',
-      `job ${job.token} was set up with may_group_records: call CommitJobWithPendingsets, or name exact_winners`,
+      `job ${job.token} was set up with may_group_records, so CommitJob cannot choose the task attempts to publish: call CommitJobWithPendingsets, or list the attempts in exact_winners`,
     );
   }
   refuseTwoOfOneTask(exact ?? [], 'exact_winners names');

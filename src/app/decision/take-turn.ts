@@ -58,7 +58,7 @@ export async function inTurn<T>(
   if (!ticket.scope.covers(scope) || ticket.isExclusive !== isExclusive(job.record)) {
     throw new CommitterError(
       'JOB_ABORTED',
-      `an earlier CommitJob queued job ${job.token} for other directories than this call writes. Run the job again, and name the same task attempts in every CommitJob`,
+      `an earlier CommitJob queued job ${job.token} for a different set of directories than this call would write to. Run the job again, and name the same task attempts in every CommitJob`,
     );
   }
   if (ticket.number === 0) return early ?? read();

@@ -33,7 +33,7 @@ export async function addRemovals(
   if (!(await job.replaceJob(record, stored.etag, inTime(ctx))))
     throw new CommitterError(
       'CONCURRENT_OPERATION',
-      `could not add the removals, because another call changed job ${job.token} at the same time. Retry the call`,
+      `could not record the files to remove, because another call changed job ${job.token} at the same time. Retry the call`,
     );
   ctx.jobs.remember(ctx.jobs.address(input.job, principal), new Job(job.root, record));
   // An operator may have committed the job between the first check and the write, without these removals.
@@ -47,7 +47,8 @@ function checkRemovals(ctx: AppContext, job: Job, { files, directories }: Remova
       'a job in conflict mode fail cannot remove existing files: set options.conflict_mode to append or replace',
     );
   }
-  if (files.includes('')) throw new CommitterError('INVALID_FIELD', 'files must not contain an empty path');
+  if (files.includes(''))
+    throw new CommitterError('INVALID_FIELD', 'the list of files must not contain an empty path');
   for (const path of files) parseRelativePath(ctx.roots, job, path, 'files');
   for (const path of directories) parseRelativePath(ctx.roots, job, path, 'directories');
 }

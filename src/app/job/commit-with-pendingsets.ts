@@ -41,7 +41,7 @@ export class CommitWithPendingsets {
     if (count > maxPendingsets) {
       throw new CommitterError(
         'LIMIT_EXCEEDED',
-        `a driver can submit at most ${maxPendingsets} pendingsets; got ${count}. Set commitbridge.task-records to client`,
+        `a driver can submit at most ${maxPendingsets} pendingsets (task records); got ${count}. Set commitbridge.task-records to client`,
       );
     }
     const job = await ctx.jobs.find(input.job, principal);

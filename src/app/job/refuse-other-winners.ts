@@ -28,7 +28,7 @@ export async function refuseOtherWinners(
   if (difference === undefined) return;
   throw new CommitterError(
     'JOB_COMMITTED',
-    `job ${job.token} was already committed ${difference}. That output stays, and this call published nothing else. Check the destination before you run the job again`,
+    `job ${job.token} was already committed ${difference}. The output of that commit is kept, and this call published nothing else. Check the destination before you run the job again`,
   );
 }
 

@@ -40,7 +40,7 @@ export async function setupJob(
   checkConflictPaths(ctx.roots, address, input.options, principal);
   const [token] = address.tokens;
   if (token === undefined || address.tokens.length !== 1) {
-    throw new CommitterError('INVALID_FIELD', 'SetupJob takes exactly one of job.tokens');
+    throw new CommitterError('INVALID_FIELD', 'SetupJob requires exactly one token in job.tokens');
   }
   const { root, jobAttempt } = address;
   const attempt = new JobAttempt(root, token, jobAttempt);
@@ -124,7 +124,7 @@ function refuseUnsupported({ jobAttempt }: JobAddress, input: SetupJobInput): vo
   if (input.protocolVersion < protocolVersionOf(input.options)) {
     throw new CommitterError(
       'INVALID_FIELD',
-      'options.object_attributes and options.single_file require protocol_version 2, which keeps an older daemon from ignoring them',
+      'options.object_attributes and options.single_file require protocol_version 2, so that an older daemon rejects the job instead of ignoring these options',
     );
   }
   if (input.options.taskRecords === 'driver' && jobAttempt > 0) {
@@ -159,7 +159,7 @@ function refuseUnsafeManifest({ uri, store }: Root, { publishManifest, conflictM
     return;
   throw new CommitterError(
     'UNSUPPORTED',
-    `the store of ${formatUri(uri)} does not support conditional overwrites, so concurrent jobs could lose manifest entries. On this store options.publish_manifest (in Hadoop commitbridge.publish-manifest) works with options.conflict_mode replace only`,
+    `the store of ${formatUri(uri)} does not support conditional overwrites, or its staging store (roots[].staging) does not, so concurrent jobs could lose manifest entries. Under this root, options.publish_manifest (in Hadoop commitbridge.publish-manifest) works with options.conflict_mode replace only`,
   );
 }
 

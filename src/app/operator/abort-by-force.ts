@@ -78,7 +78,10 @@ async function forceBack(ctx: AppContext, deciding: JobAttempt, reason: string):
     lost ??= found;
   };
   if (plan === undefined || !(await eachWinner(ctx, deciding, plan.winners, findLost, limit))) {
-    throw unreadable(deciding.layout.plan(state.decision.plan), 'it or a record that it lists is gone');
+    throw unreadable(
+      deciding.layout.plan(state.decision.plan),
+      'this commit plan, or a record that it lists, is gone',
+    );
   }
   const hasUnreadable = read < plan.winners.length;
   if (lost === undefined && !hasUnreadable) {

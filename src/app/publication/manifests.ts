@@ -63,7 +63,11 @@ export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Pr
     for (const { key } of outputsOf([set])) own.add(key);
   });
   if (!isWhole && !(await isPublished(job))) return false;
-  if (!isWhole) throw new CommitterError('RECORD_UNREADABLE', `a task record of job ${job.token} is gone`);
+  if (!isWhole)
+    throw new CommitterError(
+      'RECORD_UNREADABLE',
+      `cannot write the manifests, because a task record of job ${job.token} is gone`,
+    );
   const replaced = new Map(Array.from(plan.deletions, ({ key, etag }) => [key, etag]));
   for (let tries = 1, refusals = 0; ; tries++) {
     const manifests = await readManifests(job);

@@ -112,7 +112,7 @@ export class Publication {
             throw jobRefusal(this.job.token, now);
           case 'decide':
             // The caller saw a decision, and a decision is never deleted while its job is unfinished.
-            throw unreadable(this.#deciding.layout.decision, 'it is gone');
+            throw unreadable(this.#deciding.layout.decision, 'it no longer exists');
         }
       }
     } finally {
@@ -270,6 +270,9 @@ export class Publication {
     const sets = plan === undefined ? undefined : await WinnerSets.load(this.ctx, this.job, plan.winners);
     if (plan !== undefined && sets !== undefined) return { plan, sets };
     if ((await this.#deciding.readState()).state !== seen) return undefined;
-    throw unreadable(this.#deciding.layout.plan(decision.plan), 'it or a record that it lists is gone');
+    throw unreadable(
+      this.#deciding.layout.plan(decision.plan),
+      'this commit plan, or a record that it lists, is gone',
+    );
   }
 }

@@ -109,7 +109,10 @@ async function winnersOf(
     // Records are deleted only after the outcome `rolled-back`, so another call should have finished the rollback.
     const outcome = await deciding.readOutcome();
     if (outcome?.value.outcome === 'rollback')
-      throw unreadable(deciding.layout.plan(decision.plan), 'it or a record that it lists is gone');
+      throw unreadable(
+        deciding.layout.plan(decision.plan),
+        'this commit plan, or a record that it lists, is gone',
+      );
   };
 }
 

@@ -192,7 +192,7 @@ export class Place {
     if (own === undefined || dates.length < this.#intents.size) {
       throw new CommitterError(
         'STORE_UNAVAILABLE',
-        `job ${this.name.token} cannot take its turn: a listing of ${stagingName(root)} lacks an object that the daemon has just written. Retry the commit. If the error repeats, run \`commitbridge check\``,
+        `job ${this.name.token} cannot determine its position in the commit queue: a listing of ${stagingName(root)} lacks an object that the daemon has just written. Retry the commit. If the error repeats, run \`commitbridge check\``,
       );
     }
     this.#clockOffsetMs = Math.max(this.#clockOffsetMs, Math.max(...dates) - this.ctx.clock.monotonicMs());

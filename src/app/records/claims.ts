@@ -37,7 +37,8 @@ export async function readClaimed(
   { attempt, claim, digest }: ClaimedPendingset,
 ): Promise<PendingSet> {
   const sets = await job.readClaim(claim);
-  if (sets === undefined) throw notCommitted(attempt, 'the claim that listed its files no longer exists');
+  if (sets === undefined)
+    throw notCommitted(attempt, 'the record (claim) that listed its files no longer exists');
   const found = sets.find((set) => set.attempt.id === attempt.id);
   if (found !== undefined && pendingSetDigest(found) === digest) return found;
   throw unreadable(

@@ -61,7 +61,7 @@ export class JobDirectory {
     if (ref.tokens.length === 0 || ref.tokens.length > maxTokens) {
       throw new CommitterError(
         'INVALID_FIELD',
-        `job.tokens must name 1 to ${maxTokens} tokens; got ${ref.tokens.length}`,
+        `job.tokens must contain between 1 and ${maxTokens} tokens; got ${ref.tokens.length}`,
       );
     }
     const destination = parseUri(ref.destination, 'job.destination');
@@ -138,7 +138,7 @@ export class JobDirectory {
     if (ended !== undefined) return ended;
     throw new CommitterError(
       'JOB_NOT_FOUND',
-      `no job was set up for ${formatUri(address.destination)} under ${address.tokens.join(', ')}, job attempt ${address.jobAttempt}: was SetupJob called, with the same token (job.tokens; in Hadoop commitbridge.job.token) and the same daemon configuration?`,
+      `no job was set up for ${formatUri(address.destination)} with the token ${address.tokens.join(', ')}, job attempt ${address.jobAttempt}: was SetupJob called, with the same token (job.tokens; in Hadoop commitbridge.job.token) and the same daemon configuration?`,
     );
   }
 

@@ -47,7 +47,7 @@ export function parseClosedFile(
     const least = isLast ? (parts.length === 1 && emptyParts ? 0 : 1) : minPartBytes;
     if (!Number.isSafeInteger(part.sizeBytes) || part.sizeBytes < least || part.sizeBytes > maxPartBytes) {
       throw invalid(
-        `part ${part.partNumber} has ${part.sizeBytes} bytes, but must have ${least} to ${maxPartBytes}`,
+        `part ${part.partNumber} has ${part.sizeBytes} bytes, but must have between ${least} and ${maxPartBytes} bytes`,
       );
     }
     const firstBytes = parts[0]?.sizeBytes ?? 0;

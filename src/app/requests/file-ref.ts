@@ -89,7 +89,7 @@ function refuseManifestConflict(destination: StoreUri, uri: StoreUri): void {
   if (taken.some((key) => isKeyWithin(key, uri.key)))
     throw new CommitterError(
       'INVALID_FIELD',
-      `${file} is reserved for a manifest by ${option}: choose another name`,
+      `${file} is in a location that ${option} reserves for manifests: choose another name`,
     );
 }
 

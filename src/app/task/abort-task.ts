@@ -96,8 +96,9 @@ async function ensureTombstone(
 }
 
 /**
- * Handles a tombstone that replaced no pendingset. No commit can publish the attempt, so its uploads can be
- * aborted, unless an earlier job attempt has a pendingset for it that could be recovered.
+ * Returns the uploads that can be aborted immediately for a task attempt that was aborted before it committed.
+ * Normally these are all of its uploads, because no job commit can publish them. If the task attempt committed
+ * in an earlier job attempt, the result is empty, because RecoverTask may still need those uploads.
  */
 async function abortableNow(
   job: Job,

@@ -94,7 +94,7 @@ function refusal(
     return new CommitterError(found.step, `task attempt ${attempt.id} was aborted; it accepts no more files`);
   return new CommitterError(
     'ATTEMPT_EXISTS',
-    `cannot close ${quote(file.key)}: attempt number ${attempt.number} of task ${attempt.task} was already committed without it by task attempt ${found.record.attempt.id}`,
+    `cannot close ${quote(file.key)}: attempt number ${attempt.number} of task ${attempt.task} was already committed without this file by task attempt ${found.record.attempt.id}`,
   );
 }
 

@@ -62,7 +62,7 @@ function checkCounts(partsToSign: number, moreUris: number): void {
   if (moreUris > 0 && partsToSign * (1 + moreUris) > maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
-      `one call can sign at most ${maxSignedParts} parts; got parts_to_sign ${partsToSign} for ${1 + moreUris} files`,
+      `one call can sign at most ${maxSignedParts} parts, but this call asks for ${partsToSign} (parts_to_sign) for each of ${1 + moreUris} files`,
     );
   }
 }
@@ -81,7 +81,7 @@ export async function openFile(
   if (input.partsToSign < 0 || input.partsToSign > batchLimits.maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
-      `parts_to_sign must be 0 to ${batchLimits.maxSignedParts}; got ${input.partsToSign}`,
+      `parts_to_sign must be between 0 and ${batchLimits.maxSignedParts}; got ${input.partsToSign}`,
     );
   }
   checkContentType(input.contentType);

@@ -33,7 +33,7 @@ export async function recoverTask(
   if (jobAttempt === 0) throw notFound(attempt, 'there is no job attempt before this one');
   if (record.adopts !== undefined) {
     if (await isPublishedBy(job, record.adopts, attempt)) return;
-    throw notFound(attempt, `job attempt ${record.adopts} was committed without it`);
+    throw notFound(attempt, `job attempt ${record.adopts} was committed without this task attempt`);
   }
 
   const before = job.at(jobAttempt - 1);
@@ -42,7 +42,10 @@ export async function recoverTask(
   // proves nothing.
   if (predecessor === undefined) throw notFound(attempt, `job attempt ${jobAttempt - 1} was never set up`);
   if (predecessor.adopts !== undefined) {
-    throw notFound(attempt, `job attempt ${jobAttempt - 1} had adopted a commit that was rolled back`);
+    throw notFound(
+      attempt,
+      `job attempt ${jobAttempt - 1} had taken over an earlier commit that was rolled back`,
+    );
   }
   // If the driver kept the task records, a missing record does not prove that the task had nothing to commit.
   if (predecessor.options.taskRecords === 'driver') {
@@ -53,10 +56,10 @@ export async function recoverTask(
   }
   // An upload keeps the attributes that it was opened with.
   if (canonicalJson(predecessor.options.attributes ?? {}) !== canonicalJson(record.options.attributes ?? {}))
-    throw notFound(attempt, `job attempt ${jobAttempt - 1} had other object attributes`);
+    throw notFound(attempt, `job attempt ${jobAttempt - 1} used different object attributes`);
   const decision = await before.readDecision();
   if (decision?.decision !== 'superseded')
-    throw notFound(attempt, `job attempt ${jobAttempt - 1} was not superseded`);
+    throw notFound(attempt, `job attempt ${jobAttempt - 1} was not superseded by a later job attempt`);
   const stored = await before.readRecord(attempt.task, attempt.number);
   const found = attemptStep('recoverTask', stored?.value, attempt);
   if (found.step === 'succeed if it had nothing to commit') {

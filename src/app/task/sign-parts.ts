@@ -46,7 +46,7 @@ export async function signMoreParts(
   if (firstPartNumber < 1 || count < 1 || count > batchLimits.maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
-      `first_part_number must be at least 1 and count 1 to ${batchLimits.maxSignedParts}; got ${firstPartNumber} and ${count}`,
+      `first_part_number must be at least 1, and count must be between 1 and ${batchLimits.maxSignedParts}; got ${firstPartNumber} and ${count}`,
     );
   }
   const { maxParts, equalParts } = store.capabilities;

@@ -69,7 +69,7 @@ function refuseOutOfRange({ partNumber, sizeBytes }: UploadPartInput, maxParts: 
   if (partNumber < 1 || partNumber > maxParts || !(sizeBytes >= 0)) {
     throw new CommitterError(
       'INVALID_FIELD',
-      `part_number must be 1 to ${maxParts} and size_bytes at least 0; got ${partNumber} and ${sizeBytes}`,
+      `part_number must be between 1 and ${maxParts}, and size_bytes must be at least 0; got ${partNumber} and ${sizeBytes}`,
     );
   }
   if (sizeBytes > batchLimits.maxStreamedBytes) {

@@ -155,7 +155,7 @@ export async function* listUploadsUnder(
 function undated(storeName: string, place: StoreUri): CommitterError {
   return new CommitterError(
     'UNSUPPORTED',
-    `cannot select the uploads under ${formatUri(place)} by age, because the store ${storeName} does not report when they began: while nothing writes there, run \`commitbridge uploads\` with --older-than 0s`,
+    `cannot select the uploads under ${formatUri(place)} by age, because the store ${storeName} does not report when they began: make sure that nothing is writing there, then run \`commitbridge uploads\` with --older-than 0s`,
   );
 }
 

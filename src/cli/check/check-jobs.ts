@@ -21,7 +21,10 @@ export async function checkJobs(root: RootConfig, daemon: App, stores: App['stor
   const tokenPrefix = `check-${Buffer.from(daemon.random.bytes(12)).toString('hex')}`;
   const [principal = anonymousPrincipal] = root.principals;
   const outcome = await new TrialJobs(daemon.engine, { destination, tokenPrefix, principal }).run().then(
-    () => ok('small jobs appended, overwrote and aborted, and a reader saw the right files each time'),
+    () =>
+      ok(
+        'small test jobs ran an append, an overwrite and an abort, and a reader saw the right files each time',
+      ),
     (error: unknown): Outcome => {
       const { message, cause } = error as Error;
       const explained = explain(cause, root);

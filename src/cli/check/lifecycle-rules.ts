@@ -18,7 +18,7 @@ export async function checkAbortRules({ location }: RootConfig, store: ObjectSto
     return ok('no rule aborts uploads; a rule of 7 days or more would clean up untracked uploads');
   const { days, prefix } = found;
   const text = `a rule on bucket ${location.bucket} aborts uploads under "${prefix}" after ${days} days`;
-  if (days >= minDays) return ok(`${text}; jobs must be shorter than that`);
+  if (days >= minDays) return ok(`${text}; every job must finish within that time`);
   return {
     status: 'warn',
     message: `${text}: a job that runs longer loses its output. Use at least ${minDays} days.`,

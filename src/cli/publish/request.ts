@@ -81,7 +81,7 @@ function daemonOf(
   if (address === undefined) return undefined;
   throw new CommandError(
     exitCodes.usage,
-    'A daemon writes with its own settings. Remove --daemon, or remove --config, --endpoint-url and the keys of stores and roots.',
+    'A daemon uses its own configuration. Remove --daemon, or remove --config, --endpoint-url and the keys of stores and roots.',
   );
 }
 

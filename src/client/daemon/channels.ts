@@ -124,7 +124,7 @@ function converted(error: ServiceError, call: string, address: string): ReturnTy
     default:
       return failure(
         'DAEMON_UNREACHABLE',
-        `no daemon answered ${call} at ${address} (${error.details}): check that it runs there, and whether it expects TLS`,
+        `no daemon answered ${call} at ${address} (${error.details}): check that a daemon is running at that address, and whether it expects TLS`,
         error,
       );
   }

@@ -58,7 +58,7 @@ async function limitsOf(channels: Channels, destination: string): Promise<Limits
   if (protocolVersion < min || protocolVersion > max || limits === null) {
     throw failure(
       'UNSUPPORTED',
-      `the daemon ${version} speaks protocol versions ${min} to ${max}, and this package speaks ${protocolVersion}: update the older one`,
+      `the daemon ${version} speaks protocol versions ${min} to ${max}, but this package speaks version ${protocolVersion}: update whichever is older`,
     );
   }
   return {

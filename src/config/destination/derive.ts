@@ -38,7 +38,7 @@ export function deriveKeys(location: StoreUri, env: Environment, options: Derive
   const path = `/${location.key}`;
   if (endpoint !== undefined)
     throw new ConfigError([
-      `An endpoint was given for the local directory ${path}: remove it, or name a URI.`,
+      `An endpoint was given for the local directory ${path}: remove the endpoint, or use a store URI as the destination.`,
     ]);
   try {
     const { root, staging } = localRootOf(path, env);

@@ -38,7 +38,9 @@ export function localRootOf(destination: string, env: Environment): LocalRoot {
   const nearest = candidates.find(isDirectory) ?? '/';
   const root = ancestry(nearest).findLast((path) => mayWrite(path) && isSameMount(path, nearest));
   if (root === undefined)
-    throw new ConfigError([`Cannot write to ${destination}: choose a directory that you may write to.`]);
+    throw new ConfigError([
+      `Cannot write to ${destination}: choose a directory for which you have write permission.`,
+    ]);
 
   const state = stateDirectory(env);
   if (state !== undefined && mayWrite(state) && isSameMount(state, root))

@@ -46,7 +46,8 @@ export function decodeClaim(body: Uint8Array, hash: string, where: string): Clai
   const { token, jobAttempt, lines } = splitClaim(body, hash, where);
   const sets = lines.map((line) => {
     const record = decodeAttemptRecord(line, where);
-    if (record.kind !== 'pendingset') throw unreadable(where, 'one of its lines is not a pendingset');
+    if (record.kind !== 'pendingset')
+      throw unreadable(where, 'one of its lines is not a valid task record (pendingset)');
     return record;
   });
   return { token, jobAttempt, sets };

@@ -139,14 +139,14 @@ export function unfitAttributes(
   { tags = [], metadata = [] }: ObjectAttributes,
   rules: AttributeRules | undefined,
 ): string | undefined {
-  if (rules === undefined) return 'it has no object headers, tags or metadata. Write without them';
+  if (rules === undefined) return 'it does not support object headers, tags or metadata. Write without them';
   for (const { key } of metadata) {
     const unfit = key.match(/[-_]/g)?.find((each) => !rules.metadataPunctuation.includes(each));
     if (unfit !== undefined)
       return `it does not allow "${unfit}" in the metadata name ${quote(key)}. Use "${rules.metadataPunctuation}" instead`;
   }
   if (tags.length === 0) return undefined;
-  if (rules.tags === undefined) return 'it has no object tags. Use metadata instead';
+  if (rules.tags === undefined) return 'it does not support object tags. Use metadata instead';
   const { punctuation, isAsciiOnly, maxEncodedBytes, reservedPrefix } = rules.tags;
   const others = isAsciiOnly ? /[^A-Za-z\d ]/gu : /[^\p{L}\p{N}\p{Z}]/gu;
   for (const { key, value } of tags) {

@@ -27,6 +27,7 @@ export function attachContext(metadata: WithContext, context: CallContext): void
 /** Returns a call's context. A call that did not pass through authentication has none and is rejected. */
 export function contextOf(call: { readonly metadata: Metadata }): CallContext {
   const context = (call.metadata as WithContext)[contextKey];
-  if (context === undefined) throw new CommitterError('UNAUTHENTICATED', 'the call carries no identity');
+  if (context === undefined)
+    throw new CommitterError('UNAUTHENTICATED', 'the caller of this request has not been identified');
   return context;
 }

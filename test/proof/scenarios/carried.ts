@@ -85,7 +85,8 @@ export const carriedScenarios: readonly Scenario[] = [
       await aborted.commit();
       await aborted.abort();
       await job.attempt(2).write('part-2');
-      // Give the daemon time to write its ledger and drop the uploads that it returned to the driver.
+      // Wait until the daemon has written the open uploads to its ledger in the store. It then no longer keeps the
+      // uploads of committed tasks in memory, so the abort below must find them in the ledger.
       await stage.world.pass(1_500);
       await job.runTask(3, ['part-3']);
       await job.abort();

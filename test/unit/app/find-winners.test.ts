@@ -72,7 +72,7 @@ it.each([
     await expect(chosenFrom(...pages)).rejects.toMatchObject({
       reason: 'RECORD_UNREADABLE',
       message:
-        'the record st/job/0/tasks/m-0/1 cannot be used: the store lists it after st/job/0/tasks/m-1/0, not in the order of keys',
+        'the record st/job/0/tasks/m-0/1 cannot be used: the store lists it after st/job/0/tasks/m-1/0, but the listing must be sorted by key',
     });
   },
 );

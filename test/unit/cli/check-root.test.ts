@@ -114,7 +114,7 @@ describe('checkRoot', () => {
   it.each([
     ['', 3, 'warn', 'after 3 days: a job that runs longer loses its output. Use at least 7 days.'],
     ['tables/a/', 1, 'warn', 'aborts uploads under "tables/a/" after 1 days'],
-    ['', 14, 'ok', 'after 14 days; jobs must be shorter than that'],
+    ['', 14, 'ok', 'after 14 days; every job must finish within that time'],
     ['elsewhere/', 1, 'ok', 'no rule aborts uploads'],
   ])(
     'for a lifecycle rule that aborts uploads under %j after %i days, `commitbridge check` reports %s',

@@ -28,10 +28,12 @@ describe('azure', () => {
   );
 
   it('invalid Azure settings are rejected with an error that names the setting', () => {
-    expect(() => storeBy({}, [lake, lake.replace('acme', 'other')])).toThrow('give each a store of its own');
+    expect(() => storeBy({}, [lake, lake.replace('acme', 'other')])).toThrow(
+      'configure a separate store for each account',
+    );
     expect(() => storeBy({}, ['abfss://lake/t'])).toThrow('does not name an Azure container and account');
     expect(() => storeBy({ REGION: 'westeurope' })).toThrow(
-      'stores.main.region is not for stores of type azure',
+      'stores.main.region does not apply to stores of type azure',
     );
     expect(() => storeBy({ CREDENTIALS_ACCOUNT_KEY: 'AccountName=a;AccountKey=b' })).toThrow(
       'not a connection string',
@@ -58,10 +60,10 @@ describe('file', () => {
     expect(() => configBy({ TYPE: 'file' }, 'file://data/lake')).toThrow('three slashes');
     expect(() => configBy({ TYPE: 'file' }, 'file:///data/../etc')).toThrow('path segment');
     expect(() => configBy({ TYPE: 'file', STORAGE_CLASS: 'x' }, 'file:///a')).toThrow(
-      'storageClass is not for',
+      'storageClass does not apply to',
     );
     expect(() => configBy({ TYPE: 's3', FSYNC: 'false' }, 's3://a')).toThrow(
-      'fsync is for stores of type file',
+      'fsync applies only to stores of type file',
     );
   });
 

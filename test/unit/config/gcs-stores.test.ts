@@ -15,11 +15,13 @@ it('a GCS store needs no setting except its type, and accepts a KMS key without 
 });
 
 it('a GCS store rejects settings that it does not support', () => {
-  expect(() => storeBy({ ACL: 'private' })).toThrow('stores.main.acl is not for stores of type gcs');
-  expect(() => storeBy({ CREDENTIALS_PROFILE: 'p' })).toThrow('stores.main.credentials.profile is not for');
+  expect(() => storeBy({ ACL: 'private' })).toThrow('stores.main.acl does not apply to stores of type gcs');
+  expect(() => storeBy({ CREDENTIALS_PROFILE: 'p' })).toThrow(
+    'stores.main.credentials.profile does not apply to',
+  );
   expect(() => storeBy({ REQUESTER_PAYS: 'true' })).toThrow('needs stores.main.userProject');
   expect(() => storeBy({}, 's3a://lake/')).toThrow('must have the scheme gs');
   expect(() => storeBy({ TYPE: 's3', USER_PROJECT: 'p' }, 's3a://lake/')).toThrow(
-    'is for stores of type gcs',
+    'applies only to stores of type gcs',
   );
 });

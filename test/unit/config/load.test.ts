@@ -420,7 +420,7 @@ const refusals: readonly (readonly [string, Sources, readonly string[]])[] = [
   [
     'a KMS key without KMS',
     { yaml: s3('encryption: {mode: AES256, kmsKeyId: k}') },
-    ['stores.main.encryption.kmsKeyId needs stores.main.encryption.mode aws:kms.'],
+    ['stores.main.encryption.kmsKeyId requires stores.main.encryption.mode to be aws:kms.'],
   ],
   [
     'a root twice',

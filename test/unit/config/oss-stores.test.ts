@@ -106,7 +106,7 @@ describe('endpoints of OSS', () => {
       'region: oss-cn-hangzhou-internal',
       /region is oss-cn-hangzhou-internal, .*: set it to cn-hangzhou, and stores\.main\.internal to true/,
     ],
-    ['no region', 'signature: v4', /^stores\.main\.region is missing: OSS needs it/],
+    ['no region', 'signature: v4', /^stores\.main\.region is missing: OSS needs a region/],
     [
       'IPv4 without path style',
       `${hangzhou}, endpoint: "http://127.0.0.1:9000"`,
@@ -128,7 +128,7 @@ describe('endpoints of OSS', () => {
     [
       'internal and endpoint',
       `${hangzhou}, internal: true, endpoint: "https://a.example.com"`,
-      /internal chooses the endpoint/,
+      /internal and .* both select the endpoint/,
     ],
   ])('invalid OSS endpoint settings are rejected: %s', (_, store, message) => {
     expect(problemsOf(`${store}, ${longTermKey}`, {})).toEqual([expect.stringMatching(message)]);

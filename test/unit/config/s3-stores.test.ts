@@ -24,7 +24,7 @@ describe('a role to assume', () => {
 
   it('an S3 store rejects the instanceRole setting, which is only for OSS', () => {
     expect(() => storeBy({ [`${credentials}INSTANCE_ROLE`]: 'r' })).toThrow(
-      /instanceRole is for stores of type oss/,
+      /instanceRole applies only to stores of type oss/,
     );
   });
 });
@@ -82,7 +82,7 @@ describe('encryption', () => {
 
   it('an S3 store rejects an encryption context without a KMS mode', () => {
     expect(() => storeBy({ [`${key}MODE`]: 'AES256', [`${key}CONTEXT`]: '{}' })).toThrow(
-      'stores.main.encryption.context needs stores.main.encryption.mode aws:kms.',
+      'stores.main.encryption.context requires stores.main.encryption.mode to be aws:kms.',
     );
   });
 });

@@ -130,7 +130,7 @@ export class Http1Pool {
   private endIfOld(connection: Http1Connection): boolean {
     const idleMs = this.clock.monotonicMs() - (connection.idleSinceMs ?? Infinity);
     const isOld = idleMs >= Math.min(maxIdleMs, connection.idleLimitMs - idleMarginMs);
-    if (isOld) connection.destroy(new Error('idle for too long'));
+    if (isOld) connection.destroy(new Error('the connection was idle for too long'));
     return isOld;
   }
 
@@ -166,7 +166,7 @@ export class Http1Pool {
     const { connectTimeoutMs } = this.options;
     const cancelTimer = this.clock.after(connectTimeoutMs, () =>
       connection.destroy(
-        new ConnectTimeout(`connecting to the server timed out: after_ms=${connectTimeoutMs}`),
+        new ConnectTimeout(`connecting to the server timed out after ${connectTimeoutMs} ms`),
       ),
     );
     socket.once(this.sockets.isTls ? 'secureConnect' : 'connect', cancelTimer);
