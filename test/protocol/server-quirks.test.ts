@@ -54,6 +54,17 @@ it('a job commits although the store lists entries of the commit queue without a
   expect(job.visible()).toEqual({ a: 'new' });
 });
 
+it.each<Quirk>(['encodes-objects-silently', 'never-encodes'])(
+  'an overwrite deletes old files whose names need URL encoding, on a store with the quirk %s',
+  async (quirk) => {
+    const newJob = await (await sceneWith([quirk])).serve();
+    const old = await written(newJob(), { 'city=New York/a': 'old', 'a+b%41/c': 'old' });
+    await old.commit();
+    await (await written(newJob({ destination: old.destination }), { b: 'new' }, replace)).commit();
+    expect(old.visible()).toEqual({ b: 'new' });
+  },
+);
+
 it('a job without files creates its destination on a store whose directories have no ETag', async () => {
   const scene = await sceneWith(servers.Ozone);
   const job = (await scene.serve())();

@@ -34,13 +34,26 @@ export async function listObjects(
     ...{ 'list-type': '2', prefix, delimiter, ...from },
     ...{ 'continuation-token': continuation, 'max-keys': String(maxKeys ?? MAX_PAGE) },
   });
-  const answer = await ask({ method: 'GET', bucket, query: { ...query, ...ENCODED } });
+  let answer = await ask({ method: 'GET', bucket, query: { ...query, ...ENCODED } });
+  if (maybeEncoded(answer)) answer = await ask({ method: 'GET', bucket, query });
   const objects = children(answer, 'Contents').flatMap((entry) =>
     listedObject(answer, entry, etagElement, { directories, etagsOptional }),
   );
   const prefixes = children(answer, 'CommonPrefixes').map((folded) => keyOf(answer, folded, 'Prefix'));
   if (!isTruncated(answer)) return { objects, prefixes };
   return { objects, prefixes, next: textOf(answer, 'NextContinuationToken') };
+}
+
+/**
+ * Whether a listing has keys that look encoded, although it does not say that they are. The server either ignored the
+ * option or encoded them silently. A wrong guess would make an overwrite miss old files, so the caller asks for plain keys.
+ */
+function maybeEncoded(answer: XmlElement): boolean {
+  if (answer['EncodingType'] === 'url') return false;
+  const entries = [...children(answer, 'Contents'), ...children(answer, 'CommonPrefixes')];
+  return entries.some((entry) =>
+    /[%+]/.test(optionalText(entry, 'Key') ?? optionalText(entry, 'Prefix') ?? ''),
+  );
 }
 
 /**

@@ -39,6 +39,8 @@ async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3A
     await store.lifecycle(bucket);
     throw new StoreError('not-found', 'no rules', { status: 404, code: 'NoSuchLifecycleConfiguration' });
   }
+  const encoding = query.get('encoding-type') ?? undefined;
+  const encode = (key: string): string => (encoding === 'url' ? encodeURIComponent(key) : key);
   if (query.has('uploads')) {
     // A key marker without an upload id marker skips all uploads of that key.
     const after = [query.get('key-marker') ?? '', query.get('upload-id-marker') ?? '\u{10ffff}'];
@@ -47,8 +49,6 @@ async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3A
       ...(after[0] === '' ? {} : { continuation: encodeContinuation(after) }),
     });
     const [nextKey, nextId] = next === undefined ? [] : decodeContinuation(next);
-    const encoding = query.get('encoding-type') ?? undefined;
-    const encode = (key: string): string => (encoding === 'url' ? encodeURIComponent(key) : key);
     return xml('ListMultipartUploadsResult', [
       ['EncodingType', encoding],
       ['IsTruncated', next !== undefined],
@@ -72,19 +72,19 @@ async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3A
     ...(continuation === null ? {} : { continuation }),
   });
   return xml('ListBucketResult', [
-    ['EncodingType', 'url'],
+    ['EncodingType', encoding],
     ['IsTruncated', next !== undefined],
     ['NextContinuationToken', next],
     ...objects.map(({ key, etag, sizeBytes, lastModifiedMs }): XmlElement => [
       'Contents',
       [
-        ['Key', encodeURIComponent(key)],
+        ['Key', encode(key)],
         ['LastModified', new Date(lastModifiedMs).toISOString()],
         ['ETag', etag],
         ['Size', sizeBytes],
       ],
     ]),
-    ...prefixes.map((each): XmlElement => ['CommonPrefixes', [['Prefix', encodeURIComponent(each)]]]),
+    ...prefixes.map((each): XmlElement => ['CommonPrefixes', [['Prefix', encode(each)]]]),
   ]);
 }
 

@@ -59,6 +59,12 @@ export const quirks = {
     xml.replace('<EncodingType>url</EncodingType>', ''),
   ),
 
+  'encodes-objects-silently': rewriting(isObjectListing, (xml) =>
+    xml.replace('<EncodingType>url</EncodingType>', ''),
+  ),
+
+  'never-encodes': (inner) => (call) => inner(withoutQuery(call, 'encoding-type')),
+
   'pretends-to-encode-uploads': (inner) => async (call) => {
     if (!isUploadListing(call) || !call.query.has('encoding-type')) return inner(call);
     const plain = await inner(withoutQuery(call, 'encoding-type'));
