@@ -14,8 +14,9 @@ export const advice: Readonly<Record<string, string>> = {
   'could not delete some processed records': 'This is not urgent. commitbridge gc removes the records.',
   'skipped an unreadable record and left it in the store':
     'Inspect the record and delete it manually. commitbridge gc reports it until then.',
-  'tokens not read again': 'Fix the file in auth.tokensFile. The previous tokens remain in use until then.',
-  'certificates not read again':
+  'could not reload the tokens':
+    'Fix the file in auth.tokensFile. The previous tokens remain in use until then.',
+  'could not reload the certificates':
     'Fix the files in tls.cert, tls.key and tls.clientCa. The previous certificates remain in use until then.',
   'server certificate has expired: clients refuse it':
     'Renew the certificate in tls.cert. The daemon reloads it within seconds.',

@@ -72,9 +72,9 @@ export class TlsFiles {
       }
       this.context = context;
       for (const use of this.listeners) use(context.options);
-      deps.logger.info('certificates read again', { files, expires: dateOf(context) });
+      deps.logger.info('certificates reloaded', { files, expires: dateOf(context) });
     } catch (error) {
-      deps.logger.error('certificates not read again', { files, error });
+      deps.logger.error('could not reload the certificates', { files, error });
       recordReloadResult(deps.metrics, 'certificates', false);
       return;
     }

@@ -48,10 +48,10 @@ export class TokenFile {
         throw new Error(`${path} contains no tokens: still using the previous tokens`);
       }
       this.principals = principals;
-      deps.logger.info('tokens read again', { file: path, tokens: principals.size });
+      deps.logger.info('tokens reloaded', { file: path, tokens: principals.size });
       recordReloadResult(deps.metrics, 'tokens', true);
     } catch (error) {
-      deps.logger.error('tokens not read again', { file: path, error });
+      deps.logger.error('could not reload the tokens', { file: path, error });
       recordReloadResult(deps.metrics, 'tokens', false);
     }
   }

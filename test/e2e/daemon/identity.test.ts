@@ -140,11 +140,11 @@ describe('bearer tokens', () => {
     const client = clientOf(daemon.tcp);
     expect((await client.serverInfo(bearer(tokenB))).error?.code).toBe(status.UNAUTHENTICATED);
     await sandbox.write('tokens', `etl ${tokenB}\n`);
-    await daemon.waitForLog('tokens read again');
+    await daemon.waitForLog('tokens reloaded');
     expect((await client.serverInfo(bearer(tokenB))).error).toBeUndefined();
     expect((await client.serverInfo(bearer(tokenA))).error?.code).toBe(status.UNAUTHENTICATED);
     await sandbox.write('tokens', 'nonsense\n');
-    await daemon.waitForLog('tokens not read again');
+    await daemon.waitForLog('could not reload the tokens');
     expect((await client.serverInfo(bearer(tokenB))).error).toBeUndefined();
   });
 
@@ -278,7 +278,7 @@ describe('TLS', () => {
     expect(await commonName(daemon.tcp)).toBe('server');
     await copyFile(tlsFile('renewed.key'), tls.key);
     await copyFile(tlsFile('renewed.pem'), tls.cert);
-    await daemon.waitForLog('certificates read again');
+    await daemon.waitForLog('certificates reloaded');
     await expect.poll(() => commonName(daemon.tcp)).toBe('renewed');
   });
 

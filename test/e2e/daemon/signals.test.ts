@@ -19,8 +19,8 @@ it('SIGHUP makes the daemon reload tokens and certificates and validate its conf
   const socket = `unix://${sandbox.path('cb.sock')}`;
   const daemon = await sandbox.serve({ listen: ['127.0.0.1:0', socket], auth: { tokensFile }, tls });
   daemon.signal('SIGHUP');
-  await daemon.waitForLog('tokens read again');
-  await daemon.waitForLog('certificates read again');
+  await daemon.waitForLog('tokens reloaded');
+  await daemon.waitForLog('certificates reloaded');
 
   const config = await readFile(sandbox.path('config.yaml'), 'utf8');
   await writeFile(sandbox.path('config.yaml'), `${config}\nreflection: false\n`);

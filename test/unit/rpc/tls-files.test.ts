@@ -91,7 +91,7 @@ describe('TlsFiles', () => {
     expect(gauges.get('commitbridge_secrets_last_reload_successful')).toBe(0);
     expect(logger.lines).toMatchObject([
       {
-        message: 'certificates not read again',
+        message: 'could not reload the certificates',
         error: { message: expect.stringContaining('expired on 2020-04-01T00:00:00.000Z') },
       },
     ]);
@@ -107,7 +107,7 @@ describe('TlsFiles', () => {
     expect(logger.shown).toEqual(['error server certificate has expired: clients refuse it']);
     put('server');
     files.readAgain();
-    expect(logger.shown.at(-1)).toBe('info certificates read again');
+    expect(logger.shown.at(-1)).toBe('info certificates reloaded');
   });
 
   it('TlsFiles reports an expired certificate to `commitbridge check`', () => {
@@ -128,7 +128,7 @@ describe('TlsFiles', () => {
       const before = files.options;
       writeFileSync(join(dir, name), '');
       files.readAgain();
-      expect(logger.shown).toEqual(['error certificates not read again']);
+      expect(logger.shown).toEqual(['error could not reload the certificates']);
       expect(files.options).toBe(before);
     },
   );

@@ -66,7 +66,7 @@ describe('TokenFile', () => {
     expect(logger.lines).toMatchObject(
       Array.from({ length: 2 }, () => ({
         level: 'error',
-        message: 'tokens not read again',
+        message: 'could not reload the tokens',
         error: { message: `${path} contains no tokens: still using the previous tokens` },
       })),
     );
