@@ -91,14 +91,6 @@ export function missingRequirements(names) {
 }
 
 /**
- * Returns the name and installed version of each tool, for display.
- * @param {string[]} names
- */
-export function versionsOf(names) {
-  return names.map((name) => `${known[name].name} ${known[name].version()}`);
-}
-
-/**
  * If any tool is missing or too old, prints a message for each such tool and exits.
  * @param {string[]} names
  * @param {string} purpose for example 'npm test'

@@ -8,7 +8,9 @@ import {
   type ObjectRef,
   type ObjectStore,
   type PutOptions,
+  type UploadRef,
 } from '../../ports/object-store.js';
+import { withUpload } from './probe-basics.js';
 import { probeKey } from './probe-key.js';
 
 export interface AttributePlace {
@@ -54,7 +56,7 @@ export class AttributeProbe {
     const { store, directory, scratch } = place;
     // A real file also has an ID, which counts against the store's limit on metadata.
     const options = { attributes, metadata: { [commitbridgeIdName]: '0'.repeat(32) } };
-    await withUpload(store, this.#keyIn(directory), options, () => Promise.resolve());
+    await withUpload(store, this.#keyIn(directory), undefined, () => Promise.resolve(), options);
     const { tags } = attributes;
     if (tags === undefined || this.#keepsTags.has(name)) return;
     // A server may support tags for only one of the two ways to write a file.
@@ -82,24 +84,10 @@ async function putWhole(store: ObjectStore, object: ObjectRef, options: PutOptio
 }
 
 function putInParts(store: ObjectStore, object: ObjectRef, options: PutOptions): Promise<void> {
-  return withUpload(store, object, options, async (uploadId) => {
-    const upload = { ...object, uploadId };
+  const write = async (upload: UploadRef): Promise<void> => {
     await store.complete(upload, [await store.uploadPart(upload, 1, body)], options);
-  });
-}
-
-async function withUpload(
-  store: ObjectStore,
-  object: ObjectRef,
-  options: PutOptions,
-  use: (uploadId: string) => Promise<void>,
-): Promise<void> {
-  const uploadId = await store.initiate(object, options);
-  try {
-    await use(uploadId);
-  } finally {
-    await store.abort({ ...object, uploadId }).catch(() => undefined);
-  }
+  };
+  return withUpload(store, object, undefined, write, options);
 }
 
 /** Some S3-compatible servers accept the tagging header and ignore it. */

@@ -17,6 +17,7 @@ import {
   otherText,
   removingAfterwards,
   text,
+  withUpload,
   type CapabilityProbe,
   type Probed,
 } from './probe-basics.js';
@@ -192,22 +193,6 @@ export async function sendSignedPart(
       value: true,
       seen: `accepts parts through signed URLs only with Content-MD5 (${error.message})`,
     };
-  }
-}
-
-/** Starts an upload, passes it to `use`, and always aborts it afterwards. */
-async function withUpload<T>(
-  store: ObjectStore,
-  object: ObjectRef,
-  call: CallOptions | undefined,
-  use: (upload: UploadRef) => Promise<T>,
-): Promise<T> {
-  // A job may replace a plain file at its destination, so such a file must not fail the probe.
-  const upload = { ...object, uploadId: await store.initiate(object, { mayReplaceParent: true }, call) };
-  try {
-    return await use(upload);
-  } finally {
-    await store.abort(upload, cleanup).catch(() => 'absent');
   }
 }
 

@@ -1,4 +1,10 @@
-import type { CallOptions, ObjectRef, ObjectStore } from '../../ports/object-store.js';
+import type {
+  CallOptions,
+  InitiateOptions,
+  ObjectRef,
+  ObjectStore,
+  UploadRef,
+} from '../../ports/object-store.js';
 
 /** The result of testing one behaviour of a store. */
 export interface Probed {
@@ -28,5 +34,25 @@ export async function removingAfterwards<T>(
     return await use();
   } finally {
     await Promise.allSettled(objects.map((object) => store.delete(object, {}, cleanup)));
+  }
+}
+
+/**
+ * Starts an upload, passes it to `use`, and always aborts it afterwards.
+ *
+ * @param options by default, a plain file at the destination does not fail the upload, because a job may replace it.
+ */
+export async function withUpload<T>(
+  store: ObjectStore,
+  object: ObjectRef,
+  call: CallOptions | undefined,
+  use: (upload: UploadRef) => Promise<T>,
+  options: InitiateOptions = { mayReplaceParent: true },
+): Promise<T> {
+  const upload = { ...object, uploadId: await store.initiate(object, options, call) };
+  try {
+    return await use(upload);
+  } finally {
+    await store.abort(upload, cleanup).catch(() => 'absent');
   }
 }

@@ -17,7 +17,7 @@ import { checkLeftovers } from './leftovers.js';
 import { checkAbortRules, checkExpirationRules } from './lifecycle-rules.js';
 import { conditionRaces } from './simultaneous-conditions.js';
 import { placeOfStaging, unfitStaging } from './staging-roots.js';
-import { checkUpload, withUpload } from './trial-upload.js';
+import { checkUpload, withUploadIn } from './trial-upload.js';
 
 export interface CheckDeps {
   readonly clock: Clock;
@@ -209,7 +209,7 @@ class RootProbe {
         message: `${this.capabilitiesKey}.presign is false: parts go through the daemon.`,
       };
     }
-    return withUpload(this.root, this.store, this.deps.random, async (upload) => {
+    return withUploadIn(this.root, this.store, this.deps.random, async (upload) => {
       const { url } = await this.store.presignPart(upload, 1, 60);
       if (!url.startsWith('http'))
         return { status: 'skipped', message: 'the store has no URL that other processes can use.' };

@@ -1,3 +1,4 @@
+import { withUpload } from '../../adapters/probe/probe-basics.js';
 import { probeKey } from '../../adapters/probe/probe-key.js';
 import type { RootConfig } from '../../config/config.js';
 import type { Random } from '../../ports/clock.js';
@@ -6,7 +7,7 @@ import { ok, type Outcome } from './findings.js';
 
 /** Checks that the store lists the parts of an open upload, and does not show the upload as an object. */
 export function checkUpload(root: RootConfig, store: ObjectStore, random: Random): Promise<Outcome> {
-  return withUpload(root, store, random, async (upload) => {
+  return withUploadIn(root, store, random, async (upload) => {
     await store.uploadPart(upload, 1, Buffer.from('part'));
     const { parts } = await store.listParts(upload, {});
     if (parts.length !== 1)
@@ -21,17 +22,12 @@ export function checkUpload(root: RootConfig, store: ObjectStore, random: Random
 }
 
 /** Starts an upload with a unique key in the root, and aborts the upload after `use`. */
-export async function withUpload(
+export function withUploadIn(
   root: RootConfig,
   store: ObjectStore,
   random: Random,
   use: (upload: UploadRef) => Promise<Outcome>,
 ): Promise<Outcome> {
   const object = { bucket: root.location.bucket, key: probeKey(root.location.key, random) };
-  const upload = { ...object, uploadId: await store.initiate(object, {}) };
-  try {
-    return await use(upload);
-  } finally {
-    await store.abort(upload).catch(() => 'absent');
-  }
+  return withUpload(store, object, undefined, use, {});
 }
