@@ -7,6 +7,7 @@ const KIND_OF_CODE: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['NoSuchKey', 'not-found'],
   ['NoSuchUpload', 'no-such-upload'],
   ['NoSuchBucket', 'no-such-bucket'],
+  ['InvalidBucketName', 'no-such-bucket'],
   ['PreconditionFailed', 'precondition-failed'],
   ['FileAlreadyExists', 'precondition-failed'], // OSS sends this with status 409 for x-oss-forbid-overwrite
   ['ObjectAlreadyExists', 'precondition-failed'],

@@ -12,6 +12,7 @@ const BY_CODE: readonly (readonly [code: string, status: number, kind: StoreErro
   ['NotFound', 404, 'invalid'],
   ['NoSuchUpload', 404, 'no-such-upload'],
   ['NoSuchBucket', 404, 'no-such-bucket'],
+  ['InvalidBucketName', 400, 'no-such-bucket'],
   ['PreconditionFailed', 412, 'precondition-failed'],
   ['ConditionalRequestConflict', 409, 'conflict'],
   ['FileImmutable', 409, 'immutable'],
