@@ -48,7 +48,7 @@ export const entries: Readonly<Record<string, Entry>> = {
   publish: {
     title: 'The publish command compared with rclone',
     benchmark: 'publish',
-    args: '--large-mib 1024 --rounds 1',
+    args: '--rounds 1',
   },
   start: { title: 'Start-up time', benchmark: 'start', args: `--rounds 1 ${against}` },
 };
