@@ -26,7 +26,7 @@ const labels: Readonly<Record<string, string>> = {
 };
 
 /** The Spark tables continue with a column for each kind of request, which is too wide for the page. */
-const sparkColumns = 8;
+const sparkColumns = 9;
 
 export function resultFile(name: string): string {
   return inRepository(`bench/results/${name}.json`);
