@@ -26,7 +26,7 @@ it.each<[string, (table: string) => unknown]>([
   ['a is a directory', (table) => mkdirSync(`${table}/d/a`, { recursive: true })],
   ['_SUCCESS is a directory', (table) => mkdirSync(`${table}/_SUCCESS`)],
   ['a symbolic link is in the way', (table) => symlinkSync(top, `${table}/d`)],
-  ['d points to a path that does not exist', (table) => symlinkSync('none', `${table}/d`)],
+  ['d is a symbolic link whose target does not exist', (table) => symlinkSync('none', `${table}/d`)],
 ])('a job commit fails before it replaces anything if %s', async (why, obstruct) => {
   const table = mkdtempSync(join(top, 't'));
   writeFileSync(`${table}/old`, 'old');

@@ -43,7 +43,7 @@ export class FileTree {
       const real = await ifThere(realpath(path));
       if (real === undefined) {
         if ((await ifThere(lstat(path)))?.isSymbolicLink() === true)
-          throw refusal('ELOOP', `${path} is a symbolic link that points to a path that does not exist`);
+          throw refusal('ELOOP', `${path} is a symbolic link whose target does not exist`);
         continue;
       }
       // On a case-insensitive file system, realpath returns the spelling on disk, which may differ from the key.

@@ -37,7 +37,6 @@ const BY_CODE: readonly (readonly [code: string, status: number, kind: StoreErro
   ['RequestTimeout', 400, 'timeout'],
   ['NotImplemented', 501, 'unsupported'],
   ['MethodNotAllowed', 405, 'unsupported'],
-  ['InvalidBucketName', 400, 'invalid'],
   ['BucketNotEmpty', 409, 'invalid'],
   ['PermanentRedirect', 301, 'invalid'],
 ];
