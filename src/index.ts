@@ -18,6 +18,11 @@ export const runJob: typeof api.runJob = async (
   ...rest: Arguments<api.JobOptions, api.JobWork>
 ) => {
   const [options, work] = withOptions(rest);
+  if (typeof destination !== 'string')
+    throw failure(
+      'INVALID_FIELD',
+      `the destination must be a string, but its type is ${typeof destination}: pass a path or a URI, and convert a file URL with fileURLToPath()`,
+    );
   checkJobOptions(options);
   const daemon = chooseDaemon(options.daemon, destination, process.env);
   const uri = await configured(() =>

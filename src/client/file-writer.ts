@@ -6,21 +6,23 @@ import type { FileOptions, FileWriter } from './api.js';
 import { failure } from './errors.js';
 import type { Session } from './session.js';
 
+const fileOptions: readonly string[] = ['contentType', 'size', 'partBytes'] satisfies (keyof FileOptions)[];
+
 /** Implements the public methods for files. `open` gets a checked URI and checked options. */
 export function fileWriter(
   session: Session,
   open: (uri: string, options: FileOptions) => Writable,
 ): FileWriter {
   const openPath = (path: string, options: FileOptions = {}): Writable => {
-    session.requireRunning(`open ${quote(path)}`);
+    session.refuseLateOutput(`open ${quote(path)}`);
     session.signal.throwIfAborted();
-    requireByteCount('size', options.size, 0);
-    requireByteCount('partBytes', options.partBytes, 1);
+    checkFileOptions(options);
     return open(uriOf(session.job.destination, path), options);
   };
   return {
     open: openPath,
-    async writeFile(path, data, options) {
+    async writeFile(path, data, options = {}) {
+      checkFileOptions(options);
       const bytes = typeof data === 'string' ? Buffer.from(data) : data;
       if (!(bytes instanceof Uint8Array))
         throw failure('INVALID_FIELD', `the data for ${quote(path)} must be a string or a Uint8Array`);
@@ -42,6 +44,20 @@ function uriOf(destination: string, path: string): string {
     'INVALID_FIELD',
     `${quote(path)} is not a valid file path: use a relative path such as day=1/part-0.csv, without "..", empty segments or control characters`,
   );
+}
+
+/** The methods resemble those of `node:fs`. If its option `encoding` were ignored, the file would get other bytes. */
+function checkFileOptions(options: FileOptions): void {
+  const names = typeof options === 'string' ? [options] : Object.keys(options);
+  const unknown = names.find((name) => !fileOptions.includes(name));
+  if (unknown !== undefined) {
+    throw failure(
+      'INVALID_FIELD',
+      `${quote(unknown)} is not a file option: use ${fileOptions.join(', ')}. For an encoding other than UTF-8, write Buffer.from(text, encoding)`,
+    );
+  }
+  requireByteCount('size', options.size, 0);
+  requireByteCount('partBytes', options.partBytes, 1);
 }
 
 function requireByteCount(name: string, value: number | undefined, least: number): void {

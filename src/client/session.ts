@@ -99,12 +99,23 @@ export class Session {
     }
   }
 
-  /** Throws if the work has returned. Output that comes later would be lost. */
+  /** Throws if the work has returned. */
   requireRunning(what: string): void {
-    if (!this.#hasEnded) return;
-    throw failure(
-      'ALREADY_ENDED',
-      `cannot ${what}, because the function that was passed to runJob or runTask has ended: await all writes inside it`,
-    );
+    if (this.#hasEnded) throw alreadyEnded(what);
   }
+
+  /** Like {@link requireRunning}, but also fails the session, because a commit would lack this output. */
+  refuseLateOutput(what: string): void {
+    if (!this.#hasEnded) return;
+    const error = alreadyEnded(what);
+    this.fail(error);
+    throw error;
+  }
+}
+
+function alreadyEnded(what: string): Error {
+  return failure(
+    'ALREADY_ENDED',
+    `cannot ${what}, because the function that was passed to runJob or runTask has ended: await all writes inside it`,
+  );
 }

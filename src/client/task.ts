@@ -17,7 +17,10 @@ export async function runTaskOn(
     await attempt.setUp();
     await session.run(() => work(fileWriter(session, (uri, options) => attempt.open(uri, options))));
     await finishFiles(session, [attempt]);
-    return await attempt.commit();
+    const receipt = await attempt.commit();
+    // Late output may have failed the session during the commit. Without its receipt, the attempt is not published.
+    session.signal.throwIfAborted();
+    return receipt;
   } catch (error) {
     await discardFiles(session, [attempt], error);
     throw error;

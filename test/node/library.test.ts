@@ -7,6 +7,8 @@ import {
   CommitbridgeError,
   runJob,
   runTask,
+  type FileOptions,
+  type FileWriter,
   type Job,
   type JobOptions,
   type JobWork,
@@ -120,6 +122,12 @@ describe('a mistake in the program', () => {
     yield medium;
     throw new Error('the source broke');
   };
+  const startWrites = (writer: FileWriter): void => {
+    writer
+      .writeFile('a', 'a')
+      .then(() => writer.writeFile('b', 'b'))
+      .catch(() => undefined);
+  };
   const mistakes: [string, string, JobWork][] = [
     ['a stream that is never ended', 'INCOMPLETE_FILE', (job) => job.open('a').write('half')],
     ['a destroyed stream', 'INCOMPLETE_FILE', (job) => job.open('a').destroy()],
@@ -163,6 +171,22 @@ describe('a mistake in the program', () => {
       (job) => Promise.all([job.writeFile('a', '1'), job.writeFile('a', '2')]),
     ],
     ['a path outside the destination', 'INVALID_FIELD', (job) => job.writeFile('../a', 'a')],
+    [
+      'an encoding as the options',
+      'INVALID_FIELD',
+      (job) => job.writeFile('a', 'aGk=', 'base64' as FileOptions),
+    ],
+    [
+      'an unknown file option',
+      'INVALID_FIELD',
+      (job) => job.open('a', { encoding: 'latin1' } as FileOptions).end('é'),
+    ],
+    ['a loop of writes that is not awaited', 'ALREADY_ENDED', startWrites],
+    [
+      'a loop of writes that a task does not await',
+      'ALREADY_ENDED',
+      async (job) => job.add(await runTask(job.task(0), startWrites)),
+    ],
   ];
 
   it.each(mistakes)(
@@ -208,6 +232,27 @@ describe('a mistake in the program', () => {
     await expect(runTask(task, (attempt) => attempt.writeFile('b', 'b'))).rejects.toMatchObject({
       reason: 'JOB_COMMITTED',
     });
+  });
+
+  it('a late receipt of a speculative attempt does not fail the job', async () => {
+    const table = disk.newTable();
+    let late!: Promise<unknown>;
+    await runJob(table, async (job) => {
+      const receipt = await runTask(job.task(0), (attempt) => attempt.writeFile('a', 'a'));
+      job.add(receipt);
+      late = job
+        .writeFile('b', medium)
+        .then(() => job.add(receipt))
+        .catch((error: unknown) => error);
+    });
+    expect(await late).toMatchObject({ reason: 'ALREADY_ENDED' });
+    expect(await disk.read(table)).toEqual(digests({ a: 'a', b: medium, _SUCCESS: '' }));
+  });
+
+  it.each([undefined, new URL('file:///lake')])('runJob rejects the destination %s', async (destination) => {
+    await expect(runJob(destination as unknown as string, () => undefined)).rejects.toThrow(
+      /the destination must be a string/,
+    );
   });
 
   it.each([{ mode: 'replace' }, { conflictMode: 'overwrite' }])(
