@@ -25,9 +25,9 @@ export function isPlainPath(text: string): boolean {
  */
 export function parseDestination(text: string, env: Environment, isLocal = true): StoreUri {
   try {
-    if (isPlainPath(text)) return parsePath(text);
+    if (isPlainPath(text)) return requireUtf8(parsePath(text));
     const uri = parseUri(withKnownScheme(text, env), 'The destination');
-    return uri.scheme === 'file' && isLocal ? parsePath(`/${uri.key}`) : uri;
+    return requireUtf8(uri.scheme === 'file' && isLocal ? parsePath(`/${uri.key}`) : uri);
   } catch (error) {
     if (isCommitterError(error)) throw new ConfigError([`${error.message}.`]);
     if (error instanceof ConfigError) throw error;
@@ -44,12 +44,24 @@ export function spellDestination(uri: StoreUri, written: string): string {
     : text;
 }
 
+/** Node decodes invalid UTF-8 in arguments and paths as U+FFFD. The result names another directory. */
+function requireUtf8(uri: StoreUri): StoreUri {
+  if (!uri.key.includes('\ufffd')) return uri;
+  throw new ConfigError([
+    `The path of ${quote(formatUri(uri))} is not UTF-8. Rename the directory, or choose another destination.`,
+  ]);
+}
+
 function parsePath(path: string): StoreUri {
   if (path === '') throw new ConfigError([`The destination is empty: name ${examples}.`]);
-  // Without this check, a mistyped URI would publish to a local directory called `s3` or `s3:`.
-  if (path.includes('://') || /^\s*(?:s3[an]?|gs|gcs|abfss?|wasbs?|az|oss)(?::|[^\w/]?\/\/)/i.test(path)) {
+  // Without this check, a mistyped URI would publish to a local directory called `s3` or `hdfs:`.
+  if (
+    /:\/\/|^\s*(?:file:|[a-z][a-z0-9]+:\/|(?:s3[an]?|gs|gcs|abfss?|wasbs?|az|oss)(?::|[^\w/]?\/\/))/i.test(
+      path,
+    )
+  ) {
     throw new ConfigError([
-      `${quote(path)} looks like a mistyped URI. A URI starts with a scheme, a colon and two slashes, as in s3://my-bucket.`,
+      `${quote(path)} looks like a mistyped URI. A URI starts with a scheme, a colon and two slashes, as in s3://my-bucket. For a local directory, put ./ before its name.`,
     ]);
   }
   const expanded = path.replace(/^~(?=\/|$)/, () => homedir());

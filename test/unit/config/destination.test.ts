@@ -61,8 +61,14 @@ describe('the configuration that is derived from a destination', () => {
       text,
       /mistyped URI/,
     ]),
+    ...['hdfs:/t', 'dbfs:/mnt/t', 'file:lake/t'].map((text): [string, RegExp] => [text, /mistyped URI/]),
     ['s3://b/../t', /path segment/],
+    ['s3://b/caf\ufffd', /not UTF-8/],
   ])('no configuration is derived from the invalid destination %j', (destination, message) => {
     expect(() => parseDestination(destination, {})).toThrow(message);
+  });
+
+  it.each(['./hdfs:/t', 'run-12:30/t'])('the destination %j is a local directory', (destination) => {
+    expect(parseDestination(destination, {}).scheme).toBe('file');
   });
 });
