@@ -23,6 +23,8 @@ export interface Connection {
   openFile(task: TaskRef, file: FileRequest): Promise<Upload>;
   /** Lists the data files of a destination without setting up a job. A daemon has no such call. */
   dataFiles?(destination: string): AsyncIterable<string>;
+  /** Rejects if a read-only check shows that `setupJob` would. A daemon has no such call. */
+  previewSetup?(destination: string, options: JobOptions): Promise<void>;
   close(): Promise<void>;
 }
 

@@ -3,7 +3,7 @@ import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
 import { listFiles } from '../app/job/list-files.js';
-import { setupJob } from '../app/job/setup-job.js';
+import { previewSetup, setupJob } from '../app/job/setup-job.js';
 import { serverInfo } from '../app/server-info.js';
 import { listAll } from '../app/support/list-all.js';
 import { toError } from '../app/support/store-errors.js';
@@ -55,6 +55,8 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
       call(task.job.destination, () => abortTask(ctx, { files, ...task }, principal)),
     openFile: (task, file) => call(file.uri, () => openUpload(ctx, task, file)),
     dataFiles: (destination) => dataFiles(ctx, destination),
+    previewSetup: (destination, options) =>
+      call(destination, () => previewSetup(ctx, destination, options, principal)),
     close: () => app.close(),
   };
 }

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { runInProcess } from '../support/daemon/command.js';
-import { Bucket, digests, Disk, mainFile, serve, start, type Result } from './lakes.js';
+import { Bucket, digests, Disk, mainFile, serve, start, type Files, type Result } from './lakes.js';
 
 const disk = new Disk();
 const bucket = new Bucket();
@@ -55,6 +55,54 @@ describe.each([
     expect([(await publish('a')).code, (await publish('b')).code]).toEqual([0, 3]);
     expect(await lake.read(table)).toEqual({ a: 'a', _SUCCESS: '' });
   });
+
+  it('`publish` in mode "fail" keeps the old _SUCCESS if one of its partitions holds data', async () => {
+    const table = lake.newTable();
+    const publish = async (path: string) => {
+      const source = disk.directoryWith({ [path]: 'x' });
+      return (await command('publish', source, table, '--mode', 'fail', '--scope', 'partitions')).code;
+    };
+    expect([await publish('d=1/a'), await publish('d=2/a'), await publish('d=1/b')]).toEqual([0, 0, 3]);
+    expect(await lake.read(table)).toEqual({ 'd=1/a': 'x', 'd=2/a': 'x', _SUCCESS: '' });
+  });
+});
+
+describe('an overwrite of partitions', () => {
+  const old = { top: 'old', 'y=1/m=1/a': 'old', 'y=1/m=2/a': 'old', 'y=2/m=1/a': 'old' };
+  const overwrite = (files: Files, table: string): Promise<Result> =>
+    run('publish', disk.directoryWith(files), table, '--mode', 'overwrite', '--scope', 'partitions');
+
+  it.each(['y=1/.DS_Store', 'y=2/_SUCCESS', '.gitignore'])(
+    '`publish` does not empty a directory that gets only the hidden file %s',
+    async (hidden) => {
+      const table = disk.directoryWith(old, disk.newTable());
+      const { code, stderr } = await overwrite({ 'y=1/m=2/b': 'new', [hidden]: '' }, table);
+      expect([code, stderr]).toEqual([2, expect.stringContaining(hidden)]);
+      expect(await disk.read(table)).toEqual(old);
+    },
+  );
+
+  it('`publish` accepts hidden files next to data files and in hidden directories', async () => {
+    const table = disk.directoryWith(old, disk.newTable());
+    const files = { 'y=1/m=2/b': 'new', 'y=1/m=2/_SUCCESS': '', '_logs/.keep': '' };
+    await overwrite(files, table);
+    expect(await disk.read(table)).toEqual({ ...old, 'y=1/m=2/a': undefined, ...files, _SUCCESS: '' });
+  });
+});
+
+describe('a job that its setup rejects', () => {
+  it.each([
+    ['a header on a disk', run, '', ['--content-type', 'text/csv'], /does not support object headers/],
+    ['an append with a manifest on a disk', run, '', ['--manifest'], /--manifest works with --mode replace/],
+    ['an append to a file', run, '/old', [], /it is a file/],
+    ['a comma in a tag on S3', runOnS3, '', ['--tag', 'a=b,c'], /does not allow ","/],
+  ])('a dry run fails like the real run for %s', async (_name, command, suffix, options, message) => {
+    const table = command === run ? disk.directoryWith({ old: 'old' }, disk.newTable()) : bucket.newTable();
+    const publish = ['publish', disk.directoryWith({ a: 'a' }), table + suffix, ...options];
+    const real = await command(...publish);
+    expect(real.stderr).toMatch(message);
+    expect(await command(...publish, '--dry-run')).toEqual(real);
+  });
 });
 
 describe('a wrong destination', () => {
@@ -73,6 +121,15 @@ describe('a wrong destination', () => {
     expect([(await runInProcess(overwrite, env)).code, await disk.read(home)]).toEqual([2, { old: 'old' }]);
     await runInProcess([...overwrite, '--force'], env);
     expect(await disk.read(home)).toEqual({ a: 'a', _SUCCESS: '' });
+  });
+
+  it('`publish` rejects a destination whose real path is not UTF-8', async () => {
+    const parent = disk.directoryWith({});
+    const latin1 = Buffer.from(`${parent}/caf\xe9`, 'latin1');
+    mkdirSync(latin1);
+    symlinkSync(latin1, join(parent, 'link'));
+    const { code, stderr } = await run('publish', disk.directoryWith({ a: 'a' }), join(parent, 'link/t'));
+    expect([code, stderr, readdirSync(parent).length]).toEqual([2, expect.stringMatching(/not UTF-8/), 2]);
   });
 
   it('a dry run of `publish` fails if the destination bucket does not exist', async () => {

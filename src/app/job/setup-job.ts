@@ -14,7 +14,7 @@ import type { Root, Roots } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
 import { checkThenDelete } from '../support/fenced-requests.js';
 import { headFile } from '../requests/head-file.js';
-import { requireAttributes } from '../requests/require-attributes.js';
+import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { refuseEarlyAbort } from './early-abort.js';
 import { refuseUnwritable } from './refuse-unwritable.js';
 import { supersedeEarlierAttempts } from './supersede-earlier-attempts.js';
@@ -99,6 +99,21 @@ export async function setupJob(
     replay: created.status === 'exists',
   });
   return { token, replacesHidden: job.record.options.replaceHidden === true };
+}
+
+/** Runs the checks of {@link setupJob} that write nothing to the store, for a dry run. */
+export async function previewSetup(
+  ctx: AppContext,
+  destination: string,
+  options: JobOptions,
+  principal: string,
+): Promise<void> {
+  const uri = parseUri(destination, 'destination');
+  const root = ctx.roots.resolve(uri, principal);
+  const file = options.conflictMode === 'append' ? await headFile(root.store, uri) : undefined;
+  refuseUnsafeManifest(root, options);
+  if (file !== undefined) throw fileAt(formatUri(uri));
+  if (options.attributes !== undefined) refuseUnfitAttributes(root, uri, options.attributes);
 }
 
 /** A job with record groups is also stored as `taskRecords: 'driver'`, so that older daemons can still serve it. */

@@ -18,9 +18,8 @@ export async function requireAttributes(
   attributes: ObjectAttributes | undefined,
 ): Promise<void> {
   if (attributes === undefined) return;
-  const failure = `the store of ${formatUri(directory)} cannot apply the job's object attributes`;
-  const unfit = unfitAttributes(attributes, root.store.capabilities.attributes);
-  if (unfit !== undefined) throw new CommitterError('UNSUPPORTED', `${failure}, because ${unfit}`);
+  refuseUnfitAttributes(root, directory, attributes);
+  const failure = failureAt(directory);
   try {
     await ctx.tryAttributes?.(root, directory, attributes);
   } catch (cause) {
@@ -35,6 +34,17 @@ export async function requireAttributes(
       { cause },
     );
   }
+}
+
+/** The part of {@link requireAttributes} that needs no request to the store. */
+export function refuseUnfitAttributes(root: Root, directory: StoreUri, attributes: ObjectAttributes): void {
+  const unfit = unfitAttributes(attributes, root.store.capabilities.attributes);
+  if (unfit !== undefined)
+    throw new CommitterError('UNSUPPORTED', `${failureAt(directory)}, because ${unfit}`);
+}
+
+function failureAt(directory: StoreUri): string {
+  return `the store of ${formatUri(directory)} cannot apply the job's object attributes`;
 }
 
 /** SetupJob has checked the job's own root. This checks the other roots that files are written to. */

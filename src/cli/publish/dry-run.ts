@@ -3,6 +3,7 @@ import type { JobOptions } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { existingData } from '../../client/job.js';
 import { formatUri, parentKey } from '../../core/uri.js';
+import { isInPartition } from './partitions.js';
 import { sourceFiles, type Source } from './source.js';
 
 export type Change =
@@ -28,16 +29,6 @@ export async function* plannedChanges(
     if (conflictMode === 'fail') throw existingData(destination, path);
     if (!isFile(`${source.directory}/${path}`)) yield { action: 'delete', path };
   }
-}
-
-/** A partition includes its subdirectories. The destination itself includes only its own files. */
-function isInPartition(directories: ReadonlySet<string>, path: string): boolean {
-  let directory = parentKey(path);
-  do {
-    if (directories.has(directory)) return true;
-    directory = parentKey(directory);
-  } while (directory !== '');
-  return false;
 }
 
 function isFile(path: string): boolean {

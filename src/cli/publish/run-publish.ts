@@ -3,6 +3,7 @@ import type { Connection } from '../../client/connection.js';
 import { connectToDaemon } from '../../client/daemon/daemon-connection.js';
 import { connectToEngine } from '../../client/engine-connection.js';
 import { CommitbridgeError } from '../../client/errors.js';
+import { setupOf } from '../../client/job-options.js';
 import { runJobOn } from '../../client/job.js';
 import { ConfigError } from '../../config/config.js';
 import { showSize } from '../../core/amounts.js';
@@ -18,6 +19,7 @@ import { openQuietLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
 import { stopOnSignal } from '../stop-signals.js';
 import { plannedChanges } from './dry-run.js';
+import { refuseExistingPartitions, refuseHiddenOnlyPartitions } from './partitions.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
 import { Inventory, sourceFiles, type Source } from './source.js';
@@ -44,6 +46,9 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   // The whole source is checked before the job is set up, so a bad entry leaves the destination untouched.
   const { inventory, skipped } = scan(request.source, io);
   if (inventory.dataFiles === 0 && parsed.values['allow-empty'] !== true) throw emptySource(request);
+  const { conflictMode, conflictScope } = request.options;
+  if (conflictMode === 'replace' && conflictScope === 'partitions')
+    refuseHiddenOnlyPartitions(request.source);
   const output: Output = (value, text) =>
     print(io, printable(parsed.values['json'] === true ? JSON.stringify(value) : text));
   const { destination } = request;
@@ -57,6 +62,8 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
         `Would publish ${amount}. Nothing was changed.`,
       );
     } else {
+      if (conflictMode === 'fail' && conflictScope === 'partitions')
+        await refuseExistingPartitions(connection, request.source);
       output(
         { dryRun: false, ...(await publish(connection, request, inventory, deps)), skipped },
         `Published ${amount}`,
@@ -119,6 +126,7 @@ async function preview(
   output: Output,
 ): Promise<number | undefined> {
   await connection.limits(request.destination);
+  await connection.previewSetup?.(request.destination, setupOf(request.options).options);
   let deleted = 0;
   for await (const change of plannedChanges(connection, request.source, request.options)) {
     if (change.action === 'delete') deleted++;
@@ -190,7 +198,11 @@ function commandErrorOf(error: unknown): CommandError | undefined {
   if (error instanceof CommandError) return withText(error.exitCode, error.message);
   if (error instanceof ConfigError) return withText(exitCodes.usage, error.message);
   if (!(error instanceof CommitbridgeError)) return undefined;
-  const { reason, message } = error;
+  const { reason } = error;
+  // The engine names the protocol's fields, which a user of this command cannot set.
+  const message = error.message
+    .replaceAll('options.conflict_mode', '--mode')
+    .replaceAll('options.publish_manifest', '--manifest');
   const outcome = reason === 'OUTCOME_UNKNOWN' ? '' : ' Nothing was published.';
   return withText(exitCodeOf(reason), `Cannot publish: ${message} (${reason}).${outcome}`);
 }
