@@ -97,7 +97,6 @@ it.each([
 ])('Ctrl-C during the publication %s', async (_name, existing, exitCode, expected) => {
   const table = bucket.newTable();
   await run(bucket, 'publish', existing, table);
-  const since = bucket.observer.lastSeq;
   const hold = bucket.observer.holdAfter({ kind: 'complete', key: /new-1$/ });
   const { child, result } = startCommand(
     ['publish', newSource, table, '--mode', 'overwrite', ...inlineFlags],
@@ -105,10 +104,14 @@ it.each([
   );
   await hold.held;
   const interrupted = bucket.observer.lastSeq;
+  // The store must have the rollback's outcome before the commit goes on, or the commit's outcome could overtake it.
+  const outcome =
+    exitCode === 0 ? undefined : bucket.observer.holdAfter({ kind: 'put', key: /outcome\.json$/ });
   child.kill('SIGINT');
   // The abort tries to write its own decision first. A rollback then writes the outcome.
   await bucket.observer.seen({ kind: 'put', key: /decision\.json$/ }, interrupted);
-  if (exitCode !== 0) await bucket.observer.seen({ kind: 'put', key: /outcome\.json$/ }, since);
+  await outcome?.held;
+  outcome?.release();
   hold.release();
   expect(await result).toMatchObject({ code: exitCode });
   expect([await bucket.read(table), await bucket.openUploads(table)]).toEqual([digests(expected), 0]);
