@@ -96,6 +96,9 @@ def test_storage_options_are_translated_into_the_daemons_store_configuration(
         ("abfs://c/t", {"account_name": "a", "sas_token": "s"}, "sas_token is not supported"),
         ("hdfs://host/t", {}, "use a local path"),
         (Path("s3://b/t"), {}, "pass a URI as a string"),
+        ("dbfs:/t", {}, "looks like a URI"),
+        ("s3:b/t", {}, "looks like a URI"),
+        ("file:t", {}, "looks like a URI"),
     ],
 )
 def test_unsupported_destinations_and_options_raise_with_advice(

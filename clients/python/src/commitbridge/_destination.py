@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from commitbridge._paths import StrPath, split_uri
 from commitbridge._stores import azure_account
+
+_MISTYPED_URI = re.compile(r"[a-z][a-z0-9]+:/|(file|s3[an]?|gs|gcs|abfss?|az|oss):", re.IGNORECASE)
 
 
 class Destination(NamedTuple):
@@ -36,8 +39,12 @@ def parse_destination(destination: StrPath, storage_options: Mapping[str, Any]) 
 def _local(path: str) -> Destination:
     if path == "":
         raise ValueError('the destination is empty: write "." for the current directory')
-    if path.partition(":/")[0] in ("s3", "s3a", "gs", "gcs", "abfs", "abfss", "az", "oss"):
-        raise ValueError(f"{path} lacks a slash, which pathlib.Path drops: pass a URI as a string")
+    # Without this check, the job would publish to a local directory called `s3:` or `dbfs:`.
+    if _MISTYPED_URI.match(path):
+        raise ValueError(
+            f"{path} looks like a URI without its two slashes. Because pathlib.Path drops one of"
+            " them, pass a URI as a string. For a local directory, pass its absolute path"
+        )
     expanded = os.path.expanduser(path)
     spellings = {os.path.abspath(expanded), os.path.normpath(path), path.rstrip("/")} - {".", ""}
     return Destination(f"file://{os.path.realpath(expanded)}", tuple(spellings))
