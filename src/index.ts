@@ -1,4 +1,5 @@
 // The entry point of the library. Importing it has no side effects: the engine and gRPC are loaded by the first job.
+import { types } from 'node:util';
 import type * as api from './client/api.js';
 import type { Connection } from './client/connection.js';
 import { chooseDaemon } from './client/daemon/daemon-options.js';
@@ -57,6 +58,12 @@ function withOptions<Options, Work>(given: Arguments<Options, Work>): [Partial<O
   const [options, work] = given.length === 1 ? [{}, given[0]] : given;
   if (typeof work !== 'function')
     throw failure('INVALID_FIELD', 'the last argument must be the function that writes the files');
+  // Calling a generator function runs none of its code, so an overwrite would empty the destination.
+  if (types.isGeneratorFunction(work))
+    throw failure(
+      'INVALID_FIELD',
+      'the function that writes the files must not be a generator: use an async function',
+    );
   return [options ?? {}, work];
 }
 

@@ -249,6 +249,16 @@ describe('a mistake in the program', () => {
     expect(await disk.read(table)).toEqual(digests({ a: 'a', b: medium, _SUCCESS: '' }));
   });
 
+  it('runJob rejects a generator function, and keeps the old data', async () => {
+    const table = disk.newTable();
+    await runJob(table, (job) => job.writeFile('old', 'old'));
+    const overwrite = runJob(table, { conflictMode: 'replace' }, async function* (job) {
+      yield await job.writeFile('new', 'new');
+    });
+    await expect(overwrite).rejects.toThrow(/must not be a generator/);
+    expect(await disk.read(table)).toEqual(digests({ old: 'old', _SUCCESS: '' }));
+  });
+
   it.each([undefined, new URL('file:///lake')])('runJob rejects the destination %s', async (destination) => {
     await expect(runJob(destination as unknown as string, () => undefined)).rejects.toThrow(
       /the destination must be a string/,
