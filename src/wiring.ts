@@ -164,7 +164,7 @@ function buildRoots(
       { store: storeOf(stagingStore), root: staging },
       (signal) => Promise.all(both.map((probe) => probe.run(signal))),
     );
-    return { ...common, store, staging };
+    return { ...common, store, stagingStoreName: stagingStore, staging };
   });
 }
 

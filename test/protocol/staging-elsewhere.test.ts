@@ -79,3 +79,24 @@ it('a destination is rejected if its bucket and key match a staging root, even o
   const job = (await scene.serve())({ destination: `s3a://${bucket}/state/t` });
   await expectError(job.setup(), 'OUTSIDE_ROOTS', /is inside a staging root/);
 });
+
+it('staging roots with the same bucket and key on two stores are both searched for jobs', async () => {
+  const [files, state] = [await startDouble(), await startDouble()];
+  const root = { store: 'main', staging: `s3a://${bucket}/state` };
+  const roots = [
+    { ...root, uri: `s3a://${bucket}/a` },
+    { ...root, uri: `s3a://${bucket}/b`, stagingStore: 'state' },
+  ];
+  const settings = { ...storeSettings('state', state), COMMITBRIDGE_ROOTS: JSON.stringify(roots) };
+  const scene = new S3Scene(files, {}, settings);
+  const newJob = await scene.serve();
+  for (const { uri } of roots) {
+    const job = await written(newJob({ destination: `${uri}/t`, token: 'same' }), { file: uri });
+    expect((await scene.run('jobs', 'list', '--open')).stdout).toContain(`${uri.replace('s3a', 's3')}/t`);
+    expect(await scene.run('uploads', 'abort', '--yes', '--older-than', '0s', uri)).toMatchObject({
+      code: 0,
+    });
+    await job.commit();
+    expect(job.visible()).toEqual({ file: uri });
+  }
+});

@@ -32,7 +32,7 @@ import { isBeingWritten, JobLayout } from '../../core/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import { RecordStore, type Creation, type Stored } from './record-store.js';
-import type { Root } from './roots.js';
+import { stagedName, type Root } from './roots.js';
 
 export interface ListedRecord {
   readonly key: string;
@@ -58,9 +58,9 @@ export class JobAttempt {
     this.#records = new RecordStore(root.store, root.staging.bucket);
   }
 
-  /** A unique name. It includes the store, because two stores may have buckets with the same name. */
+  /** A name that is unique across all stores. */
   get name(): string {
-    return `${this.root.storeName} ${this.bucket}/${this.layout.prefix}`;
+    return stagedName(this.root, this.layout.prefix);
   }
 
   /** The bucket that holds this job attempt's records. */

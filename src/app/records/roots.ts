@@ -8,6 +8,8 @@ export interface Root {
   /** Name under `stores` in the configuration. */
   readonly storeName: string;
   readonly store: ObjectStore;
+  /** The name of the store that holds the staging root, if that is a different store. */
+  readonly stagingStoreName?: string;
   /**
    * The staging root. `scheme` is set only if it is on a different store than the output. `store` then routes
    * to both.
@@ -32,6 +34,11 @@ export function isDirect({ dataPlane, store }: Root): boolean {
 /** Formats a root's staging root for operators. */
 export function stagingName({ uri, staging }: Root): string {
   return formatPlace({ scheme: uri.scheme, ...staging });
+}
+
+/** Identifies a key in the bucket of a staging root. Two stores may have buckets with the same name. */
+export function stagedName({ storeName, stagingStoreName, staging }: Root, key: string): string {
+  return `${stagingStoreName ?? storeName} ${staging.bucket}/${key}`;
 }
 
 /** Finds the root of a URI. If roots are nested, the longest matching prefix wins. */

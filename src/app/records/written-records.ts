@@ -2,6 +2,7 @@ import { pendingSetDigest, type PendingSet, type UploadIdentity } from '../../co
 import { bytesOfFile, heldBytesOf, identityOf } from './files-of.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
 import { sameEtag } from './record-set.js';
+import { stagedName } from './roots.js';
 
 export interface WrittenSet {
   readonly set: PendingSet;
@@ -30,7 +31,7 @@ export class WrittenRecords {
 
   add(job: JobAttempt, set: PendingSet, etag: string): void {
     if (etag === '') return;
-    const name = nameOf(job, job.layout.record(set.attempt.task, set.attempt.number));
+    const name = stagedName(job.root, job.layout.record(set.attempt.task, set.attempt.number));
     this.#sets.add(name, heldBytesOf(set), () => ({ set, digest: pendingSetDigest(set), etag }));
   }
 
@@ -38,14 +39,16 @@ export class WrittenRecords {
    * Removes and returns a cached record. Returns `undefined` if it is not cached, or the listed ETag differs.
    */
   take(job: JobAttempt, { key, etag }: ListedRecord): WrittenSet | undefined {
-    const written = this.#sets.take(nameOf(job, key));
+    const written = this.#sets.take(stagedName(job.root, key));
     return sameEtag(written?.etag, etag) ? written : undefined;
   }
 
   /** Caches the uploads of a ledger segment or a record group. */
   addSegment(job: JobAttempt, key: string, uploads: readonly UploadIdentity[]): void {
     // The extra 1 accounts for the key, so that an empty segment is not free.
-    this.#segments.add(nameOf(job, key), (uploads.length + 1) * bytesOfFile, () => uploads.map(identityOf));
+    this.#segments.add(stagedName(job.root, key), (uploads.length + 1) * bytesOfFile, () =>
+      uploads.map(identityOf),
+    );
   }
 
   /**
@@ -53,7 +56,7 @@ export class WrittenRecords {
    * needed.
    */
   takeUploads(job: JobAttempt, key: string): readonly UploadIdentity[] | undefined {
-    return this.#segments.take(nameOf(job, key));
+    return this.#segments.take(stagedName(job.root, key));
   }
 }
 
@@ -84,9 +87,4 @@ class BoundedCache<T> {
     this.#bytes -= held.bytes;
     return held.value;
   }
-}
-
-/** The cache key includes the store, because two stores may have buckets with the same name. */
-function nameOf({ root, bucket }: JobAttempt, key: string): string {
-  return `${root.storeName} ${bucket}/${key}`;
 }
