@@ -79,11 +79,15 @@ it('an inline file’s content type is trimmed before signing, so it matches wha
 });
 
 describe('a bucket whose policy denies signed URLs', () => {
+  const stagedElsewhere = {
+    COMMITBRIDGE_ROOTS: `[{uri: s3a://${bucket}/, store: main, dataPlane: stream, staging: s3a://state/jobs}]`,
+  };
+
   async function newJob(settings: Settings): Promise<TestJob> {
     const double = await S3Double.start({
-      buckets: [bucket],
-      before({ query }) {
-        if (query.has('X-Amz-Signature'))
+      buckets: [bucket, 'state'],
+      before(call) {
+        if (call.bucket === bucket && call.query.has('X-Amz-Signature'))
           throw new StoreError('invalid', 'Access Denied', { status: 403, code: 'AccessDenied' });
       },
     });
@@ -104,8 +108,11 @@ describe('a bucket whose policy denies signed URLs', () => {
     return new TestJob(client, double.memory);
   }
 
-  it('if the bucket policy denies presigned URLs, SetupJob fails and names the setting to change', async () => {
-    const job = await newJob({});
+  it.each([
+    ['the same bucket', {}],
+    ['another bucket', stagedElsewhere],
+  ])('SetupJob fails and names the setting to change, if the staging root is in %s', async (_, settings) => {
+    const job = await newJob(settings);
     await expectError(
       job.setup(),
       'STORE_ACCESS_DENIED',

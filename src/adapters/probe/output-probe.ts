@@ -35,7 +35,7 @@ export class OutputProbe {
       await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
       await deleteBySignedUrl(store, file);
     } else if (store.capabilities.presign) {
-      await store.prepareDelete(keyIn(destination), {}, signedSeconds).catch(refuseUnsigned);
+      await deleteAbsentBySignedUrl(store, keyIn(destination));
     }
     this.#passed.add(name);
   }
@@ -61,7 +61,24 @@ async function deleteBySignedUrl(store: ObjectStore, file: ObjectRef): Promise<v
   if (result !== undefined) refuseUnsigned(failure);
 }
 
-function refuseUnsigned(cause: unknown): void {
+/**
+ * The same test for a bucket without a staging root, where readers could see a test file. Stores check permissions
+ * before they look for the key. The condition keeps a versioned bucket from creating a delete marker.
+ */
+async function deleteAbsentBySignedUrl(store: ObjectStore, absent: ObjectRef): Promise<void> {
+  const options = store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {};
+  const prepared = await store.prepareDelete(absent, options, signedSeconds).catch(refuseUnsigned);
+  if (prepared === undefined) return;
+  const failure = await store.sendDelete(prepared).catch((error: unknown) => error);
+  if (!isStoreError(failure, 'access-denied')) return;
+  const isAllowedUnsigned = await store.delete(absent, options).then(
+    () => true,
+    (error: unknown) => isStoreError(error, 'precondition-failed', 'not-found'),
+  );
+  if (isAllowedUnsigned) refuseUnsigned(failure);
+}
+
+function refuseUnsigned(cause: unknown): undefined {
   if (!isStoreError(cause, 'access-denied')) return;
   throw new StoreError(
     'access-denied',
