@@ -8,6 +8,9 @@ import { joinKey } from './uri.js';
  */
 export const probePrefix = '.commitbridge-';
 
+/** The probes that test a store's features. The test jobs of `check` keep their state in a directory with such a name. */
+export const checkPrefix = `${probePrefix}check-`;
+
 /** The directory in the staging root that holds open uploads, for stores without native multipart uploads. */
 export const uploadsDirectory = '.uploads';
 

@@ -1,10 +1,10 @@
-import { probePrefix } from '../../core/staging-layout.js';
+import { checkPrefix } from '../../core/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import type { Random } from '../../ports/clock.js';
 
 /** Returns the common prefix of all probe keys in a directory. */
 export function probesIn(directory: string): string {
-  return joinKey(directory, `${probePrefix}check-`);
+  return joinKey(directory, checkPrefix);
 }
 
 /** Returns a random, unused probe key in a directory. */

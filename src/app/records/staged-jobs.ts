@@ -1,5 +1,5 @@
 import { isToken, type JobToken } from '../../core/ids.js';
-import { probePrefix, recordsInGroup, tokenPrefix } from '../../core/staging-layout.js';
+import { checkPrefix, probePrefix, recordsInGroup, tokenPrefix } from '../../core/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import type { JobAttempt } from './job-attempt.js';
@@ -45,7 +45,7 @@ export async function* stagedJobs(
   let current: Gathered | undefined;
   for await (const object of listAll(store, staging.bucket, prefix, { etagsOptional: true }, call)) {
     const [token = '', number = '', ...rest] = object.key.slice(prefix.length).split('/');
-    if (token.startsWith(probePrefix) && number === '') onOldProbe(object);
+    if (token.startsWith(number === '' ? probePrefix : checkPrefix)) onOldProbe(object);
     if (!isToken(token) || !/^[0-9]{1,7}$/.test(number) || rest.length === 0) continue;
     if (current?.token !== token) {
       if (current !== undefined) yield stagedJob(current);

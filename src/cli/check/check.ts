@@ -86,10 +86,8 @@ async function checkRoots(parsed: ParsedCommand, deps: CommandDeps): Promise<Fin
         exitCodeOf(found) === exitCodes.ok &&
         found.some(({ check, status }) => check === 'file of a job' && status === 'ok');
       const jobs: Outcome = canRun
-        ? await checkJobs(
-            root,
-            await deps.buildApp({ ...parts, config: { ...parts.config, roots: [root] } }),
-            app.stores,
+        ? await checkJobs(root, app, (trial) =>
+            deps.buildApp({ ...parts, config: { ...parts.config, roots: [trial] } }),
           )
         : { status: 'skipped', message: 'no job was run, because of the findings above.' };
       const isReached = found.every(({ check, status }) => check !== 'reach' || status === 'ok');

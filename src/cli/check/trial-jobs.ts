@@ -36,8 +36,6 @@ const steps: readonly Step[] = [
 export interface Trial {
   /** A directory that no other writer uses. */
   readonly destination: StoreUri;
-  /** The prefix of each test job's token. */
-  readonly tokenPrefix: string;
   readonly principal: string;
 }
 
@@ -55,11 +53,11 @@ export class TrialJobs {
 
   /** @throws Error that names the job that failed, with the reason as its cause. */
   async run(): Promise<void> {
-    const { destination, tokenPrefix, principal } = this.trial;
+    const { destination, principal } = this.trial;
     let visible: Files = {};
     for (const step of steps) {
       const job = {
-        tokens: [`${tokenPrefix}-${step.name}`],
+        tokens: [`check-${step.name}`],
         jobAttempt: 0,
         destination: formatUri(destination),
       };

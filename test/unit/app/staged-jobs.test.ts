@@ -32,10 +32,12 @@ it('stagedJobs groups a listing by job token, even if one token is a prefix of a
     'st/a-b/0/job.json',
     'st/a.b/0/opened/x-1',
     'st/a0/0/job.json',
-    // None of these is a job: two probes, two keys without a job attempt, an invalid token, and a sibling of
+    // None of these is a job: three probes, two keys without a job attempt, two invalid tokens, and a sibling of
     // the staging root.
     'st/.commitbridge-gc-1',
     'st/.commitbridge-check-1',
+    'st/.commitbridge-check-2/append/0/job.json',
+    'st/.commitbridge-1000/g/0/job.json',
     'st/c/job.json',
     'st/d/x/job.json',
     'st/-e/0/job.json',
@@ -95,6 +97,10 @@ it('stagedJobs groups a listing by job token, even if one token is a prefix of a
       facts: facts('0/job.json'),
     },
   ]);
-  expect(probes).toEqual(['st/.commitbridge-check-1', 'st/.commitbridge-gc-1']);
-  expect(store.pages).toBe(6);
+  expect(probes).toEqual([
+    'st/.commitbridge-check-1',
+    'st/.commitbridge-check-2/append/0/job.json',
+    'st/.commitbridge-gc-1',
+  ]);
+  expect(store.pages).toBe(7);
 });
