@@ -35,13 +35,13 @@ async function scene(cloud: FakeCloud, more: Settings = {}) {
   await client.setupJob({ job, setupId: 'driver', protocolVersion: 1 });
   const names = { job, attempt: { task: 'm-000000', attemptNumber: 0, attemptId: 'first' } };
   const uri = `${root}/t/a`;
-  async function publish(file: ClosedFile): Promise<string> {
+  async function publish(file: ClosedFile, driver = client): Promise<string> {
     await client.commitTask(names, [file]);
-    await client.commitJob({ job });
+    await driver.commitJob({ job });
     const { bucket, key } = parseUri(uri, 'uri');
     return Buffer.from((await reader.stores.get('main')!.get({ bucket, key }))!.body).toString();
   }
-  return { client, proxy, names, uri, publish };
+  return { client, proxy, names, uri, publish, endpoint, settings };
 }
 
 describe.each([fakeS3([]), ...fakeClouds])('a bit that flips on the way to $name', (cloud) => {
@@ -59,6 +59,23 @@ describe.each([fakeS3([]), ...fakeClouds])('a bit that flips on the way to $name
     stream.send({ data: rows });
     const { part } = await stream.end();
     expect(await publish({ pending: file, parts: [part!] })).toBe(rows.toString());
+    expect(proxy.flipped).toHaveLength(1);
+  });
+});
+
+describe.each([fakeS3([]), ...fakeClouds])('a bit that flips on the way from $name', (cloud) => {
+  it('a bit flip in a task record that another daemon reads is detected, and the record is read again', async () => {
+    const { endpoint, settings, uri, publish } = await scene(cloud);
+    const content = Buffer.from('a file inside a task record');
+    const proxy = await FlippingProxy.start(endpoint, [content.toString('base64')], 'responses');
+    const other = await startServed({ ...settings, COMMITBRIDGE_STORES_MAIN_ENDPOINT: proxy.endpoint });
+    const driver = new DaemonClient(other.address);
+    onTestFinished(async () => {
+      driver.close();
+      await other.stop();
+      proxy.stop();
+    });
+    expect(await publish({ inline: { uri, content } }, driver)).toBe(content.toString());
     expect(proxy.flipped).toHaveLength(1);
   });
 });

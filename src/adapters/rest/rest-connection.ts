@@ -6,6 +6,7 @@ import { LeanTransport, type HttpAnswer, type HttpRequest } from '../http/lean-t
 import type { TransportOptions } from '../http/lean-transport.js';
 import { StoreTime } from '../http/store-time.js';
 import type { Query } from '../http/url-encoding.js';
+import { checkedDownload } from './checked-download.js';
 import { failureOf, isErrorXml, mayBeDirectoryRace, mayBeRotated, requestIdOf } from './rest-errors.js';
 import { failureOfSignedUrl } from './rest-refusals.js';
 
@@ -79,7 +80,18 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   }
 
   /** Sends a request. An error response is thrown as a {@link StoreError}, unless `isExpected` accepts it. */
-  async send(
+  send(
+    request: RestRequest,
+    signal: CallSignal | undefined,
+    isExpected?: (answer: HttpAnswer) => boolean,
+  ): Promise<HttpAnswer> {
+    const isDownload = request.method === 'GET' && request.key !== undefined && request.query === undefined;
+    return isDownload
+      ? checkedDownload(() => this.signAndSend(request, signal, isExpected))
+      : this.signAndSend(request, signal, isExpected);
+  }
+
+  private async signAndSend(
     request: RestRequest,
     signal: CallSignal | undefined,
     isExpected?: (answer: HttpAnswer) => boolean,

@@ -50,6 +50,7 @@ export function blobAnswer(blob: Blob): Answer {
     'Content-Length': body.length,
     'Last-Modified': httpDate(lastModifiedMs),
     ETag: etag,
+    ...(!isDirectory(blob) && { 'Content-MD5': hash('md5', body, 'base64') }),
     'x-ms-resource-type': isDirectory(blob) ? 'directory' : 'file',
     'x-ms-lease-status': 'unlocked',
     'x-ms-lease-state': 'available',

@@ -2,9 +2,11 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { pipeline, Transform } from 'node:stream';
 
+type Damaged = 'requests' | 'responses';
+
 /**
- * A TCP proxy that flips one bit in the first occurrence of each of some words that clients send. It knows no
- * protocol, so it serves both HTTP and gRPC without TLS.
+ * A TCP proxy that flips one bit in the first occurrence of each of some words in requests or in responses.
+ * It knows no protocol, so it serves both HTTP and gRPC without TLS.
  *
  * A word that is split between two reads is missed, so a long payload should repeat its word.
  */
@@ -17,6 +19,7 @@ export class FlippingProxy {
   private constructor(
     target: URL,
     private readonly words: readonly string[],
+    damages: Damaged,
   ) {
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
       const port = Number(target.port);
@@ -27,13 +30,18 @@ export class FlippingProxy {
       this.#sockets.add(client);
       client.once('close', () => this.#sockets.delete(client));
       // On an error, pipeline closes both sockets, which is all that the peers need to learn.
-      pipeline(client, flipping, server, client, () => undefined);
+      const between = damages === 'requests' ? [flipping, server] : [server, flipping];
+      pipeline([client, ...between, client], () => undefined);
     });
   }
 
   /** @param endpoint the server behind the proxy, such as `http://127.0.0.1:9000`. */
-  static async start(endpoint: string, words: readonly string[]): Promise<FlippingProxy> {
-    const proxy = new FlippingProxy(new URL(endpoint), words);
+  static async start(
+    endpoint: string,
+    words: readonly string[],
+    damages: Damaged = 'requests',
+  ): Promise<FlippingProxy> {
+    const proxy = new FlippingProxy(new URL(endpoint), words, damages);
     await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
     return proxy;
   }
