@@ -253,7 +253,8 @@ describe('a mistake in the program', () => {
     const table = disk.newTable();
     await runJob(table, (job) => job.writeFile('old', 'old'));
     const overwrite = runJob(table, { conflictMode: 'replace' }, async function* (job) {
-      yield await job.writeFile('new', 'new');
+      await job.writeFile('new', 'new');
+      yield;
     });
     await expect(overwrite).rejects.toThrow(/must not be a generator/);
     expect(await disk.read(table)).toEqual(digests({ old: 'old', _SUCCESS: '' }));
