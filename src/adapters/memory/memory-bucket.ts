@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ObjectAttributes } from '../../core/records/object-attributes.js';
 import type { CompletedPart, StoreCapabilities } from '../../ports/object-store.js';
 import { StoreError } from '../../ports/object-store.js';
+import type { MemoryStoreOptions } from './memory-options.js';
 import { SortedMap } from './sorted-map.js';
 import { compareUtf8 } from '../../core/utf8.js';
 
@@ -29,6 +30,8 @@ export interface StoredUpload extends Description {
   readonly key: string;
   readonly uploadId: string;
   readonly initiatedMs: number;
+  /** The position of the upload's start among the bucket's writes and deletes. */
+  readonly rank: number;
   readonly parts: Map<number, StoredPart>;
   /** An aborted or completed upload can never be completed again. `etag` is the ETag of the resulting object. */
   state: { readonly is: 'open' } | { readonly is: 'aborted' } | { readonly is: 'completed'; etag: string };
@@ -42,7 +45,35 @@ export class MemoryBucket {
     (a, b) => compareUtf8(a[0], b[0]) || compareUtf8(a[1], b[1]),
   );
 
-  constructor(private readonly capabilities: StoreCapabilities) {}
+  /** The rank of the last write or delete of each key. It stays empty without `startOrder`. */
+  readonly #ranks = new Map<string, number>();
+  #lastRank = 0;
+
+  constructor(
+    private readonly capabilities: StoreCapabilities,
+    private readonly startOrder: MemoryStoreOptions['startOrder'],
+  ) {}
+
+  nextRank(): number {
+    return ++this.#lastRank;
+  }
+
+  write(key: string, object: StoredObject, rank = this.nextRank()): void {
+    this.objects.set(key, object);
+    if (this.startOrder !== undefined) this.#ranks.set(key, rank);
+  }
+
+  /** Returns whether the object existed. */
+  remove(key: string): boolean {
+    const existed = this.objects.delete(key);
+    if (this.startOrder === 'versioned' || (existed && this.startOrder !== undefined))
+      this.#ranks.set(key, this.nextRank());
+    return existed;
+  }
+
+  #isOutranked({ key, rank }: StoredUpload): boolean {
+    return (this.#ranks.get(key) ?? 0) > rank;
+  }
 
   /** Whether listings show the upload. They do if it is open, or if a part landed after it was aborted. */
   static isListed(upload: StoredUpload): boolean {
@@ -70,13 +101,13 @@ export class MemoryBucket {
       throw preconditionFailed('an object with this key exists');
     }
     if (upload?.state.is === 'completed' && this.capabilities.idempotentComplete) {
-      if (existing?.uploadId === uploadId) return upload.state.etag;
+      if (existing?.uploadId === uploadId || this.#isOutranked(upload)) return upload.state.etag;
     }
     if (upload?.state.is !== 'open') throw noSuchUpload(uploadId);
 
     const chosen = this.chooseParts(upload, parts);
     const etag = multipartEtag(chosen);
-    this.objects.set(key, {
+    const object = {
       etag,
       body: Buffer.concat(chosen.map((part) => part.body)),
       lastModifiedMs,
@@ -84,7 +115,14 @@ export class MemoryBucket {
       metadata: upload.metadata,
       attributes: upload.attributes,
       uploadId,
-    });
+    };
+    if (!this.#isOutranked(upload)) this.write(key, object, upload.rank);
+    else if (ifNoneMatch !== undefined) {
+      throw new StoreError('conflict', 'the key was deleted after the upload began', {
+        status: 409,
+        code: 'ConditionalRequestConflict',
+      });
+    }
     upload.state = { is: 'completed', etag };
     upload.parts.clear();
     return etag;

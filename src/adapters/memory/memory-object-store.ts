@@ -39,15 +39,15 @@ export class MemoryObjectStore extends MemoryUploads implements ObjectStore {
     return this.effect(call, () => {
       this.refuseExpired(expiresAtMs);
       checkPut(this.capabilities, object, options);
-      const { objects } = this.bucket(object.bucket);
+      const bucket = this.bucket(object.bucket);
       const description = descriptionOf(options);
-      const existing = objects.get(object.key);
+      const existing = bucket.objects.get(object.key);
       if (options.ifNoneMatch !== undefined && existing !== undefined) {
         throw preconditionFailed('an object with this key exists');
       }
       if (options.ifMatch !== undefined) checkMatch(existing, options.ifMatch);
       const etag = md5Etag(copy);
-      objects.set(object.key, {
+      bucket.write(object.key, {
         etag,
         body: copy,
         lastModifiedMs: this.clock.nowMs(),
@@ -81,20 +81,21 @@ export class MemoryObjectStore extends MemoryUploads implements ObjectStore {
     return this.effect(call, () => {
       this.refuseExpired(expiresAtMs);
       checkDelete(this.capabilities, options);
-      const { objects } = this.bucket(object.bucket);
-      const existing = objects.get(object.key);
-      if (existing === undefined) return 'absent';
-      if (options.ifMatch !== undefined) checkMatch(existing, options.ifMatch);
-      objects.delete(object.key);
-      return 'deleted';
+      const bucket = this.bucket(object.bucket);
+      if (options.ifMatch !== undefined) {
+        const existing = bucket.objects.get(object.key);
+        if (existing === undefined) return 'absent';
+        checkMatch(existing, options.ifMatch);
+      }
+      return bucket.remove(object.key) ? 'deleted' : 'absent';
     });
   }
 
   deleteMany(bucket: string, keys: readonly string[], call?: CallOptions): Promise<DeleteManyResult> {
     return this.effect(call, () => {
       if (keys.length > 1_000) throw new StoreError('invalid', 'a batch delete accepts at most 1,000 keys');
-      const { objects } = this.bucket(bucket);
-      for (const key of keys) objects.delete(key);
+      const state = this.bucket(bucket);
+      for (const key of keys) state.remove(key);
       return { failed: [] };
     });
   }
@@ -149,11 +150,14 @@ export class MemoryObjectStore extends MemoryUploads implements ObjectStore {
   sendDeleteMany(prepared: PreparedDeleteMany, call?: CallOptions): Promise<ReadonlySet<string>> {
     return this.effect(call, () => {
       this.refuseExpired(prepared.expiresAtMs);
-      const { objects } = this.bucket(prepared.bucket);
+      const bucket = this.bucket(prepared.bucket);
       const gone = new Set<string>();
       for (const { key, etag } of prepared.objects) {
-        if (unquoted(objects.get(key)?.etag ?? etag) !== unquoted(etag)) continue;
-        objects.delete(key);
+        const existing = bucket.objects.get(key);
+        if (existing !== undefined) {
+          if (unquoted(existing.etag) !== unquoted(etag)) continue;
+          bucket.remove(key);
+        }
         gone.add(key);
       }
       return gone;

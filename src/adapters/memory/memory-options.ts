@@ -38,6 +38,12 @@ export interface MemoryStoreOptions {
    * default).
    */
   readonly datesUploadsBy?: 'initiate' | 'complete';
+  /**
+   * Ranks an upload by its start, as S3 does. If its key has been written or deleted since then, a conditional Complete
+   * gets 409, and a plain Complete succeeds without creating the object. In a `versioned` bucket, deleting an absent key
+   * counts too, because it leaves a delete marker. By default the last request wins.
+   */
+  readonly startOrder?: 'unversioned' | 'versioned' | undefined;
   readonly lifecycle?: readonly LifecycleRule[];
 }
 

@@ -21,7 +21,8 @@ export abstract class MemoryState {
 
   constructor(protected readonly options: MemoryStoreOptions) {
     this.capabilities = { ...MEMORY_CAPABILITIES, ...options.capabilities };
-    for (const name of options.buckets) this.buckets.set(name, new MemoryBucket(this.capabilities));
+    for (const name of options.buckets)
+      this.buckets.set(name, new MemoryBucket(this.capabilities, options.startOrder));
   }
 
   /**

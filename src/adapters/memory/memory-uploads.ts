@@ -48,6 +48,7 @@ export abstract class MemoryUploads extends MemoryState {
         key: object.key,
         uploadId,
         initiatedMs: this.clock.nowMs(),
+        rank: bucket.nextRank(),
         ...description,
         parts: new Map(),
         state: { is: 'open' },
