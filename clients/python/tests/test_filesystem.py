@@ -185,9 +185,38 @@ def test_pyarrow_rejects_or_replaces_existing_data_according_to_existing_data_be
 
     write("first")
     with pytest.raises(pa.ArrowInvalid, match="not empty"):
-        write("second")
+        write("first")
     write("third", existing_data_behavior="delete_matching")
     assert rows_of(lake, destination) == [("a", 1), ("a", 2), ("b", 3)]
+
+
+@pytest.mark.parametrize("path", ["", ".", "sub"])
+@pytest.mark.parametrize("flavor", [None, "hive", "filename"])
+def test_pyarrow_adds_a_new_partition_by_default_and_replaces_one_only_if_the_job_asks(
+    tmp_path: Path, path: str, flavor: str | None
+) -> None:
+    def load(day: int, number: int, **options: Any) -> None:
+        with commitbridge.job(tmp_path, **options) as job:
+            ds.write_dataset(
+                pa.table({"day": [day], "number": [number]}),
+                path,
+                filesystem=job.filesystem,
+                format="parquet",
+                partitioning=["day"],
+                partitioning_flavor=flavor,
+            )
+
+    def numbers() -> list[int]:
+        return sorted(ds.dataset(tmp_path).to_table()["number"].to_pylist())
+
+    load(1, 10)
+    load(1, 11, conflict_mode="replace", conflict_scope="partitions")
+    load(2, 20)
+    with pytest.raises(pa.ArrowInvalid, match="has a file of that name"):
+        load(2, 21)
+    assert numbers() == [11, 20]
+    load(2, 22, conflict_mode="replace")
+    assert numbers() == [22]
 
 
 def test_pyarrow_appends_files_that_are_named_after_the_job(lake: Lake, destination: str) -> None:

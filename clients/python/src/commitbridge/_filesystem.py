@@ -19,7 +19,11 @@ from commitbridge._existing import parents
 from commitbridge._move import MovePlan
 from commitbridge._opening import parse_mode
 from commitbridge._overwrite import is_data
-from commitbridge._pyarrow import is_checking_for_append, names_of_skipped_deletion
+from commitbridge._pyarrow import (
+    forbids_replacing,
+    is_checking_for_existing_data,
+    names_of_skipped_deletion,
+)
 from commitbridge._view import Entry, View
 
 
@@ -63,6 +67,8 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         name = self._relative(path)
         if access == "w" and "/" not in os.fspath(path):
             self._refuse_skipped_deletion(name)
+        if access == "w" and forbids_replacing(self, os.fspath(path)):
+            self._refuse_replacement(name)
         codec = get_compression(name, compression)
         return self._binding.attempt.open_resolved(
             name,
@@ -79,7 +85,8 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
 
     def ls(self, path: Any, detail: bool = True, **kwargs: Any) -> list[Any]:
         name, spelled = self._relative(path), self._strip_protocol(path)
-        is_append = is_checking_for_append(self, self._binding.attempt.token)
+        # PyArrow's default mode may append to a table. `open` refuses to replace a file instead.
+        is_append = is_checking_for_existing_data(self)
         children = self._view.own_children(name) if is_append else self._view.children(name)
         if not children and not (entry := self._view.require(name)).is_directory:
             found = [_details(spelled, entry)]
@@ -187,6 +194,16 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
     @property
     def _view(self) -> View:
         return self._binding.attempt.view
+
+    def _refuse_replacement(self, name: str) -> None:
+        from pyarrow import ArrowInvalid  # PyArrow is optional, but it is the caller here.
+
+        if self._binding.attempt.token not in name and self._view.has_kept_file(name):
+            raise ArrowInvalid(
+                f"cannot write {name}, because its directory is not empty and has a file of that"
+                " name: put job.token in basename_template to append, or set"
+                " existing_data_behavior to replace the file"
+            )
 
     def _refuse_skipped_deletion(self, name: str) -> None:
         names = names_of_skipped_deletion(self, name)

@@ -13,29 +13,39 @@ from types import FrameType
 from typing import Any
 
 
-def is_checking_for_append(filesystem: object, token: str) -> bool:
-    """Whether this thread checks for existing data before it writes files named after the job.
+def is_checking_for_existing_data(filesystem: object) -> bool:
+    """Whether this thread checks that a directory is empty, as PyArrow's default mode does."""
+    calls = _calls(filesystem, [sys._getframe()])
+    return any(call["existing_data_behavior"] == "error" for call in calls)
 
-    Such names cannot replace the files of other jobs, and programs use them in order to append.
-    """
-    return any(
-        call["existing_data_behavior"] == "error" and token in call["basename_template"]
-        for call in _calls(filesystem, [sys._getframe()])
-    )
+
+def forbids_replacing(filesystem: object, path: str) -> bool:
+    """Whether PyArrow opens `path` in its default mode, which never replaces a file."""
+    return {call["existing_data_behavior"] for call in _writers(filesystem, path)} == {"error"}
 
 
 def names_of_skipped_deletion(filesystem: object, path: str) -> re.Pattern[str] | None:
     """Returns the pattern of the call's file names if PyArrow skipped a requested deletion.
 
-    `delete_matching` skips a directory whose path is empty. PyArrow opens files on worker threads,
-    so this searches the stacks of all threads for the call that is opening `path`.
+    `delete_matching` skips a directory whose path is empty.
     """
-    for call in _calls(filesystem, sys._current_frames().values()):
-        if call["existing_data_behavior"] == "delete_matching" and call["base_dir"] == "":
-            names = re.compile(r"\d+".join(map(re.escape, call["basename_template"].split("{i}"))))
-            if names.fullmatch(path):
-                return names
+    for call in _writers(filesystem, path):
+        skips = call["existing_data_behavior"] == "delete_matching" and call["base_dir"] == ""
+        if skips and _names(call).fullmatch(path):
+            return _names(call)
     return None
+
+
+def _writers(filesystem: object, path: str) -> Iterator[Mapping[str, Any]]:
+    """The calls that may be opening `path`. PyArrow opens files on worker threads."""
+    for call in _calls(filesystem, sys._current_frames().values()):
+        if path.startswith(call["base_dir"]) and _names(call).search(path):
+            yield call
+
+
+def _names(call: Mapping[str, Any]) -> re.Pattern[str]:
+    """Matches the end of a path, because a partitioning may put its values before the file name."""
+    return re.compile(r"\d+".join(map(re.escape, call["basename_template"].split("{i}"))) + "$")
 
 
 def _calls(filesystem: object, stacks: Iterable[FrameType]) -> Iterator[Mapping[str, Any]]:

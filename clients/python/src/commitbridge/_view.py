@@ -61,6 +61,11 @@ class View:
         existing = None if own is not None else self._lookup_existing(path)
         return own if existing is None else _entry(existing)
 
+    def has_kept_file(self, path: str) -> bool:
+        """Whether a write to `path` would replace a file that the job's conflict mode keeps."""
+        is_replaced = self._existing.deletions.replaces_partitions
+        return not is_replaced and self._lookup_existing(path) is not None
+
     def require(self, path: str) -> Entry:
         entry = self.lookup(path)
         if entry is None:
