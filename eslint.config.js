@@ -106,8 +106,8 @@ const bannedModules = {
     group: ['@grpc/*', 'grpc-health-check'],
     message: 'Import gRPC only in src/rpc, src/cli and src/client.',
   },
-  aws: { group: ['@aws-sdk/*', '@smithy/*'], message: 'Import the AWS SDK only in src/adapters/s3.' },
-  oss: { group: ['ali-oss', 'ali-oss/*'], message: 'Import ali-oss only in src/adapters/oss.' },
+  aws: { group: ['@aws-sdk/*', '@smithy/*'], message: 'Import the AWS SDK only in src/adapters/s3 and sdk.' },
+  oss: { group: ['ali-oss', 'ali-oss/*'], message: 'Import ali-oss only in src/adapters/oss and sdk.' },
   google: { group: ['google-auth-library'], message: 'Import google-auth-library only in src/adapters/gcs.' },
   azure: { group: ['@azure/*'], message: 'Import the Azure SDK only in src/adapters/azure.' },
   winston: {
@@ -193,6 +193,10 @@ export default tseslint.config(
   },
   { files: ['src/rpc/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('grpc') } },
   { files: ['src/adapters/s3/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('aws') } },
+  {
+    files: ['src/adapters/sdk/**/*.ts'],
+    rules: { 'no-restricted-imports': importBansWithout('aws', 'oss') },
+  },
   // This file uses the AWS SDK's XML parser.
   {
     files: ['src/adapters/rest/rest-answers.ts'],

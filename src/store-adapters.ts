@@ -57,6 +57,7 @@ async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Prom
     acl: store.acl,
     ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
   };
+  if (store.client === 'sdk') return (await import('./adapters/sdk/aws-sdk.js')).awsSdkStore(options, clock);
   return new S3ObjectStore(options, clock);
 }
 
@@ -82,6 +83,7 @@ async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Pr
     encryption: store.encryption,
     ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
   };
+  if (store.client === 'sdk') return (await import('./adapters/sdk/oss-sdk.js')).ossSdkStore(options, clock);
   return new OssObjectStore(options, clock);
 }
 

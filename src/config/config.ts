@@ -82,9 +82,12 @@ export interface ProxyConfig {
   readonly password: Secret | undefined;
 }
 
+export type StoreClient = 'fast' | 'sdk';
+
 /** An S3 store. The `memory` type shares this interface but uses only the capabilities. */
 export interface S3StoreConfig extends CommonStoreConfig {
   readonly type: 's3' | 'memory';
+  readonly client: StoreClient;
   /** `undefined` if neither the configuration nor the environment sets a region. */
   readonly region: string | undefined;
   readonly pathStyle: boolean;
@@ -98,6 +101,7 @@ export interface S3StoreConfig extends CommonStoreConfig {
 
 export interface OssStoreConfig extends CommonStoreConfig {
   readonly type: 'oss';
+  readonly client: StoreClient;
   readonly region: string;
   readonly internal: boolean;
   readonly addressing: 'virtual-host' | 'path' | 'cname';

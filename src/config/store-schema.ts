@@ -64,6 +64,10 @@ export const store = section('One store: an endpoint with one set of credentials
   internal: flag("`oss`: use the region's endpoint on Aliyun's internal network. Default: false.").optional(),
   cname: flag('`oss`: `endpoint` is a custom domain that is bound to the bucket. Default: false.').optional(),
   signature: oneOf(['v1', 'v4'], '`oss`: version of the request signature. Default: `v4`.').optional(),
+  client: oneOf(
+    ['fast', 'sdk'],
+    '`s3` and `oss`: with `sdk`, the official SDK builds, signs and sends every request. That takes more CPU time. Use it if the store rejects the built-in client. Default: `fast`.',
+  ).optional(),
   maxConnections: integer(
     1,
     10_000,

@@ -53,9 +53,21 @@ export function storeOf(
   if (store.type === 'gcs') return gcsStoreOf(name, store, problems);
   if (store.userProject !== undefined)
     problems.push(`${path}.userProject applies only to stores of type gcs.`);
+  if (store.client === 'sdk' && !canUseSdk(store))
+    problems.push(
+      `${path}.client cannot be sdk if ${path}.proxy is used with an http endpoint: use https, or remove one of the two keys.`,
+    );
   return store.type === 'oss'
     ? ossStoreOf(name, withEndpointOf(uris, name, store, problems), env, problems)
     : s3StoreOf(name, store, store.type, env, problems);
+}
+
+/** The SDK adapters reach a proxy only through a TLS tunnel. */
+export function canUseSdk(store: {
+  endpoint?: string | undefined;
+  proxy: { url?: string | undefined } | undefined;
+}): boolean {
+  return store.proxy?.url === undefined || !/^http:/i.test(store.endpoint ?? '');
 }
 
 function commonOf(name: string, store: StoreValues, problems: string[]): CommonStoreConfig {
@@ -94,6 +106,7 @@ function s3StoreOf(
   return {
     ...commonOf(name, store, problems),
     type,
+    client: store.client ?? 'fast',
     region: store.region ?? regionVariables.map((name) => env[name]?.trim()).find((region) => region),
     pathStyle: store.pathStyle ?? store.endpoint !== undefined,
     credentials: credentialsOf(`${path}.credentials`, store.credentials, problems),
@@ -111,7 +124,7 @@ function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsSt
       if (values[key] !== undefined)
         problems.push(`${section}.${key} does not apply to stores of type gcs: remove it.`);
   };
-  refuse(path, store, ['region', 'pathStyle', 'acl', ...ossKeys]);
+  refuse(path, store, ['client', 'region', 'pathStyle', 'acl', ...ossKeys]);
   refuse(`${path}.credentials`, credentials, ['sessionToken', 'profile', 'instanceRole']);
   refuse(`${path}.credentials.sts`, credentials.sts, ['roleArn']);
   refuse(`${path}.encryption`, encryption, ['mode', 'context']);
@@ -162,6 +175,7 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
   return {
     ...commonOf(name, store, problems),
     type: 'oss',
+    client: store.client ?? 'fast',
     region: store.region ?? '',
     internal,
     addressing: cname ? 'cname' : pathStyle ? 'path' : 'virtual-host',

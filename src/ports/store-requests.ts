@@ -130,6 +130,8 @@ export interface PreparedDelete {
 export interface PreparedRequest {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** The body that the signed checksum covers, if the signer wrote that body. */
+  readonly body?: Uint8Array;
   /**
    * The signing credentials, for an adapter that needs to know later which credentials the store rejected.
    */

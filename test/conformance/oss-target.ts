@@ -1,5 +1,6 @@
 import { OssObjectStore } from '../../src/adapters/oss/oss-object-store.js';
 import { OSS_CAPABILITIES, type OssStoreOptions } from '../../src/adapters/oss/oss-options.js';
+import { ossSdkStore } from '../../src/adapters/sdk/oss-sdk.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
 import type { ConformanceTarget, KnownGaps, RunningTarget } from './conformance-target.js';
@@ -16,9 +17,15 @@ export interface OssServer {
   stop(): Promise<void>;
 }
 
+export function ossAdapter(client: 'fast' | 'sdk' | undefined, options: OssStoreOptions): OssObjectStore {
+  const clock = new SystemClock();
+  return client === 'sdk' ? ossSdkStore(options, clock) : new OssObjectStore(options, clock);
+}
+
 /** A conformance target for the OSS adapter, against a server that `launch` starts or connects to. */
 export function ossTarget(target: {
   readonly name: string;
+  readonly client?: 'fast' | 'sdk';
   readonly capabilities?: Partial<StoreCapabilities>;
   readonly knownGaps?: KnownGaps;
   /** Replaces the default HTTP client, for a server whose host name is not in DNS. */
@@ -33,7 +40,7 @@ export function ossTarget(target: {
     start: async (): Promise<RunningTarget> => {
       const { options, bucket, keyPrefix, stop } = await launch();
       const storeOf = (changes: Partial<OssStoreOptions> = {}): OssObjectStore =>
-        new OssObjectStore({ ...options, capabilities, ...changes }, new SystemClock());
+        ossAdapter(target.client, { ...options, capabilities, ...changes });
       const stores = {
         store: storeOf(),
         wrongSecret: storeOf({ credentials: { ...options.credentials, accessKeySecret: 'wrong-secret' } }),

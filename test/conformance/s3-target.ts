@@ -2,6 +2,7 @@ import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import { S3ObjectStore } from '../../src/adapters/s3/s3-object-store.js';
 import type { S3StoreOptions } from '../../src/adapters/s3/s3-options.js';
 import { S3_CAPABILITIES } from '../../src/adapters/s3/s3-options.js';
+import { awsSdkStore } from '../../src/adapters/sdk/aws-sdk.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
 import type { S3Access } from '../support/servers/s3-server.js';
@@ -14,6 +15,7 @@ const UNREACHABLE = 'http://127.0.0.1:9';
 /** A conformance target for the S3 adapter, against a server that `launch` starts. */
 export function s3Target(target: {
   readonly name: string;
+  readonly client?: 'fast' | 'sdk';
   readonly capabilities?: Partial<StoreCapabilities>;
   readonly knownGaps?: KnownGaps;
   /** Adapter options that the server's buckets require. */
@@ -30,7 +32,7 @@ export function s3Target(target: {
       const bucket = 'conformance';
       await createBucket(server, bucket);
       const storeOf = (changes: Partial<S3StoreOptions> = {}): S3ObjectStore =>
-        new S3ObjectStore({ ...optionsFor(server), ...options, capabilities, ...changes }, new SystemClock());
+        s3Adapter(target.client, { ...optionsFor(server), ...options, capabilities, ...changes });
       const stores = {
         store: storeOf(),
         wrongSecret: storeOf({
@@ -56,6 +58,11 @@ export function s3Target(target: {
       };
     },
   };
+}
+
+export function s3Adapter(client: 'fast' | 'sdk' | undefined, options: S3StoreOptions): S3ObjectStore {
+  const clock = new SystemClock();
+  return client === 'sdk' ? awsSdkStore(options, clock) : new S3ObjectStore(options, clock);
 }
 
 function optionsFor({ endpoint, region, accessKey, secretKey }: S3Access): S3StoreOptions {

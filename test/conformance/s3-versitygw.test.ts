@@ -24,6 +24,7 @@ const knownGaps: KnownGaps = {
 /** The server ignores the ETags in DeleteObjects. */
 const capabilities = { conditionalDeleteMany: false };
 
-objectStoreSuite(
-  s3Target({ name: 's3 adapter on versitygw', capabilities, knownGaps, launch: () => startVersityGw() }),
-);
+for (const client of ['fast', 'sdk'] as const) {
+  const name = `s3 adapter on versitygw, client ${client}`;
+  objectStoreSuite(s3Target({ name, client, capabilities, knownGaps, launch: () => startVersityGw() }));
+}

@@ -32,11 +32,20 @@ const addressings: Readonly<Record<string, Addressing>> = {
   },
 };
 
+const senders = [
+  ['fast', 'v4'],
+  ['fast', 'v1'],
+  ['sdk', 'v4'],
+  ['sdk', 'v1'],
+] as const;
+
 for (const [name, { options, knownGaps = {} }] of Object.entries(addressings)) {
-  for (const signature of ['v4', 'v1'] as const) {
+  // ali-oss refuses to sign a V1 URL for an IP address, which the path style uses here.
+  for (const [client, signature] of name === 'path style' ? senders.slice(0, -1) : senders) {
     objectStoreSuite(
       ossTarget({
-        name: `fake OSS server, ${name}, signature ${signature}`,
+        name: `fake OSS server, ${name}, signature ${signature}, client ${client}`,
+        client,
         ...{ knownGaps, putSigned },
         launch: async () => {
           const double = await OssDouble.start({

@@ -20,11 +20,17 @@ export interface TransportOptions extends SocketOptions {
   readonly connectTimeoutMs?: number;
 }
 
+export interface Transport {
+  /** @throws StoreError if no complete response arrives. */
+  send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer>;
+  close(): void;
+}
+
 /**
  * An HTTP client for requests and responses that fit in memory. It costs a thirtieth of a request through an SDK. It
  * sets no request deadlines, because TimeoutStore does that.
  */
-export class LeanTransport {
+export class LeanTransport implements Transport {
   private readonly pools = new Map<string, Http1Pool>();
   private isClosed = false;
 
@@ -34,12 +40,7 @@ export class LeanTransport {
   ) {}
 
   send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
-    const fail = (error: unknown): Promise<never> =>
-      Promise.reject(
-        signal?.aborted === true
-          ? new StoreError('cancelled', 'the call was cancelled', { cause: signal.reason })
-          : connectionFailed(error as Error),
-      );
+    const fail = (error: unknown): Promise<never> => Promise.reject(transportFailure(error, signal));
     try {
       return this.pool(request.origin).send(request, signal, onHead).catch(fail);
     } catch (error) {
@@ -67,7 +68,9 @@ export class LeanTransport {
 /**
  * Converts a failure without a response to a StoreError. The message must never include the URL, which may be signed.
  */
-function connectionFailed(error: Error): StoreError {
+export function transportFailure(error: unknown, signal: CallSignal | undefined): StoreError {
+  if (signal?.aborted === true)
+    return new StoreError('cancelled', 'the call was cancelled', { cause: signal.reason });
   if (error instanceof UnsendableRequest) return new StoreError('invalid', error.message, { cause: error });
   // The daemon is shutting down, so report an error that is not retried.
   if (error instanceof ClientClosed) return new StoreError('cancelled', error.message, { cause: error });

@@ -24,3 +24,9 @@ function encodeRfc3986(text: string): string {
     (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`,
   );
 }
+
+/** Splits a URL before its path. `URL` would resolve `..` in the path, and so change the key. */
+export function splitUrl(url: string): { readonly origin: string; readonly path: string } {
+  const pathAt = url.indexOf('/', url.indexOf('//') + 2);
+  return { origin: url.slice(0, pathAt), path: url.slice(pathAt) };
+}

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import OSS from 'ali-oss';
+import OSS, { type Addressing } from 'ali-oss';
 import { endpointOf, plainRegion, type OssStoreOptions } from './oss-options.js';
 
 export interface OssAddress {
@@ -8,6 +8,15 @@ export interface OssAddress {
   readonly basePath: string;
   /** The Host header, if it differs from the host in `origin`. */
   readonly host?: string;
+}
+
+export function addressingOf(options: OssStoreOptions): Addressing {
+  return {
+    region: `oss-${plainRegion(options.region)}`,
+    endpoint: endpointOf(options),
+    cname: options.addressing === 'cname',
+    sldEnable: options.addressing === 'path',
+  };
 }
 
 /** Resolves the URL of each bucket with ali-oss, and caches the result. */
@@ -21,10 +30,7 @@ export class OssAddresses {
       // ali-oss requires credentials, but this client never sends a request.
       accessKeyId: 'none',
       accessKeySecret: 'none',
-      region: `oss-${plainRegion(options.region)}`,
-      endpoint: endpointOf(options),
-      cname: options.addressing === 'cname',
-      sldEnable: options.addressing === 'path',
+      ...addressingOf(options),
     });
   }
 

@@ -9,10 +9,14 @@ import { OSS_CAPABILITIES, type OssStoreOptions } from './oss-options.js';
 import { OssSigner } from './oss-signer.js';
 import type { AssumeRole } from './assume-role.js';
 
-/** Adapter for Aliyun OSS. It uses ali-oss only to sign requests and to resolve bucket URLs. */
+/** Adapter for Aliyun OSS. By default it uses ali-oss only to sign requests and to resolve bucket URLs. */
 export class OssObjectStore extends RestObjectStore {
-  constructor(options: OssStoreOptions, clock: Clock, assumeRole?: AssumeRole) {
-    const connection = new RestConnection(new OssSigner(options, clock, assumeRole), options, clock);
+  constructor(
+    options: OssStoreOptions,
+    clock: Clock,
+    assumeRole?: AssumeRole,
+    connection = new RestConnection(new OssSigner(options, clock, assumeRole), options, clock),
+  ) {
     super({ ...OSS_CAPABILITIES, ...options.capabilities }, dialectOf(options), connection);
   }
 

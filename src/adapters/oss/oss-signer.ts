@@ -37,7 +37,7 @@ export class OssSigner implements Signer<OssCredentials> {
   sign(request: RestRequest, credentials: OssCredentials, atMs: number): Promise<HttpRequest> {
     const { method, bucket, key = '', query = {}, body } = request;
     const { origin, basePath, host } = this.addresses.of(bucket);
-    const headers = Object.assign(typed(request), host === undefined ? {} : { host });
+    const headers = Object.assign(withContentType(request), host === undefined ? {} : { host });
     const toSign = { method, bucket, key, query, headers };
     const path = `${basePath}${encodeKey(key)}${encodeQuery(query)}`;
     const signed = this.signature.sign(toSign, credentials, atMs);
@@ -52,7 +52,7 @@ export class OssSigner implements Signer<OssCredentials> {
   ): Promise<PreparedRequest> {
     const { method, bucket, key = '', query = {} } = request;
     const { origin, basePath } = this.addresses.of(bucket);
-    const headers = typed(request);
+    const headers = withContentType(request);
     const signed = this.signature.presign(
       { method, bucket, key, query, headers },
       credentials,
@@ -66,7 +66,7 @@ export class OssSigner implements Signer<OssCredentials> {
 /**
  * Adds a default Content-Type. OSS signs that header, and without an explicit value an HTTP library would add its own.
  */
-function typed({ method, headers }: RestRequest): Headers {
+export function withContentType({ method, headers }: RestRequest): Headers {
   const hasBody = method === 'PUT' || method === 'POST';
   return Object.assign(hasBody ? { 'content-type': 'application/octet-stream' } : {}, headers);
 }

@@ -5,11 +5,11 @@ import { escapeXml } from '../http/xml-text.js';
 export function completeXml(parts: readonly CompletedPart[]): string {
   const elements = parts.map(
     ({ partNumber, etag }) =>
-      `<Part><PartNumber>${partNumber}</PartNumber><ETag>${escapeXml(quoted(etag))}</ETag></Part>`,
+      `<Part><PartNumber>${partNumber}</PartNumber><ETag>${escapeXml(quotedEtag(etag))}</ETag></Part>`,
   );
   return `<CompleteMultipartUpload>${elements.join('')}</CompleteMultipartUpload>`;
 }
 
-function quoted(etag: string): string {
+export function quotedEtag(etag: string): string {
   return etag.startsWith('"') ? etag : `"${etag}"`;
 }

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
-import { StoreError, type PreparedRequest } from '../../ports/object-store.js';
+import { StoreError, type CompletedPart, type PreparedRequest } from '../../ports/object-store.js';
 import { LeanTransport, type HttpAnswer, type HttpRequest } from '../http/lean-transport.js';
-import type { TransportOptions } from '../http/lean-transport.js';
+import type { Transport, TransportOptions } from '../http/lean-transport.js';
 import { StoreTime } from '../http/store-time.js';
-import type { Query } from '../http/url-encoding.js';
+import { splitUrl, type Query } from '../http/url-encoding.js';
 import { checkedDownload } from './checked-download.js';
 import { failureOf, isErrorXml, mayBeDirectoryRace, mayBeRotated, requestIdOf } from './rest-errors.js';
 import { failureOfSignedUrl } from './rest-refusals.js';
@@ -23,10 +23,18 @@ export interface RestRequest {
   readonly query?: Query | undefined;
   readonly headers?: Headers;
   readonly body?: Uint8Array | undefined;
+  /** The content of an XML `body`, for an SDK that writes the XML itself. */
+  readonly parts?: readonly CompletedPart[] | undefined;
+  readonly deletion?: Deletion | undefined;
   /** Whether this is a part upload. Its body may be large, so hashing it would cost more than sending it. */
   readonly isPart?: boolean | undefined;
   /** The policy action that the request needs. It is included in the error if access is denied. */
   readonly needs?: string | undefined;
+}
+
+export interface Deletion {
+  readonly objects: readonly { readonly key: string; readonly etag?: string }[];
+  readonly isQuiet: boolean;
 }
 
 interface Expiring {
@@ -65,18 +73,19 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   /** Whether a response had a request ID. If so, all of the store's responses are expected to have one. */
   namesRequests = false;
   private readonly time: StoreTime;
-  private readonly requests: LeanTransport;
+  private readonly requests: Transport;
   /** Part uploads have their own connections, so that large transfers do not delay small requests. */
-  private readonly parts: LeanTransport;
+  private readonly parts: Transport;
 
   constructor(
     private readonly signer: Signer<Credentials>,
     options: TransportOptions,
     private readonly clock: Clock,
+    newTransport = (): Transport => new LeanTransport(options, clock),
   ) {
     this.time = new StoreTime(clock);
-    this.requests = new LeanTransport(options, clock);
-    this.parts = new LeanTransport(options, clock);
+    this.requests = newTransport();
+    this.parts = newTransport();
   }
 
   /** Sends a request. An error response is thrown as a {@link StoreError}, unless `isExpected` accepts it. */
@@ -135,9 +144,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     if (prepared === undefined)
       throw new StoreError('invalid', 'cannot send a request that another adapter prepared');
     const { url, headers, signedBy } = prepared;
-    // Do not parse with `URL`, which would resolve `..` in the path and so change the key.
-    const pathAt = url.indexOf('/', url.indexOf('//') + 2);
-    const request = { method, origin: url.slice(0, pathAt), path: url.slice(pathAt), headers, body };
+    const request = { method, headers, body, ...splitUrl(url) };
     const credentials = signedBy === undefined ? await this.signer.credentials() : (signedBy as Credentials);
     const answer = await this.transmit(this.requests, request, signal);
     return this.checkResponse(answer, { method }, credentials).catch((error: unknown) => {
@@ -155,7 +162,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
    * decorator is not used, because it would retry a real directory at the key until its patience ends.
    */
   private async transmit(
-    transport: LeanTransport,
+    transport: Transport,
     request: HttpRequest,
     signal: CallSignal | undefined,
   ): Promise<HttpAnswer> {

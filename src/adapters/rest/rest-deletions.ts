@@ -3,7 +3,7 @@ import type { DeleteManyResult, KeyAndEtag } from '../../ports/object-store.js';
 import { escapeXml } from '../http/xml-text.js';
 import type { Dialect } from './dialect.js';
 import { children, optionalText, type XmlElement } from './rest-answers.js';
-import type { RestRequest } from './rest-connection.js';
+import type { Deletion, RestRequest } from './rest-connection.js';
 import { keyOf, type Ask } from './rest-listings.js';
 
 export async function deleteObjects(
@@ -13,9 +13,9 @@ export async function deleteObjects(
   keys: readonly string[],
 ): Promise<DeleteManyResult> {
   const isQuiet = listsDeletions === 'failed';
-  const objects = keys.map((key) => `<Object><Key>${escapeXml(key)}</Key></Object>`);
+  const objects = keys.map((key) => ({ key }));
   const query = { delete: '', ...(isQuiet ? {} : { 'encoding-type': 'url' }) };
-  const answer = await ask({ ...deletion(bucket, objects, isQuiet), query });
+  const answer = await ask({ ...deletion(bucket, { objects, isQuiet }), query });
   if (!isQuiet) {
     // A key that the response does not list as deleted has failed.
     const removed = new Set(children(answer, 'Deleted').map((deleted) => keyOf(answer, deleted, 'Key')));
@@ -39,10 +39,7 @@ export async function deleteObjects(
  * response that names no key would mean that every object is gone.
  */
 export function conditionalDeletion(bucket: string, objects: readonly KeyAndEtag[]): DeletionRequest {
-  const elements = objects.map(
-    ({ key, etag }) => `<Object><Key>${escapeXml(key)}</Key><ETag>${escapeXml(etag)}</ETag></Object>`,
-  );
-  return deletion(bucket, elements, false);
+  return deletion(bucket, { objects, isQuiet: false });
 }
 
 /** Returns the keys that a full DeleteObjects result reports as deleted or missing. */
@@ -62,8 +59,12 @@ export function fitsInBatch({ key, etag }: KeyAndEtag): boolean {
 
 type DeletionRequest = RestRequest & { readonly body: Uint8Array };
 
-function deletion(bucket: string, elements: readonly string[], isQuiet: boolean): DeletionRequest {
-  const body = Buffer.from(`<Delete><Quiet>${isQuiet}</Quiet>${elements.join('')}</Delete>`);
+function deletion(bucket: string, content: Deletion): DeletionRequest {
+  const elements = content.objects.map(({ key, etag }) => {
+    const condition = etag === undefined ? '' : `<ETag>${escapeXml(etag)}</ETag>`;
+    return `<Object><Key>${escapeXml(key)}</Key>${condition}</Object>`;
+  });
+  const body = Buffer.from(`<Delete><Quiet>${content.isQuiet}</Quiet>${elements.join('')}</Delete>`);
   const headers = { 'content-type': 'application/xml', 'content-md5': hash('md5', body, 'base64') };
-  return { method: 'POST', bucket, query: { delete: '' }, headers, body };
+  return { method: 'POST', bucket, query: { delete: '' }, headers, body, deletion: content };
 }

@@ -93,7 +93,7 @@ export abstract class RestObjectStore implements ObjectStore {
     checkComplete(this.capabilities, parts, options);
     const headers = { 'content-type': 'application/xml', ...conditionHeaders(this.dialect, options) };
     const body = Buffer.from(completeXml(parts));
-    const request = { method: 'POST', bucket, key, query: { uploadId }, headers, body } as const;
+    const request = { method: 'POST', bucket, key, query: { uploadId }, headers, body, parts } as const;
     try {
       return { etag: completedEtag(await this.send(request, call), this.dialect) };
     } catch (error) {
@@ -284,9 +284,20 @@ export abstract class RestObjectStore implements ObjectStore {
   }
 
   private whole(request: RestRequest): RestRequest {
-    const { method, bucket, key, query, body, isPart } = request;
+    const { method, bucket, key, query, body, parts, deletion, isPart } = request;
     const headers = Object.assign({}, this.dialect.always, request.headers);
-    return { method, bucket, key, query, headers, body, isPart, needs: neededAction(this.dialect, request) };
+    return {
+      method,
+      bucket,
+      key,
+      query,
+      headers,
+      body,
+      parts,
+      deletion,
+      isPart,
+      needs: neededAction(this.dialect, request),
+    };
   }
 
   protected ask(call: CallOptions | undefined): Ask {

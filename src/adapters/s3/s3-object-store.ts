@@ -8,10 +8,13 @@ import { RestObjectStore } from '../rest/rest-object-store.js';
 import { S3_CAPABILITIES, type S3Encryption, type S3StoreOptions } from './s3-options.js';
 import { S3Signer } from './s3-signer.js';
 
-/** Adapter for S3 and S3-compatible stores. It uses the AWS SDK only to find credentials and endpoints. */
+/** Adapter for S3 and S3-compatible stores. By default it uses the AWS SDK only to find credentials and endpoints. */
 export class S3ObjectStore extends RestObjectStore {
-  constructor(options: S3StoreOptions, clock: Clock) {
-    const connection = new RestConnection(new S3Signer(options, clock), options, clock);
+  constructor(
+    options: S3StoreOptions,
+    clock: Clock,
+    connection = new RestConnection(new S3Signer(options, clock), options, clock),
+  ) {
     super({ ...S3_CAPABILITIES, ...options.capabilities }, dialectOf(options), connection);
   }
 

@@ -1,4 +1,4 @@
-import { S3Client } from '@aws-sdk/client-s3';
+import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, PreparedRequest } from '../../ports/object-store.js';
 import { TemporaryCredentials } from '../credentials/temporary-credentials.js';
@@ -17,6 +17,7 @@ import type { S3StoreOptions } from './s3-options.js';
 
 /** The SDK client, bucket addresses and signer for one region. */
 interface Place {
+  readonly config: S3ClientConfig;
   readonly client: S3Client;
   readonly addresses: BucketAddresses;
   headerSigner?: Promise<HeaderSigner>;
@@ -36,7 +37,7 @@ export class S3Signer implements Signer<AwsCredentials> {
 
   constructor(
     private readonly options: S3StoreOptions,
-    private readonly clock: Clock,
+    protected readonly clock: Clock,
   ) {
     const { credentials, region, role } = options;
     this.role = role && new TemporaryCredentials('STS', (call) => this.assume(role, call), clock);
@@ -132,13 +133,17 @@ export class S3Signer implements Signer<AwsCredentials> {
     return { url: `${origin}${path}${encodeQuery(signed)}`, headers };
   }
 
+  protected configOf(bucket: string): S3ClientConfig {
+    return this.placeOf(bucket).config;
+  }
+
   private placeOf(bucket: string): Place {
     return this.elsewhere.get(bucket)?.place ?? this.home;
   }
 
   private placeIn(region: string | (() => Promise<string>)): Place {
     const { endpoint, pathStyle, credentials } = this.options;
-    const client = new S3Client({
+    const config: S3ClientConfig = {
       region,
       ...(endpoint !== undefined && { endpoint }),
       forcePathStyle: pathStyle ?? false,
@@ -146,8 +151,9 @@ export class S3Signer implements Signer<AwsCredentials> {
       requestChecksumCalculation: 'WHEN_REQUIRED',
       credentials:
         credentials.kind === 'static' ? credentials : providerOf(this.file, credentials.profile, this.clock),
-    });
-    return { client, addresses: new BucketAddresses(client) };
+    };
+    const client = new S3Client(config);
+    return { config, client, addresses: new BucketAddresses(client) };
   }
 }
 

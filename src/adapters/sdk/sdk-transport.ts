@@ -1,0 +1,69 @@
+import { Agent } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
+import type { CallSignal } from '../../ports/call-signal.js';
+import type { OnHead } from '../http/http1/http.js';
+import { ClientClosed } from '../http/http1/pool.js';
+import { Sockets } from '../http/http1/sockets.js';
+import { transportFailure, type HttpAnswer, type HttpRequest } from '../http/lean-transport.js';
+import type { Transport, TransportOptions } from '../http/lean-transport.js';
+
+/** Sends a request with an SDK's HTTP client, and resolves when the response headers have arrived. */
+export type SdkSend = (request: HttpRequest, agent: Agent, signal: AbortSignal) => Promise<SdkResponse>;
+
+export interface SdkResponse extends Omit<HttpAnswer, 'body'> {
+  readonly body: AsyncIterable<Buffer>;
+}
+
+/** Adapts an SDK's HTTP client. The store's `caFile` and `proxy` apply, because this class opens the sockets. */
+export class SdkTransport implements Transport {
+  private readonly agents = new Map<string, Agent>();
+  private readonly inFlight = new Set<AbortController>();
+  private isClosed = false;
+
+  constructor(
+    private readonly options: TransportOptions,
+    private readonly sendBySdk: SdkSend,
+  ) {}
+
+  async send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
+    const controller = new AbortController();
+    const abort = (): void => controller.abort();
+    signal?.addEventListener('abort', abort);
+    this.inFlight.add(controller);
+    try {
+      signal?.throwIfAborted();
+      const response = await this.sendBySdk(request, this.agentFor(request.origin), controller.signal);
+      onHead?.(response);
+      const chunks: Buffer[] = [];
+      for await (const chunk of response.body) chunks.push(chunk);
+      return { status: response.status, headers: response.headers, body: Buffer.concat(chunks) };
+    } catch (error) {
+      throw transportFailure(this.isClosed ? new ClientClosed() : error, signal);
+    } finally {
+      this.inFlight.delete(controller);
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  close(): void {
+    this.isClosed = true;
+    // An agent would open new sockets for the requests in its queue.
+    for (const controller of this.inFlight) controller.abort();
+    for (const agent of this.agents.values()) agent.destroy();
+  }
+
+  private agentFor(origin: string): Agent {
+    if (this.isClosed) throw new ClientClosed();
+    let agent = this.agents.get(origin);
+    if (agent === undefined) {
+      const sockets = new Sockets(origin, this.options);
+      agent = new (sockets.isTls ? TlsAgent : Agent)({
+        keepAlive: true,
+        maxSockets: this.options.maxSockets,
+      });
+      agent.createConnection = () => sockets.open();
+      this.agents.set(origin, agent);
+    }
+    return agent;
+  }
+}

@@ -1,0 +1,12 @@
+import { S3Double } from '../support/s3-double/index.js';
+import { objectStoreSuite } from './object-store.suite.js';
+import { s3Target } from './s3-target.js';
+
+objectStoreSuite(
+  s3Target({
+    name: 'AWS SDK adapter on a fake server, for a Requester Pays bucket in another region',
+    client: 'sdk',
+    options: { requesterPays: true },
+    launch: () => S3Double.start({ buckets: ['conformance'], oddities: ['requester-pays', 'elsewhere'] }),
+  }),
+);
