@@ -61,7 +61,6 @@ function dialectOf({ userProject, kmsKeyId, storageClass }: GcsStoreOptions): Di
     // Without this header, a public bucket would serve stale job state from a cache for an hour.
     state: { 'cache-control': 'no-store' },
     namesRequests: false,
-    takesUnsignedMd5: false,
     listsDeletions: 'failed',
   };
 }

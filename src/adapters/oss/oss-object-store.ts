@@ -44,7 +44,6 @@ function dialectOf({ storageClass, encryption, requesterPays }: OssStoreOptions)
     },
     output: storageClass === undefined ? {} : { 'x-oss-storage-class': storageClass },
     namesRequests: true,
-    takesUnsignedMd5: false,
     listsDeletions: 'done',
     // A version ID shows that OSS ignored the condition. The PUT succeeded, but that does not prove that it was the
     // first.

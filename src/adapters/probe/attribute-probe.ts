@@ -79,7 +79,8 @@ export class AttributeProbe {
 
 /** Writes an object in the way that a commit writes an inline file. */
 async function putWhole(store: ObjectStore, object: ObjectRef, options: PutOptions): Promise<void> {
-  if (store.capabilities.presign) await store.sendPut(await store.preparePut(object, options, 60), body);
+  if (store.capabilities.presign)
+    await store.sendPut(await store.preparePut(object, { ...options, knownBody: body }, 60), body);
   else await store.put(object, body, options);
 }
 

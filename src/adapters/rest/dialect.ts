@@ -23,8 +23,6 @@ export interface Dialect {
   readonly state?: Headers;
   /** Whether every response is known to have a request ID. If false, the connection detects this from the responses. */
   readonly namesRequests: boolean;
-  /** Whether a signed URL accepts a Content-MD5 header that its signature does not cover. */
-  readonly takesUnsignedMd5: boolean;
   /** Whether the response to a batch delete lists the keys that failed or the keys that were deleted. */
   readonly listsDeletions: 'failed' | 'done';
   /**

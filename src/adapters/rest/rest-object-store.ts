@@ -197,7 +197,7 @@ export abstract class RestObjectStore implements ObjectStore {
     requireCapability(this.capabilities, 'presign');
     checkPut(this.capabilities, object, options);
     const { knownBody } = options;
-    const digest = knownBody === undefined || this.dialect.takesUnsignedMd5 ? {} : digestOf(knownBody);
+    const digest = knownBody === undefined ? {} : digestOf(knownBody);
     const headers = Object.assign({}, creationHeaders(this.dialect, options), digest);
     const request = { method: 'PUT', ...object, headers } as const;
     const { expiresAtMs, ...signed } = await this.presign(request, expiresInSeconds);
@@ -209,9 +209,7 @@ export abstract class RestObjectStore implements ObjectStore {
     body: Uint8Array,
     call?: CallOptions,
   ): Promise<PutResult> {
-    const headers = Object.assign({}, request?.headers, this.dialect.takesUnsignedMd5 ? digestOf(body) : {});
-    const whole = request === undefined ? undefined : Object.assign({}, request, { headers });
-    const sent = this.connection.sendPresigned('PUT', whole, body, call?.signal);
+    const sent = this.connection.sendPresigned('PUT', request, body, call?.signal);
     return putResult(this.dialect, object, options, sent);
   }
 

@@ -34,7 +34,6 @@ function dialectOf({ storageClass, encryption, acl, requesterPays }: S3StoreOpti
     creation: { ...(acl !== undefined && { 'x-amz-acl': acl }), ...encryptionHeaders(encryption) },
     output: storageClass === undefined ? {} : { 'x-amz-storage-class': storageClass },
     namesRequests: false,
-    takesUnsignedMd5: true,
     listsDeletions: 'failed',
   };
 }

@@ -13,10 +13,14 @@ export async function createDestination(ctx: AppContext, job: Job, sets: WinnerS
   try {
     if ((await store.list(marker.bucket, marker.key, { maxKeys: 1 })).objects.length > 0) return;
     await signCheckSend(
-      () => signPut(store, marker, { isDirectory: true, contentType: 'application/x-directory' }),
+      () =>
+        signPut(store, marker, new Uint8Array(), {
+          isDirectory: true,
+          contentType: 'application/x-directory',
+        }),
       // Once another daemon has finished the job, the table may have been dropped.
       async () => (await job.decidedBy.readOutcome())?.value.outcome === 'published',
-      (send) => send(new Uint8Array()),
+      (send) => send(),
     );
   } catch (error) {
     if (isStoreError(error, 'precondition-failed', 'conflict')) return;

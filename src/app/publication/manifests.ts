@@ -77,13 +77,12 @@ export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Pr
     const puts = await mapLimit(manifests, formats.length, async (manifest) => {
       const named = files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true));
       const body = encode(job, manifest, named);
-      const options = { ...optionsOf(job, manifest), knownBody: body };
-      return { body, send: await signPut(job.root.store, manifest.object, options) };
+      return signPut(job.root.store, manifest.object, body, optionsOf(job, manifest));
     });
     if (!(await isPublished(job))) return false;
     try {
       // Write the manifests in a fixed order. Otherwise two jobs could each win one, and both would have to retry.
-      for (const { send, body } of puts) await send(body);
+      for (const send of puts) await send();
       return true;
     } catch (cause) {
       if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, ++refusals))

@@ -139,7 +139,7 @@ export class Publication {
       if (made.result === 'foreign') return await this.#rollBackOnConflict(decision, made.uri);
       if (made.result === 'stopped') return await this.#deciding.readState();
 
-      const marker = this.#endsSoon(planned) ? await this.#prepareEnd(planned) : undefined;
+      const marker = this.#endsSoon(planned) ? await this.#prepareEnd(decision, planned) : undefined;
       const outcome = { outcome: 'published', at: isoNow(ctx.clock) } as const;
       const [stored] = await allDone(this.#deciding.createOutcome(outcome), marker?.announced);
       if (stored.status === 'exists') return await this.#deciding.readState();
@@ -215,11 +215,13 @@ export class Publication {
   }
 
   /** Starts the parts of step 4 that can run concurrently with step 2. */
-  #prepareEnd(planned: Planned): Promise<PreparedMarker> | undefined {
+  #prepareEnd(decision: CommitDecision, planned: Planned): Promise<PreparedMarker> | undefined {
     const { job, place } = this;
     this.#losers = this.#abortLosers(planned);
     this.#losers.catch(() => undefined);
-    return job.record.options.successMarker ? prepareMarker(place, job.record, {}) : undefined;
+    return job.record.options.successMarker
+      ? prepareMarker(place, job.record, { decision, sets: planned.sets }, {})
+      : undefined;
   }
 
   async #abortLosers({ sets, records }: Planned): Promise<Processed> {

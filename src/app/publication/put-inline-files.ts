@@ -142,12 +142,11 @@ class InlineBatch {
     const options = {
       ...(isPossible ? condition : {}),
       isOutput: true as const,
-      ...(file.content !== undefined && { knownBody: file.content }),
       ...(file.contentType === '' ? {} : { contentType: file.contentType }),
       attributes: this.attributes,
       metadata: { [commitbridgeIdName]: file.commitbridgeId },
     };
-    return signPut(store, { bucket: file.bucket, key: file.key }, options);
+    return signPut(store, { bucket: file.bucket, key: file.key }, file.content ?? new Uint8Array(), options);
   }
 
   /** Returns `undefined` if the file is published, `foreign` on a conflict, and otherwise the PUT to try next. */
@@ -156,7 +155,7 @@ class InlineBatch {
     const { file } = entry;
     const store = ctx.roots.storeOf(file);
     try {
-      await put(file.content ?? new Uint8Array());
+      await put();
       return undefined;
     } catch (error) {
       if (isTooLate(error, entry.late + 1)) return { ...entry, late: entry.late + 1 };

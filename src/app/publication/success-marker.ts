@@ -52,15 +52,39 @@ export interface PreparedMarker {
   readonly announced: Promise<void> | undefined;
 }
 
+/** What the marker describes. */
+interface Output {
+  readonly decision: CommitDecision;
+  readonly sets: WinnerSets;
+}
+
+function markerBody(job: JobRecord, { decision, sets }: Output): Uint8Array {
+  if (job.options.emptySuccessMarker === true) return new Uint8Array();
+  return encodeSuccessMarker({
+    token: job.token,
+    jobAttempt: job.jobAttempt,
+    files: decision.files,
+    bytes: decision.bytes,
+    tasks: decision.tasks,
+    decidedAt: decision.decidedAt,
+    description: job.description,
+    keys: sets.firstKeys(maxFilenames),
+  });
+}
+
 /** Signs the marker's PUT and announces it to the job's siblings. They wait at most until the signature expires. */
 export async function prepareMarker(
   place: Place,
   job: JobRecord,
+  output: Output,
   condition: Condition,
 ): Promise<PreparedMarker> {
   const contentType =
     job.options.emptySuccessMarker === true ? 'application/octet-stream' : 'application/json';
-  const send = await signPut(place.job.root.store, markerOf(job), { ...condition, contentType });
+  const send = await signPut(place.job.root.store, markerOf(job), markerBody(job, output), {
+    ...condition,
+    contentType,
+  });
   return { send, announced: excludesSiblings(job) ? undefined : place.announceClosing() };
 }
 
@@ -80,25 +104,14 @@ export async function writeMarker(
   ctx: AppContext,
   place: Place,
   job: JobRecord,
-  { decision, sets }: { readonly decision: CommitDecision; readonly sets: WinnerSets },
+  output: Output,
   published: { readonly stored: Stored<Outcome>; readonly sendMarker: SendPut | undefined } | undefined,
 ): Promise<Stored<Outcome> | undefined> {
   const deciding = place.job.decidedBy;
-  const summary = encodeSuccessMarker({
-    token: job.token,
-    jobAttempt: job.jobAttempt,
-    files: decision.files,
-    bytes: decision.bytes,
-    tasks: decision.tasks,
-    decidedAt: decision.decidedAt,
-    description: job.description,
-    keys: sets.firstKeys(maxFilenames),
-  });
-  const body = job.options.emptySuccessMarker === true ? new Uint8Array() : summary;
   // A call that resumes the job must first find out whether a later job has written the marker.
   let condition: Condition = published === undefined ? { ifNoneMatch: '*' } : {};
   const prepare = async (): Promise<[SendPut, Stored<Outcome> | undefined]> => {
-    const { send, announced } = await prepareMarker(place, job, condition);
+    const { send, announced } = await prepareMarker(place, job, output, condition);
     return [send, (await allDone(deciding.readOutcome(), announced))[0]];
   };
   let refusals = 0;
@@ -110,7 +123,7 @@ export async function writeMarker(
     if (stored?.value.outcome !== 'published') return stored;
     if (!excludesSiblings(job) && (await hasUnfinishedSibling(ctx, place))) return stored;
     try {
-      await send(body);
+      await send();
       return stored;
     } catch (error) {
       const isThere = isStoreError(error, 'precondition-failed', 'conflict') && tries - refusals < maxTries;

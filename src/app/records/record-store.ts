@@ -131,9 +131,9 @@ export class RecordStore {
       return !isAlreadyWritten && found?.etag === etag;
     };
     const sent = await signCheckSend(
-      () => signPut(this.store, object, {}),
+      () => signPut(this.store, object, body, {}),
       check,
-      (send) => send(body),
+      (send) => send(),
     );
     return sent !== 'unwanted' || isAlreadyWritten;
   }

@@ -24,17 +24,22 @@ export function isTooLate(error: unknown, tries: number): boolean {
 }
 
 /** Sends a put that was signed before. */
-export type SendPut = (body: Uint8Array) => Promise<PutResult>;
+export type SendPut = () => Promise<PutResult>;
 
 /**
  * Signs a PUT now and returns a function that sends it. If the store cannot presign, the PUT gets a deadline
  * instead.
  */
-export async function signPut(store: ObjectStore, object: ObjectRef, options: PutOptions): Promise<SendPut> {
+export async function signPut(
+  store: ObjectStore,
+  object: ObjectRef,
+  body: Uint8Array,
+  options: PutOptions,
+): Promise<SendPut> {
   if (!store.capabilities.presign)
-    return (body) => store.put(object, body, options, { withinMs: fenceSeconds * 1_000 });
-  const prepared = await store.preparePut(object, options, fenceSeconds);
-  return (body) => store.sendPut(prepared, body);
+    return () => store.put(object, body, options, { withinMs: fenceSeconds * 1_000 });
+  const prepared = await store.preparePut(object, { ...options, knownBody: body }, fenceSeconds);
+  return () => store.sendPut(prepared, body);
 }
 
 /**

@@ -76,7 +76,9 @@ export async function openFile(
   const job = await ctx.jobs.find(input.job, principal);
   const { uri, store } = parseFileUri(ctx.roots, job, input.uri);
   const root = ctx.roots.resolve(uri, principal);
-  const streamed = input.stream === 'always' || (input.stream === 'where needed' && !isDirect(root));
+  // AWS rejects a Content-MD5 that is not signed, so only the daemon can send a part that needs one.
+  const needsStream = !isDirect(root) || store.capabilities.partsNeedMd5;
+  const streamed = input.stream === 'always' || (input.stream === 'where needed' && needsStream);
   if (!streamed) requireDirect(root);
   if (input.partsToSign < 0 || input.partsToSign > batchLimits.maxSignedParts) {
     throw new CommitterError(

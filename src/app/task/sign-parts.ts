@@ -90,15 +90,13 @@ export function signParts(
   first: number,
   count: number,
 ): Promise<SignedPart[]> {
-  const { partsNeedMd5, verifiesPartMd5 = false } = store.capabilities;
-  const needsContentMd5 = (partsNeedMd5 || verifiesPartMd5) && !streamed;
   const numbers = Array.from({ length: count }, (_, index) => first + index);
   return mapLimit(numbers, 16, async (partNumber) => {
     const { url, headers, expiresAtMs } = streamed
       ? { url: '', headers: {}, expiresAtMs: ctx.clock.nowMs() + ctx.options.signedUrlSeconds * 1_000 }
       : await store.presignPart(upload, partNumber, ctx.options.signedUrlSeconds);
     const sizeBytes = plan.sizeOf(partNumber);
-    return { partNumber, url, headers, sizeBytes, expiresAtMs, needsContentMd5 };
+    return { partNumber, url, headers, sizeBytes, expiresAtMs, needsContentMd5: false };
   });
 }
 

@@ -269,7 +269,8 @@ describe('S3ObjectStore: requests', () => {
     const body = Buffer.from('x');
     await store.put(object, body, {});
     await store.uploadPart(upload, 1, body);
-    await store.sendPut(await store.preparePut(object, {}, 60), body);
+    await store.sendPut(await store.preparePut(object, { knownBody: body }, 60), body);
+    expect(seen.at(-1)?.url).toContain('X-Amz-SignedHeaders=content-md5%3Bhost');
     const md5 = createHash('md5').update(body).digest('base64');
     expect(seen.map(({ headers }) => headers['content-md5'])).toEqual([md5, md5, md5]);
     await store.sendPart(await store.presignPart(upload, 1, 60), body);
