@@ -1,6 +1,7 @@
 import { S3Double, type Oddity } from '../support/s3-double/index.js';
 import type { S3StoreOptions } from '../../src/adapters/s3/s3-options.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
+import { awsGaps } from './aws-gaps.js';
 import type { KnownGaps } from './conformance-target.js';
 import { objectStoreSuite } from './object-store.suite.js';
 import { s3Target } from './s3-target.js';
@@ -24,6 +25,7 @@ const rows: readonly (readonly [Oddity | 'none', Partial<StoreCapabilities>, Par
  */
 const conflicting: readonly Oddity[] = ['conflicts-once', 'gives-up-at-conflicts'];
 const conflicts: KnownGaps = {
+  ...awsGaps,
   'conditional complete: succeeds if the key does not exist': 'responds with 409',
   'conditional complete: precondition-failed if the key exists, and the upload stays open':
     'responds with 409',
@@ -44,7 +46,9 @@ for (const [oddity, capabilities, options = {}] of rows) {
   objectStoreSuite(
     s3Target({
       name: `s3 adapter on a fake server, quirk: ${oddity}`,
-      ...{ capabilities, options },
+      capabilities,
+      options,
+      knownGaps: awsGaps,
       launch: () => S3Double.start({ buckets: ['conformance'], oddities: oddity === 'none' ? [] : [oddity] }),
     }),
   );

@@ -6,35 +6,24 @@ import {
   type ObjectHead,
   type PutOptions,
 } from '../../../src/ports/object-store.js';
+import { batchOf, type S3Answer, type S3Call } from '../aws-rules/index.js';
 import { childText, parseXml, xmlDocument, type XmlElement } from '../oss-double/xml.js';
 import { parseTagging } from './tags.js';
 
-export interface S3Call {
-  readonly method: string;
-  readonly bucket: string;
-  /** Empty for a call on the bucket. */
-  readonly key: string;
-  readonly query: URLSearchParams;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: Buffer;
-}
+export type { S3Answer, S3Call };
 
-export interface S3Answer {
-  readonly status?: number;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string | Uint8Array;
-}
+type Objects = Pick<MemoryObjectStore, 'list' | 'delete'>;
 
 /** Serves the S3 calls that the adapter sends, using an in-memory store that follows S3's rules. */
-export function answer(store: MemoryObjectStore, call: S3Call): Promise<S3Answer> {
-  return call.key === '' ? answerBucket(store, call) : answerObject(store, call);
+export function answer(store: MemoryObjectStore, call: S3Call, view: Objects = store): Promise<S3Answer> {
+  return call.key === '' ? answerBucket(store, call, view) : answerObject(store, call, view);
 }
 
-async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3Answer> {
+async function answerBucket(store: MemoryObjectStore, call: S3Call, view: Objects): Promise<S3Answer> {
   const { method, bucket, query } = call;
   const prefix = query.get('prefix') ?? '';
   if (method === 'PUT') return {};
-  if (method === 'POST') return deleteObjects(store, call);
+  if (method === 'POST') return deleteObjects(view, call);
   if (query.has('lifecycle')) {
     await store.lifecycle(bucket);
     throw new StoreError('not-found', 'no rules', { status: 404, code: 'NoSuchLifecycleConfiguration' });
@@ -65,7 +54,7 @@ async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3A
     ]);
   }
   const continuation = query.get('continuation-token');
-  const { objects, prefixes, next } = await store.list(bucket, prefix, {
+  const { objects, prefixes, next } = await view.list(bucket, prefix, {
     ...(query.has('max-keys') ? { maxKeys: Number(query.get('max-keys')) } : {}),
     ...(query.get('delimiter') === '/' ? { delimiter: '/' } : {}),
     ...(query.has('start-after') ? { startAfter: query.get('start-after') ?? '' } : {}),
@@ -88,33 +77,22 @@ async function answerBucket(store: MemoryObjectStore, call: S3Call): Promise<S3A
   ]);
 }
 
-async function deleteObjects(store: MemoryObjectStore, { bucket, body }: S3Call): Promise<S3Answer> {
-  const request = parseXml(body);
-  const results: XmlElement[] = [];
-  for (const object of request.children.filter(({ name }) => name === 'Object')) {
-    const key = childText(object, 'Key') ?? '';
-    const ifMatch = childText(object, 'ETag');
-    const code = await store.delete({ bucket, key }, ifMatch === undefined ? {} : { ifMatch }).then(
-      (result) => (result === 'absent' && ifMatch !== undefined ? 'NoSuchKey' : undefined),
-      (error: unknown) => {
-        if (!isStoreError(error, 'precondition-failed')) throw error;
-        return 'PreconditionFailed';
-      },
-    );
-    if (code !== undefined)
-      results.push([
-        'Error',
-        [
-          ['Key', key],
-          ['Code', code],
-        ],
-      ]);
-    else if (childText(request, 'Quiet') !== 'true') results.push(['Deleted', [['Key', key]]]);
-  }
-  return xml('DeleteResult', results);
+/** An entry that fails is an `<Error>` inside a 200: Guide conditional-deletes. */
+async function deleteObjects(view: Objects, call: S3Call): Promise<S3Answer> {
+  const isQuiet = childText(parseXml(call.body), 'Quiet') === 'true';
+  const results = batchOf(call).map(async ({ key, etag }): Promise<XmlElement> => {
+    try {
+      await view.delete({ bucket: call.bucket, key }, etag === undefined ? {} : { ifMatch: etag });
+      return ['Deleted', isQuiet ? undefined : [['Key', key]]];
+    } catch (error) {
+      if (!isStoreError(error) || error.kind === 'no-such-bucket') throw error;
+      return ['Error', Object.entries({ Key: key, Code: error.details.code, Message: error.message })];
+    }
+  });
+  return xml('DeleteResult', await Promise.all(results));
 }
 
-async function answerObject(store: MemoryObjectStore, call: S3Call): Promise<S3Answer> {
+async function answerObject(store: MemoryObjectStore, call: S3Call, view: Objects): Promise<S3Answer> {
   const { method, bucket, key, query, headers, body } = call;
   const object = { bucket, key };
   if (query.has('uploads')) {
@@ -140,7 +118,7 @@ async function answerObject(store: MemoryObjectStore, call: S3Call): Promise<S3A
     }
     case 'DELETE': {
       const ifMatch = headers['if-match'];
-      await store.delete(object, ifMatch === undefined ? {} : { ifMatch });
+      await view.delete(object, ifMatch === undefined ? {} : { ifMatch });
       return { status: 204 };
     }
     default: {

@@ -1,10 +1,11 @@
-import { StoreError } from '../../../src/ports/object-store.js';
-import type { S3Call } from './calls.js';
+import { checkRequest, Refusal, type KnownCall } from '../aws-rules/index.js';
+
+export { Refusal };
 
 const otherRegion = 'eu-central-1';
 
 /** Returns the call as the store interprets it, or throws if the store rejects it. */
-type Heed = (call: S3Call) => S3Call;
+type Heed = (call: KnownCall) => KnownCall;
 
 /**
  * Documented behaviours in which S3-compatible stores, or buckets with certain settings, differ from a default S3
@@ -22,13 +23,8 @@ export const oddities = {
 
   /** S3 with Object Lock and a default retention period requires a checksum on every upload. */
   'object-lock': () => (call) => {
-    const hasChecksum = Object.keys(call.headers).some((name) => /^(content-md5|x-amz-checksum-)/.test(name));
-    if (call.method !== 'PUT' || call.key === '' || hasChecksum) return call;
-    throw refused(
-      400,
-      'InvalidRequest',
-      'Content-MD5 OR x-amz-checksum- HTTP header is required for Put Part requests with Object Lock parameters',
-    );
+    checkRequest(call, { objectLock: true });
+    return call;
   },
 
   /** S3 does not allow reading an object in an archive storage class. */
@@ -39,7 +35,11 @@ export const oddities = {
       const isCreation = (method === 'PUT' && !query.has('partNumber')) || query.has('uploads');
       if (isCreation && headers['x-amz-storage-class'] === 'GLACIER') archived.add(key);
       if (method !== 'GET' || key === '' || query.size > 0 || !archived.has(key)) return call;
-      throw refused(403, 'InvalidObjectState', "The operation is not valid for the object's storage class");
+      throw new Refusal(
+        403,
+        'InvalidObjectState',
+        "The operation is not valid for the object's storage class",
+      );
     };
   },
 
@@ -49,26 +49,26 @@ export const oddities = {
     const isPart = call.query.has('partNumber');
     const acl = call.headers['x-amz-acl'];
     if (!isCreation || isPart || acl === 'bucket-owner-full-control') return call;
-    throw refused(403, 'AccessDenied', 'Access Denied');
+    throw new Refusal(403, 'AccessDenied', 'Access Denied');
   },
 
   /** S3 with a policy that lacks s3:PutObjectTagging. */
   'denies-tagging': () => (call) => {
     if (call.headers['x-amz-tagging'] === undefined) return call;
-    throw refused(403, 'AccessDenied', 'Access Denied');
+    throw new Refusal(403, 'AccessDenied', 'Access Denied');
   },
 
   /** S3 with a policy that lacks s3:GetObjectTagging. */
   'denies-reading-tags': () => (call) => {
     if (!call.query.has('tagging')) return call;
-    throw refused(403, 'AccessDenied', 'Access Denied');
+    throw new Refusal(403, 'AccessDenied', 'Access Denied');
   },
 
   /** S3 with Requester Pays enabled on the bucket. */
   'requester-pays': () => (call) => {
     const isCreation = call.method === 'PUT' && call.key === '';
     if (isCreation || call.headers['x-amz-request-payer'] === 'requester') return call;
-    throw refused(403, 'AccessDenied', 'Access Denied');
+    throw new Refusal(403, 'AccessDenied', 'Access Denied');
   },
 
   /** S3 redirects a request that is signed for another region than the bucket's. */
@@ -88,7 +88,7 @@ export const oddities = {
     const givenUp = new Set<string | null>();
     const heed = conflictOnce((uploadId) => givenUp.add(uploadId));
     return (call) => {
-      if (givenUp.has(call.query.get('uploadId'))) throw refused(404, 'NoSuchUpload', 'No such upload.');
+      if (givenUp.has(call.query.get('uploadId'))) throw new Refusal(404, 'NoSuchUpload', 'No such upload.');
       return heed(call);
     };
   },
@@ -96,14 +96,14 @@ export const oddities = {
   /** S3 while the bucket's KMS key is disabled. */
   'key-disabled': () => (call) => {
     if (call.method !== 'POST' || !call.query.has('uploadId')) return call;
-    throw refused(400, 'KMS.DisabledException', 'The specified KMS key is not enabled.');
+    throw new Refusal(400, 'KMS.DisabledException', 'The specified KMS key is not enabled.');
   },
 
   /** S3 with a policy that lets the daemon write files but delete only its own state. */
   'keeps-files': () => (call) => {
     const isDeletion = call.method === 'DELETE' && !call.query.has('uploadId');
     if (!isDeletion || call.key.startsWith('.commitbridge/')) return call;
-    throw refused(403, 'AccessDenied', 'Access Denied');
+    throw new Refusal(403, 'AccessDenied', 'Access Denied');
   },
 } as const satisfies Readonly<Record<string, (buckets: readonly string[]) => Heed>>;
 
@@ -118,28 +118,11 @@ function conflictOnce(onConflict: (uploadId: string) => unknown): Heed {
     if (!isConditional || uploadId === null || isProbe || seen.has(uploadId)) return call;
     seen.add(uploadId);
     onConflict(uploadId);
-    throw refused(409, 'ConditionalRequestConflict', 'A conflicting operation took place.');
+    throw new Refusal(409, 'ConditionalRequestConflict', 'A conflicting operation took place.');
   };
 }
 
-function withoutConditions(call: S3Call): S3Call {
+function withoutConditions(call: KnownCall): KnownCall {
   const { 'if-match': _ifMatch, 'if-none-match': _ifNoneMatch, ...headers } = call.headers;
   return { ...call, headers };
-}
-
-function refused(status: number, code: string, message: string): Refusal {
-  return new Refusal(status, code, message);
-}
-
-/** An error response with additional headers. */
-export class Refusal extends StoreError {
-  constructor(
-    status: number,
-    code: string,
-    message: string,
-    readonly headers: Readonly<Record<string, string>> = {},
-  ) {
-    // The kind is irrelevant, because the fake server uses only the status and the code.
-    super('invalid', message, { status, code });
-  }
 }

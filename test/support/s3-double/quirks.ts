@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareUtf8 } from '../../../src/core/utf8.js';
 import { xmlDocument } from '../oss-double/xml.js';
-import type { S3Answer, S3Call } from './calls.js';
+import type { KnownCall, S3Answer } from '../aws-rules/index.js';
 
-export type Respond = (call: S3Call) => Promise<S3Answer>;
+export type Respond = (call: KnownCall) => Promise<S3Answer>;
 
 /** Ways in which real servers respond differently from S3. Each quirk wraps the fake server's request handler. */
 export const quirks = {
   /** If-None-Match is checked when a PUT arrives, and the object is written later. */
   'racy-conditional-put': (inner) => async (call) => {
     if (call.method !== 'PUT' || call.headers['if-none-match'] === undefined) return inner(call);
-    if ((await inner({ ...call, method: 'HEAD' })).status !== 404) return inner(call);
+    if ((await inner({ ...call, kind: 'head', method: 'HEAD' })).status !== 404) return inner(call);
     await sleep(50);
     return inner(without(call, 'if-none-match'));
   },
@@ -154,8 +154,8 @@ export const servers = {
 } as const satisfies Readonly<Record<string, readonly Quirk[]>>;
 
 function rewriting(
-  applies: (call: S3Call) => boolean,
-  rewrite: (xml: string, call: S3Call) => string,
+  applies: (call: KnownCall) => boolean,
+  rewrite: (xml: string, call: KnownCall) => string,
 ): (inner: Respond) => Respond {
   return (inner) => async (call) => {
     const answer = await inner(call);
@@ -174,15 +174,15 @@ function keyIn(entry: string): string {
   return decodeURIComponent(/<Key>(.*?)<\/Key>/.exec(entry)?.[1] ?? '');
 }
 
-function isComplete({ method, query }: S3Call): boolean {
+function isComplete({ method, query }: KnownCall): boolean {
   return method === 'POST' && query.has('uploadId');
 }
 
-function isUploadListing({ method, query }: S3Call): boolean {
+function isUploadListing({ method, query }: KnownCall): boolean {
   return method === 'GET' && query.has('uploads');
 }
 
-function isObjectListing({ query }: S3Call): boolean {
+function isObjectListing({ query }: KnownCall): boolean {
   return query.has('list-type');
 }
 
@@ -190,14 +190,14 @@ function textOf({ body = '' }: S3Answer): string {
   return typeof body === 'string' ? body : '';
 }
 
-function without(call: S3Call, header: string): S3Call {
+function without(call: KnownCall, header: string): KnownCall {
   return {
     ...call,
     headers: Object.fromEntries(Object.entries(call.headers).filter(([name]) => name !== header)),
   };
 }
 
-function withoutQuery(call: S3Call, ...names: string[]): S3Call {
+function withoutQuery(call: KnownCall, ...names: string[]): KnownCall {
   return { ...call, query: new URLSearchParams([...call.query].filter(([name]) => !names.includes(name))) };
 }
 

@@ -1,47 +1,96 @@
-import { hash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { isStoreError, StoreError } from '../../../src/ports/object-store.js';
+import {
+  authorize,
+  awsRefusal,
+  callOf,
+  checkRequest,
+  History,
+  isOn,
+  isVersioned,
+  permissionsFor,
+  signatureField,
+  textOf,
+  toList,
+  type AwsSettings,
+  type KnownCall,
+  type S3Answer,
+} from '../aws-rules/index.js';
 import { xmlDocument } from '../oss-double/xml.js';
 import type { S3Access } from '../servers/index.js';
-import { answer, type S3Answer, type S3Call } from './calls.js';
-import { oddities, Refusal, type Oddity } from './oddities.js';
+import { AwsObjects } from './aws-objects.js';
+import { answer } from './calls.js';
+import { checkChecksum, checkMd5 } from './checksums.js';
+import { oddities, type Oddity } from './oddities.js';
 import { quirks, type Quirk, type Respond } from './quirks.js';
-import { verifySignature } from './signature.js';
+import { verifySignature, type KnownKey } from './signature.js';
 
-export interface S3DoubleOptions {
+export interface S3DoubleOptions extends AwsSettings {
   readonly buckets: readonly string[];
   readonly oddities?: readonly Oddity[];
   readonly quirks?: readonly Quirk[];
-  /** Awaited before a request has its effect. */
-  readonly before?: (call: S3Call) => unknown;
+  /** The `<Rule>` elements of the buckets' lifecycle configuration. */
+  lifecycle?: string;
+  /** Awaited before a request has its effect. It may hold the request, or throw a `Refusal`. */
+  before?: ((call: KnownCall) => unknown) | undefined;
+  /** Like `before`, but awaited between the effect and the response. */
+  after?: ((call: KnownCall) => unknown) | undefined;
 }
 
-/** A fake S3 server on 127.0.0.1 that can imitate other stores' differences. It is backed by the in-memory store. */
+export interface LoggedCall extends Omit<KnownCall, 'body'> {
+  readonly isPresigned: boolean;
+  readonly signedHeaders: readonly string[];
+  readonly status: number;
+  readonly code: string | undefined;
+}
+
+/**
+ * A fake S3 server on 127.0.0.1, backed by the in-memory store. It is as strict as AWS, and it can imitate the
+ * differences of other stores.
+ */
 export class S3Double implements S3Access {
   readonly region = 'us-east-1';
   readonly accessKey = 'commitbridge-test';
   readonly secretKey = randomBytes(15).toString('hex');
   readonly endpoint: string;
   readonly memory: MemoryObjectStore;
-  private respond: Respond = (call) => answer(this.memory, call).catch(refusal);
-  private heeds: readonly ((call: S3Call) => S3Call)[] = [];
+  readonly objects: AwsObjects;
+  /** The credentials that the server accepts, by access key. */
+  readonly keys = new Map<string, KnownKey>([[this.accessKey, { secretKey: this.secretKey }]]);
+  /** The requests that were answered, in that order. */
+  readonly log: LoggedCall[] = [];
+  private respond: Respond;
+  private heeds: readonly ((call: KnownCall) => KnownCall)[] = [];
 
   private constructor(
     private readonly server: Server,
-    private readonly options: S3DoubleOptions,
+    /** A test may change the options that are not read-only while the server runs. */
+    readonly options: S3DoubleOptions,
   ) {
     this.endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const own = options.oddities ?? [];
     this.become(own);
     const equalParts = own.includes('equal-parts');
+    const startOrder = isVersioned(options) ? 'versioned' : 'unversioned';
     this.memory = new MemoryObjectStore({
-      ...{ buckets: options.buckets, capabilities: { equalParts } },
+      buckets: options.buckets,
+      capabilities: { equalParts },
       datesUploadsBy: 'initiate',
+      // The history does not see what a test writes directly to the memory store.
+      startOrder: isOn(options, 'start-order') ? startOrder : undefined,
     });
+    this.objects = new AwsObjects(this.memory, options);
+    const history = new History(options, {
+      exists: (object) => Promise.resolve(this.memory.peek(object) !== undefined),
+      abort: (upload) => this.memory.abort(upload),
+    });
+    this.respond = (call) =>
+      history.apply(call, () => this.perform(call).catch(awsRefusal)).catch(awsRefusal);
     this.adopt(options.quirks ?? []);
     server.on('request', (request, response) => void this.serve(request, response));
   }
@@ -50,7 +99,7 @@ export class S3Double implements S3Access {
     const server = createServer({ keepAliveTimeout: 60_000 });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
-    return new S3Double(server, options);
+    return new S3Double(server, { ...options });
   }
 
   /** Replaces the oddities, as a policy or key change does while jobs run. `equal-parts` can be set only at startup. */
@@ -60,6 +109,8 @@ export class S3Double implements S3Access {
 
   /** Adds quirks, as a server upgrade could while a daemon is running. */
   adopt(names: readonly Quirk[]): void {
+    // Servers with quirks are not AWS, and forget an upload when it ends.
+    if (names.length > 0) this.options.off = [...(this.options.off ?? []), 'ended-uploads'];
     for (const name of names) this.respond = quirks[name](this.respond);
   }
 
@@ -70,7 +121,12 @@ export class S3Double implements S3Access {
   }
 
   private async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { status = 200, headers: given = {}, body = '' } = await this.reply(incoming).catch(refusal);
+    const sent = await buffer(incoming).catch(() => undefined);
+    if (sent === undefined) return;
+    const call = callOf(incoming, sent);
+    const reply = await this.reply(call, incoming.url?.split('?')[0] ?? '').catch(awsRefusal);
+    this.log.push(logged(call, reply));
+    const { status = 200, headers: given = {}, body = '' } = reply;
     response.writeHead(status, {
       'x-amz-request-id': randomBytes(8).toString('hex').toUpperCase(),
       ...(status === 204 ? {} : { 'content-length': Buffer.byteLength(body) }),
@@ -79,38 +135,57 @@ export class S3Double implements S3Access {
     response.end(incoming.method === 'HEAD' || status === 204 ? undefined : body);
   }
 
-  private async reply(incoming: IncomingMessage): Promise<S3Answer> {
-    const { method = '', url = '', headers } = incoming;
-    const body = await buffer(incoming);
-    verifySignature({ method, url, headers }, this, Date.now());
-    const [path = '', query] = url.split('?');
-    const [, bucket = '', ...key] = path.split('/');
-    const call: S3Call = {
-      ...{ method, bucket, body, key: decodeURIComponent(key.join('/')) },
-      query: new URLSearchParams(query),
-      headers: headers as Record<string, string>,
-    };
-    await this.options.before?.(call);
+  private async reply(call: KnownCall, path: string): Promise<S3Answer> {
+    const { options } = this;
+    verifySignature(call, path, this.keys);
+    checkRequest(call, options);
+    await options.before?.(call);
+    // The entries of a batch are authorized one by one.
+    if (call.kind !== 'delete_many') authorize(options.policy, permissionsFor(call));
     checkMd5(call);
-    return this.respond(this.heeds.reduce((heeded, heed) => heed(heeded), call));
+    const checksum = isOn(options, 'verified-crc') && call.kind !== 'complete' ? checkChecksum(call) : {};
+    const reply = await this.respond(this.heeds.reduce((heeded, heed) => heed(heeded), call));
+    // A missing key is a 404 only with ListBucket, judged with the key as the prefix: aws/aws-sdk-java#974.
+    if (codeOf(reply) === 'NoSuchKey') authorize(options.policy, [toList(call.bucket, call.key)]);
+    await options.after?.(call);
+    return { ...reply, headers: { ...checksum, ...reply.headers } };
+  }
+
+  private async perform(call: KnownCall): Promise<S3Answer> {
+    const { kind, query } = call;
+    const { lifecycle } = this.options;
+    const versioned = isVersioned(this.options);
+    if (query.has('lifecycle') && lifecycle !== undefined)
+      return { body: `<LifecycleConfiguration>${lifecycle}</LifecycleConfiguration>` };
+    if (query.has('versioning'))
+      return {
+        body: xmlDocument('VersioningConfiguration', [['Status', versioned ? 'Enabled' : undefined]]),
+      };
+    // A PUT takes a moment, so that simultaneous conditional PUTs can conflict.
+    if (kind === 'put') await nextTurn();
+    const reply = await answer(this.memory, call, this.objects);
+    const hasVersion = versioned && ['put', 'complete', 'get', 'head', 'delete'].includes(kind);
+    const headers = {
+      ...reply.headers,
+      ...(hasVersion && { 'x-amz-version-id': randomBytes(24).toString('base64url') }),
+    };
+    if (kind !== 'complete') return { ...reply, headers };
+    // A blank line after the declaration, and plain quotes: understudy R12, step 7.
+    return { headers, body: textOf(reply).replace('\n', '\n\n').replaceAll('&quot;', '"') };
   }
 }
 
-export function checkMd5({ headers, body }: S3Call): void {
-  const said = headers['content-md5'];
-  if (said === undefined || said === hash('md5', body, 'base64')) return;
-  throw new StoreError('invalid', 'The Content-MD5 you specified did not match what we received.', {
-    ...{ status: 400, code: 'BadDigest' },
-  });
+function logged(call: KnownCall, reply: S3Answer): LoggedCall {
+  const { body: _body, ...head } = call;
+  return {
+    ...head,
+    isPresigned: call.query.has('X-Amz-Signature'),
+    signedHeaders: signatureField(call, 'SignedHeaders').split(';'),
+    status: reply.status ?? 200,
+    code: codeOf(reply),
+  };
 }
 
-export function refusal(error: unknown): S3Answer {
-  if (!isStoreError(error)) return { status: 500, body: String(error) };
-  const { status = 400, code = 'InvalidRequest' } = error.details;
-  const body = xmlDocument('Error', [
-    ['Code', code],
-    ['Message', error.message],
-  ]);
-  const headers = error instanceof Refusal ? error.headers : {};
-  return { status, headers: { 'content-type': 'application/xml', ...headers }, body };
+function codeOf(reply: S3Answer): string | undefined {
+  return (reply.status ?? 200) < 300 ? undefined : /<Code>(.*?)</.exec(textOf(reply))?.[1];
 }

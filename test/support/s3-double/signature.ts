@@ -1,6 +1,6 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac, hash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { StoreError } from '../../../src/ports/object-store.js';
+import { Refusal, signatureField, type S3Call } from '../aws-rules/index.js';
 
 export interface SignedHead {
   readonly method: string;
@@ -10,56 +10,58 @@ export interface SignedHead {
 }
 
 export interface KnownKey {
-  readonly accessKey: string;
   readonly secretKey: string;
+  readonly sessionToken?: string;
+  readonly expiresAtMs?: number;
 }
 
 /**
  * Verifies a Signature Version 4 in the headers or in the query. The code follows
- * https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html.
- *
- * @throws StoreError if S3 would respond with 403.
+ * https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html. Like AWS, it encodes the path
+ * and the query anew, so a client that signs another encoding is rejected.
  */
-export function verifySignature({ method, url, headers }: SignedHead, key: KnownKey, nowMs: number): void {
-  const [path = '', query = ''] = url.split('?');
-  const fields =
-    query === '' ? [] : query.split('&').map((field) => (field.includes('=') ? field : `${field}=`));
-  const presigned = new URLSearchParams(query);
-  const isPresigned = presigned.has('X-Amz-Signature');
-  const of = (name: string): string =>
-    isPresigned
-      ? (presigned.get(`X-Amz-${name}`) ?? '')
-      : (new RegExp(`${name}=([^, ]+)`).exec(headers.authorization ?? '')?.[1] ?? '');
+export function verifySignature(call: S3Call, path: string, keys: ReadonlyMap<string, KnownKey>): void {
+  const { method, query, headers, body } = call;
+  const isPresigned = query.has('X-Amz-Signature');
+  const of = (name: string): string => signatureField(call, name);
   const [accessKey = '', ...scope] = of('Credential').split('/');
-  if (accessKey !== key.accessKey) throw denied('InvalidAccessKeyId');
-  const time = isPresigned ? of('Date') : String(headers['x-amz-date']);
-  const signedHeaders = of('SignedHeaders');
+  const key = keys.get(accessKey);
+  if (key === undefined) throw new Refusal(403, 'InvalidAccessKeyId');
+  const time = isPresigned ? of('Date') : (headers['x-amz-date'] ?? '');
+  const payload = isPresigned ? 'UNSIGNED-PAYLOAD' : (headers['x-amz-content-sha256'] ?? '');
+  const signed = of('SignedHeaders').split(';');
+  const fields = [...query.keys()].filter((name) => name !== 'X-Amz-Signature').sort();
   const canonical = [
     method,
-    path,
-    fields
-      .filter((field) => !field.startsWith('X-Amz-Signature='))
-      .sort()
-      .join('&'),
-    ...signedHeaders.split(';').map((name) => `${name}:${String(headers[name]).trim().replace(/\s+/g, ' ')}`),
+    decodeURIComponent(path).split('/').map(encode).join('/'),
+    fields.map((name) => `${encode(name)}=${encode(query.get(name) ?? '')}`).join('&'),
+    ...signed.map((name) => `${name}:${(headers[name] ?? '').trim().replace(/\s+/g, ' ')}`),
     '',
-    signedHeaders,
-    isPresigned ? 'UNSIGNED-PAYLOAD' : String(headers['x-amz-content-sha256']),
+    signed.join(';'),
+    payload,
   ].join('\n');
-  const hash = createHash('sha256').update(canonical).digest('hex');
-  const signingKey = scope.reduce<string | Buffer>(
+  const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash('sha256', canonical)].join('\n');
+  const expected = [...scope, text].reduce<Buffer>(
     (secret, part) => createHmac('sha256', secret).update(part).digest(),
-    `AWS4${key.secretKey}`,
+    Buffer.from(`AWS4${key.secretKey}`),
   );
-  const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash].join('\n');
-  const expected = createHmac('sha256', signingKey).update(text).digest('hex');
-  if (of('Signature') !== expected) throw denied('SignatureDoesNotMatch');
-  const signedMs = Date.parse(
-    time.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z'),
-  );
-  if (isPresigned && nowMs > signedMs + Number(of('Expires')) * 1_000) throw denied('AccessDenied');
+  if (of('Signature') !== expected.toString('hex')) throw new Refusal(403, 'SignatureDoesNotMatch');
+  if (/^[0-9a-f]{64}$/.test(payload) && payload !== hash('sha256', body))
+    throw new Refusal(400, 'XAmzContentSHA256Mismatch');
+
+  // A URL ends at its own expiry, or with the credentials that signed it: Guide using-presigned-url.
+  const signedMs = Date.parse(time.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)/, '$1-$2-$3T$4:$5:'));
+  if (isPresigned && Date.now() > signedMs + Number(of('Expires')) * 1_000)
+    throw new Refusal(403, 'AccessDenied', 'Request has expired');
+  if (key.sessionToken !== (query.get('X-Amz-Security-Token') ?? headers['x-amz-security-token']))
+    throw new Refusal(400, 'InvalidToken');
+  if (Date.now() > (key.expiresAtMs ?? Infinity))
+    throw new Refusal(400, 'ExpiredToken', 'The provided token has expired.');
 }
 
-function denied(code: string): StoreError {
-  return new StoreError('access-denied', code, { status: 403, code });
+function encode(text: string): string {
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 }

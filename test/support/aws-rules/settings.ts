@@ -1,0 +1,22 @@
+import type { Statement } from './policy.js';
+
+/** Rules that a test can turn off, to imitate a more lenient server. */
+export type AwsRule = 'signed-headers' | 'verified-crc' | 'start-order' | 'ended-uploads' | 'write-conflicts';
+
+/** The settings of a bucket and its account. They are read for each request, so a test may change them at any time. */
+export interface AwsSettings {
+  off?: readonly AwsRule[];
+  /** The Allow statements of the caller's IAM policy. Without a policy, everything is allowed. */
+  policy?: readonly Statement[] | undefined;
+  versioned?: boolean;
+  /** Object Lock with a default retention period. It implies versioning. */
+  objectLock?: boolean;
+}
+
+export function isOn({ off = [] }: AwsSettings, rule: AwsRule): boolean {
+  return !off.includes(rule);
+}
+
+export function isVersioned({ versioned, objectLock }: AwsSettings): boolean {
+  return versioned === true || objectLock === true;
+}
