@@ -91,6 +91,10 @@ export const buildApp: BuildApp = async ({ config, logger, metrics, tracer, isRe
       patienceMs: config.retry.patienceMs,
       heldBytes,
       cleanup: config.cleanup.enabled,
+      retention: {
+        automaticGc: config.cleanup.enabled && config.cleanup.intervalMs > 0,
+        ttlMs: config.cleanup.ttlMs,
+      },
       ledgerIntervalMs,
       maxMessageBytes: config.limits.maxMessageBytes,
       recovery: config.recovery,

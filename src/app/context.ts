@@ -1,6 +1,7 @@
 import { isCommitterError, type CommitterError } from '../core/errors.js';
 import { isoTime } from '../core/iso-time.js';
 import type { PendingSet } from '../core/records/attempt-record.js';
+import type { Retention } from '../core/records/job-record.js';
 import type { ObjectAttributes } from '../core/records/object-attributes.js';
 import type { StoreUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
@@ -113,6 +114,7 @@ export interface AppOptions {
   readonly heldBytes: number;
   /** Remove records of ended jobs in the background. */
   readonly cleanup: boolean;
+  readonly retention?: Retention | undefined;
   /** An open upload is written to the ledger within twice this interval. */
   readonly ledgerIntervalMs: number;
   readonly maxMessageBytes: number;

@@ -128,6 +128,14 @@ export function isBeingWritten(key: string): boolean {
   return /-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(key);
 }
 
+const recordName =
+  /^(?:0|[1-9][0-9]{0,6})\/(?:(?:job|decision|outcome)\.json|(?:plan-|claims\/)[0-9a-f]{64}|(?:tasks|files|opened)\/.+)$/;
+
+/** Whether a key, relative to {@link tokenPrefix}, fits {@link JobLayout}. A staging root may also hold other data. */
+export function isRecordName(name: string): boolean {
+  return recordName.test(name);
+}
+
 /** The prefix that contains all attempts of a job. */
 export function tokenPrefix(stagingKey: string, token: JobToken): string {
   return `${joinKey(stagingKey, token)}/`;

@@ -9,7 +9,7 @@ import { storeNowMs } from '../records/store-clock.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
 import { endAbandoned, endingOf, type Ending } from '../repair/end-abandoned.js';
 import { isServed, removeLeftoverEntries } from '../repair/repair-job.js';
-import { stagedJobs, type StagedJob } from '../records/staged-jobs.js';
+import { holdsOwnRecord, stagedJobs, type StagedJob } from '../records/staged-jobs.js';
 import { readStates, type DecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
@@ -38,6 +38,8 @@ export interface GcOptions {
   readonly within?: StoreUri;
   /** Only the staging root of this root, and there only the jobs that this daemon's roots allow. */
   readonly only?: Root;
+  /** No operator asked for this run, so each job is kept for as long as the daemon that set it up would keep it. */
+  readonly isAutomatic?: boolean;
   /** Stops the run before the next job. */
   readonly stop?: CallSignal;
 }
@@ -163,7 +165,11 @@ class StagingRun {
       if (options.within !== undefined && last !== undefined && !isUnder(options.within, destination))
         return undefined;
       if (this.prefix !== undefined && !isUnder(this.prefix, destination)) return undefined;
-      const job = await this.#tend(staged, isOld, isExpired);
+      if (last === undefined && !(await holdsOwnRecord({ root, token }))) return undefined;
+      const retention = options.isAutomatic === true ? last?.record.retention : undefined;
+      if (retention?.automaticGc === false) return undefined;
+      const isRetained = retention !== undefined && staged.newestMs > this.nowMs - retention.ttlMs;
+      const job = await this.#tend(staged, isOld, isExpired && !isRetained);
       return job === undefined ? undefined : { ...base, destination, ...job };
     } catch (error) {
       if (!(error instanceof Error)) throw error;

@@ -21,9 +21,11 @@ export async function forgetMetadata(
   for (const { store, staging } of stagings) {
     if (!store.capabilities.metadataInStaging) continue;
     const { bucket } = staging;
-    const entries = listAll(store, bucket, `${staging.key}/${metadataDirectory}/`);
+    const prefix = `${staging.key}/${metadataDirectory}/`;
+    const entries = listAll(store, bucket, prefix);
     await eachLimit(entries, ctx.options.recordConcurrency, async ({ key, lastModifiedMs }) => {
-      if (lastModifiedMs < sinceMs - marginMs) await store.delete({ bucket, key }, {});
+      const isOwn = /^[0-9a-f]{32}$/.test(key.slice(prefix.length));
+      if (isOwn && lastModifiedMs < sinceMs - marginMs) await store.delete({ bucket, key }, {});
     });
   }
 }

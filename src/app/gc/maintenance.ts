@@ -115,6 +115,7 @@ export class Maintenance {
       const { seen, jobs } = await collectGarbage(ctx, {
         ...options,
         only: root,
+        isAutomatic: true,
         stop: ctx.background.closing,
       });
       const problems = jobs.filter(({ problem }) => problem !== undefined).length;

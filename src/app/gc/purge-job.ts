@@ -1,3 +1,4 @@
+import { isRecordName, tokenPrefix } from '../../core/staging-layout.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -52,7 +53,9 @@ function stateFilesByAttempt(
   listed: readonly ListedObject[],
 ): Map<number, ListedObject[]> | undefined {
   const found = new Map<number, { rank: number; object: ListedObject }[]>();
+  const prefix = tokenPrefix(job.root.staging.key, job.token);
   for (const object of listed) {
+    if (!isRecordName(object.key.slice(prefix.length))) return undefined;
     const number = Number(object.key.split('/').at(-2));
     if (!Number.isSafeInteger(number)) return undefined;
     const { layout } = job.at(number);

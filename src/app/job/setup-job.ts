@@ -81,6 +81,7 @@ export async function setupJob(
     manifestScheme: input.options.publishManifest && schemeOf(input.job.destination),
     description: input.description,
     createdAt: isoNow(ctx.clock),
+    retention: ctx.options.retention,
   };
   const created = await attempt.createJob(record);
   if (created.status === 'exists') {

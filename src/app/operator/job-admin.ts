@@ -12,6 +12,7 @@ import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
+import { holdsOwnRecord } from '../records/staged-jobs.js';
 import { listState, type StagedState } from '../records/staged-objects.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { listPrefixes } from '../support/list-all.js';
@@ -133,6 +134,12 @@ export class JobAdmin {
   async #summary(root: Root, token: JobToken, openOnly: boolean): Promise<JobSummary | undefined> {
     const attempts = await attemptsOf(root, token);
     const summary = attempts === undefined ? undefined : await summarize(attempts);
+    if (
+      summary?.state === 'undecided' &&
+      summary.createdAt === '' &&
+      !(await holdsOwnRecord({ root, token }))
+    )
+      return undefined;
     return openOnly && summary !== undefined && isOver(summary) ? undefined : summary;
   }
 }

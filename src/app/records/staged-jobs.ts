@@ -1,9 +1,17 @@
 import { isToken, type JobToken } from '../../core/ids.js';
-import { checkPrefix, probePrefix, recordsInGroup, tokenPrefix } from '../../core/staging-layout.js';
+import {
+  checkPrefix,
+  isRecordName,
+  probePrefix,
+  recordsInGroup,
+  tokenPrefix,
+} from '../../core/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import type { JobAttempt } from './job-attempt.js';
 import type { Root } from './roots.js';
+
+type JobName = Pick<JobAttempt, 'root' | 'token'>;
 
 /** A summary of one job, built from a listing of the staging root. */
 export interface StagedJob {
@@ -46,7 +54,7 @@ export async function* stagedJobs(
   for await (const object of listAll(store, staging.bucket, prefix, { etagsOptional: true }, call)) {
     const [token = '', number = '', ...rest] = object.key.slice(prefix.length).split('/');
     if (token.startsWith(number === '' ? probePrefix : checkPrefix)) onOldProbe(object);
-    if (!isToken(token) || !/^[0-9]{1,7}$/.test(number) || rest.length === 0) continue;
+    if (!isToken(token) || !isRecordName([number, ...rest].join('/'))) continue;
     if (current?.token !== token) {
       if (current !== undefined) yield stagedJob(current);
       current = {
@@ -67,12 +75,33 @@ export async function* stagedJobs(
 }
 
 /** Lists all objects of one job, across all of its job attempts. */
-export async function listStagedJob({ root, token }: JobAttempt): Promise<readonly ListedObject[]> {
+export async function listStagedJob({ root, token }: JobName): Promise<readonly ListedObject[]> {
   const { store, staging } = root;
   const objects: ListedObject[] = [];
   for await (const object of listAll(store, staging.bucket, tokenPrefix(staging.key, token)))
     objects.push(object);
   return objects;
+}
+
+/** These bound what is read of another program's directory. */
+const sampled = { objects: 4, maxBytes: 64 * 1024 * 1024 };
+
+/**
+ * Whether Commitbridge wrote into a directory that has no job.json. Names prove nothing, because another program may
+ * also write `orders/2024/outcome.json`. Every record names its format.
+ */
+export async function holdsOwnRecord(job: JobName): Promise<boolean> {
+  const { store, staging } = job.root;
+  const prefix = tokenPrefix(staging.key, job.token);
+  const smallest = (await listStagedJob(job))
+    .filter(({ key }) => isRecordName(key.slice(prefix.length)))
+    .filter(({ sizeBytes }) => sizeBytes > 0 && sizeBytes <= sampled.maxBytes)
+    .sort((a, b) => a.sizeBytes - b.sizeBytes);
+  for (const { key } of smallest.slice(0, sampled.objects)) {
+    const found = await store.get({ bucket: staging.bucket, key });
+    if (found !== undefined && Buffer.from(found.body).includes('"format":"commitbridge/')) return true;
+  }
+  return false;
 }
 
 interface Gathered extends Omit<StagedJob, 'jobAttempts'> {

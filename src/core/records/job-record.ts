@@ -48,6 +48,12 @@ export function forbidsOverwrites({ conflictMode, singleFile }: JobOptions): boo
   return conflictMode === 'fail' || (conflictMode === 'append' && singleFile === true);
 }
 
+/** The cleanup settings of the daemon that set up a job. Other daemons of the staging root honour them. */
+export interface Retention {
+  readonly automaticGc: boolean;
+  readonly ttlMs: number;
+}
+
 /**
  * The content of job.json. SetupJob writes it after resolving all earlier job attempts. Only `removals`
  * changes later.
@@ -71,6 +77,8 @@ export interface JobRecord {
   readonly manifestScheme?: string | undefined;
   readonly description: string;
   readonly createdAt: string;
+  /** It has no format number of its own, so that older daemons can still serve the job during an upgrade. */
+  readonly retention?: Retention | undefined;
   /** Set by AddRemovals. A cached record may lack the latest ones. */
   readonly removals?: Removals | undefined;
 }
@@ -116,6 +124,7 @@ const fields = z.object({
   manifestScheme: z.string().optional(),
   description: z.string(),
   createdAt: z.string(),
+  retention: z.object({ automaticGc: z.boolean(), ttlMs: z.number() }).optional(),
 });
 
 const removalLists = z.object({ files: z.array(z.string()), directories: z.array(z.string()) });
@@ -153,6 +162,7 @@ export function encodeJobRecord({ removals, ...record }: JobRecord): Uint8Array 
     ...(removals !== undefined && { removals: { ...removals } }),
     ...record,
     options: { ...record.options },
+    retention: record.retention && { ...record.retention },
   });
 }
 

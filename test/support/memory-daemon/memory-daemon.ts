@@ -6,6 +6,7 @@ import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-st
 import { SystemClock } from '../../../src/adapters/system/clock.js';
 import { SystemRandom } from '../../../src/adapters/system/random.js';
 import { CommitterApp } from '../../../src/app/app.js';
+import type { Retention } from '../../../src/core/records/job-record.js';
 import type { RecoveryOptions } from '../../../src/app/context.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { parseListen } from '../../../src/config/addresses.js';
@@ -56,6 +57,7 @@ export interface MemoryDaemonOptions {
   /** The memory limit for pendingsets. With 0, every record is read again during publication. */
   readonly heldBytes?: number;
   readonly patienceMs?: number;
+  readonly retention?: Retention;
   readonly recovery?: Partial<RecoveryOptions>;
   /** {@link requestBoundMs} by default. */
   readonly requestBoundMs?: number;
@@ -176,6 +178,7 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
       cleanup: options.cleanup ?? true,
       ledgerIntervalMs: options.ledgerIntervalMs ?? 600_000,
       maxMessageBytes,
+      retention: options.retention,
       recovery: { enabled: true, afterMs: 150_000, ...options.recovery },
     },
   });

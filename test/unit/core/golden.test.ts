@@ -237,6 +237,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-retention.json': format(
+    { ...job, retention: { automaticGc: false, ttlMs: 604_800_000 } },
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
   'ticket.json': format(
     {
       number: 3,
