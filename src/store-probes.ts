@@ -9,10 +9,6 @@ import type { ObjectStore } from './ports/object-store.js';
  * bucket.
  */
 const documentedByVendors = ['equalParts', 'listUploadsByPrefix'] as const;
-/**
- * OSS never requires Content-MD5 on a part. It cannot be probed, because OSS signatures cover that header if it is
- * sent.
- */
 const documentedByOss = ['partsNeedMd5', 'listUploadsByPrefix'] as const;
 const documentedByGcs = ['partsNeedMd5', 'conditionalComplete'] as const;
 
@@ -36,6 +32,7 @@ export function buildProbe(
     ...(type === 'oss' ? documentedByOss : []),
     ...(type === 'azure' ? documentedByVendors : []),
     ...(type === 'gcs' ? documentedByGcs : []),
+    ...(type === 's3' ? [] : (['verifiesPartCrc32'] as const)),
     ...(isS3Compatible ? [] : (['seekableListing'] as const)),
   ];
   const testsStaging = isS3Compatible && stagings.length > 0;

@@ -27,7 +27,7 @@ const capabilities = section(
     ).optional(),
     presign: flag('Presigned URLs work. If false, parts go through the daemon.').optional(),
     verifiesPartMd5: flag(
-      'Clients send Content-MD5 with each signed part, so that the store rejects a damaged one. True by default for `s3`. False saves the clients’ CPU time, and leaves such parts unchecked.',
+      'Each signed part has a checksum, so that the store rejects a damaged one: a CRC-32 if the store verifies that, or else an MD5. True by default for `s3`. False saves the clients’ CPU time, and leaves such parts unchecked.',
     ).optional(),
     emptyParts: flag('The store accepts a part of 0 bytes.').optional(),
     minPart: size('1B', '5GiB', 'Minimum size of every part but the last.').optional(),

@@ -1,3 +1,4 @@
+import type { PartChecksum } from '../core/part-checksum.js';
 import type { KeyValue } from '../core/records/object-attributes.js';
 import type {
   LifecycleRule,
@@ -156,10 +157,15 @@ export interface ObjectStore {
   list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<ObjectPage>;
 
   /**
-   * Presigns an UploadPart request without contacting the store. Any client can send it until it expires,
-   * with or without Content-MD5.
+   * Presigns an UploadPart request without contacting the store. Any client can send it until it expires, and
+   * must add no checksum of its own. The signature covers `checksum`, which is among the returned headers.
    */
-  presignPart(upload: UploadRef, partNumber: number, expiresInSeconds: number): Promise<SignedRequest>;
+  presignPart(
+    upload: UploadRef,
+    partNumber: number,
+    expiresInSeconds: number,
+    checksum?: PartChecksum,
+  ): Promise<SignedRequest>;
 
   /** Sends a presigned part the way a client would, with only the headers in `signed`. */
   sendPart(signed: SignedRequest, body: Uint8Array, call?: CallOptions): Promise<PutResult>;

@@ -1,3 +1,4 @@
+import type { ChecksumAlgorithm } from '../core/part-checksum.js';
 import type { AttributeRules } from '../core/records/object-attributes.js';
 
 export interface StoreCapabilities {
@@ -50,8 +51,10 @@ export interface StoreCapabilities {
   readonly equalParts: boolean;
   /** A part must carry Content-MD5, as in a bucket with Object Lock and a default retention. */
   readonly partsNeedMd5: boolean;
-  /** The store verifies a Content-MD5 that a client adds to a signed part, so clients are asked for one. */
+  /** The store verifies the Content-MD5 of a signed part, so clients are asked for checksums. */
   readonly verifiesPartMd5?: boolean;
+  /** The store also verifies a CRC-32, which takes clients a fraction of the CPU time. */
+  readonly verifiesPartCrc32?: boolean;
   /** The store accepts a part of 0 bytes, so an empty file can be a multipart upload. */
   readonly emptyParts: boolean;
   /** The rules for the headers, tags and user metadata of a job's files. Absent if the store has none of them. */
@@ -83,6 +86,13 @@ export function hasRealDirectories({ obstacles }: StoreCapabilities): boolean {
 /** Whether a batch delete is as safe as a single one, because it expires and compares ETags. */
 export function deletesInBatches(capabilities: StoreCapabilities): boolean {
   return capabilities.presign && capabilities.conditionalDelete && capabilities.conditionalDeleteMany;
+}
+
+/** The checksum that signed parts carry, if any. */
+export function partChecksumOf(capabilities: StoreCapabilities): ChecksumAlgorithm | undefined {
+  if (capabilities.partsNeedMd5) return 'md5';
+  if (capabilities.verifiesPartMd5 !== true) return undefined;
+  return capabilities.verifiesPartCrc32 === true ? 'crc32' : 'md5';
 }
 
 /** Whether `presignPart` works. */

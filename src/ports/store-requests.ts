@@ -31,6 +31,8 @@ export interface CallOptions {
    * attempts that takes. Use it for work that has no client deadline. Decorators implement it.
    */
   readonly patienceMs?: number;
+  /** The decorators do not retry an error for which this returns true. */
+  readonly isExpected?: (error: unknown) => boolean;
   /** Called by the decorators before each retry. The earlier request may still be in flight at the store. */
   readonly onRepeat?: () => void;
 }
@@ -77,7 +79,7 @@ export interface PutOptions {
    * objects do not get it, because they must be readable immediately and the class may be an archive tier.
    */
   readonly isOutput?: true;
-  /** For `preparePut`: the body that will be sent. Some stores verify a checksum only if the signature covers it. */
+  /** For `preparePut`: the body that will be sent. Without it the PUT has no checksum, which Object Lock requires. */
   readonly knownBody?: Uint8Array;
   /** The key ends with a slash and the body is empty. The store creates a directory, or its marker. The result may have no ETag. */
   readonly isDirectory?: true;

@@ -14,6 +14,7 @@ import { needsTaskCommit } from '../app/task/needs-task-commit.js';
 import { recoverTask } from '../app/task/recover-task.js';
 import { setupJob } from '../app/job/setup-job.js';
 import { setupTask } from '../app/task/setup-task.js';
+import { encodeAlgorithm } from './checksums.js';
 import * as decode from './decode.js';
 import * as encode from './encode.js';
 import type { CommitJobWithPendingsetsRequest__Output } from './generated/commitbridge/v1/CommitJobWithPendingsetsRequest.js';
@@ -37,9 +38,11 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       return setupJob(ctx, input, principal);
     }),
 
-    SetupTask: unary(ctx, ({ job, attempt }, { principal }) =>
-      setupTask(ctx, { job: decode.jobRef(job), attempt: decode.attemptRef(attempt) }, principal),
-    ),
+    SetupTask: unary(ctx, async ({ job, attempt }, { principal }) => {
+      const input = { job: decode.jobRef(job), attempt: decode.attemptRef(attempt) };
+      const setup = await setupTask(ctx, input, principal);
+      return { ...setup, partChecksum: encodeAlgorithm(setup.partChecksum) };
+    }),
 
     NeedsTaskCommit: unary(ctx, async ({ job, attempt }, { principal }) => {
       const input = { job: decode.jobRef(job), attempt: decode.attemptRef(attempt) };

@@ -6,6 +6,7 @@ import { signMoreParts } from '../app/task/sign-parts.js';
 import { uploadPart } from '../app/task/upload-part.js';
 import { CommitterError } from '../core/errors.js';
 import type { PartInfo } from '../ports/object-store.js';
+import { decodeAlgorithm, decodeChecksum, encodeAlgorithm } from './checksums.js';
 import * as decode from './decode.js';
 import * as encode from './encode.js';
 import type { OpenFileResponse } from './generated/commitbridge/v1/OpenFileResponse.js';
@@ -16,7 +17,8 @@ import { clientStream, unary } from './handler.js';
 export function uploadService(ctx: AppContext): UploadServiceHandlers {
   return {
     OpenFile: unary(ctx, async (request, { principal }) => {
-      const { job, attempt, uri, partsToSign, contentType, partBytes } = request;
+      const { job, attempt, uri, partsToSign, contentType, partBytes, sendsChecksums } = request;
+      const checksums = request.firstPartChecksums.map(decodeChecksum);
       const input = {
         job: decode.jobRef(job),
         attempt: decode.attemptRef(attempt),
@@ -25,27 +27,43 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         contentType,
         partBytes: decode.wholeNumber(partBytes),
         stream: decode.streaming(request.dataPlanes),
+        sendsChecksums,
+        firstPartChecksum: checksums[0],
       };
-      const { first, more } = await openFiles(ctx, input, request.moreUris, principal);
-      const encoded = ({ file, streamed, signedParts }: OpenedFile): OpenFileResponse => ({
-        file: { partBytes, streamed, ...encode.pendingFile(file) },
+      const others = request.moreUris.map((other, index) => ({
+        uri: other,
+        firstPartChecksum: checksums[index + 1],
+      }));
+      const { first, more } = await openFiles(ctx, input, others, principal);
+      const encoded = ({ file, streamed, partChecksum, signedParts }: OpenedFile): OpenFileResponse => ({
+        file: {
+          partBytes,
+          streamed,
+          partChecksum: encodeAlgorithm(partChecksum),
+          ...encode.pendingFile(file),
+        },
         signedParts: signedParts.map(encode.signedPart),
       });
       return { more: more.map((each) => (each === undefined ? {} : encoded(each))), ...encoded(first) };
     }),
 
-    SignParts: unary(ctx, async ({ job, attempt, file, firstPartNumber, count }, { principal }) => {
-      const input = {
-        job: decode.jobRef(job),
-        attempt: decode.attemptRef(attempt),
-        file: decode.fileRef(file),
-        partBytes: decode.wholeNumber(file?.partBytes ?? '0'),
-        streamed: file?.streamed ?? false,
-        firstPartNumber,
-        count,
-      };
-      return { signedParts: (await signMoreParts(ctx, input, principal)).map(encode.signedPart) };
-    }),
+    SignParts: unary(
+      ctx,
+      async ({ job, attempt, file, firstPartNumber, count, checksums }, { principal }) => {
+        const input = {
+          job: decode.jobRef(job),
+          attempt: decode.attemptRef(attempt),
+          file: decode.fileRef(file),
+          partBytes: decode.wholeNumber(file?.partBytes ?? '0'),
+          streamed: file?.streamed ?? false,
+          partChecksum: decodeAlgorithm(file?.partChecksum),
+          checksums: checksums.map(decodeChecksum),
+          firstPartNumber,
+          count,
+        };
+        return { signedParts: (await signMoreParts(ctx, input, principal)).map(encode.signedPart) };
+      },
+    ),
 
     UploadPart: clientStream(ctx, (messages, { principal }) => receivePart(ctx, messages, principal)),
 

@@ -1,3 +1,4 @@
+import type { PartChecksum } from '../../core/part-checksum.js';
 import type { KeyValue } from '../../core/records/object-attributes.js';
 import type {
   LifecycleRule,
@@ -153,8 +154,13 @@ export abstract class InterceptedStore implements ObjectStore {
   }
 
   /** Signing sends no request to the store, so there is nothing to retry, limit or count. */
-  presignPart(upload: UploadRef, partNumber: number, expiresInSeconds: number): Promise<SignedRequest> {
-    return this.inner.presignPart(upload, partNumber, expiresInSeconds);
+  presignPart(
+    upload: UploadRef,
+    partNumber: number,
+    expiresInSeconds: number,
+    checksum?: PartChecksum,
+  ): Promise<SignedRequest> {
+    return this.inner.presignPart(upload, partNumber, expiresInSeconds, checksum);
   }
 
   sendPart(signed: SignedRequest, body: Uint8Array, call?: CallOptions): Promise<PutResult> {

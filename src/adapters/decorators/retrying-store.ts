@@ -74,7 +74,7 @@ export class RetryingStore extends InterceptedStore {
         if (error.kind === 'expired-credentials' && !isRefreshed && !request.isPrepared) {
           isRefreshed = true;
         } else {
-          if (!error.isTransient) throw error;
+          if (!error.isTransient || call.isExpected?.(error) === true) throw error;
           isAmbiguous = true;
           const waitMs = this.waitMs(attempt, error);
           const laterMs = this.parts.clock.monotonicMs() - startedMs + waitMs;

@@ -1,3 +1,4 @@
+import type { PartChecksum } from '../../core/part-checksum.js';
 import type { Clock } from '../../ports/clock.js';
 import type {
   CallOptions,
@@ -16,6 +17,7 @@ import type {
 } from '../../ports/object-store.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
 import { checkKey, checkPartNumber } from '../requests/check-request.js';
+import { checksumHeaders } from '../requests/checksum-headers.js';
 import { requireCapability } from '../requests/require-capability.js';
 import { SystemClock } from '../system/clock.js';
 import { MemoryBucket, invalidParts, md5Etag, noSuchUpload } from './memory-bucket.js';
@@ -132,10 +134,16 @@ export abstract class MemoryUploads extends MemoryState {
     });
   }
 
-  presignPart(ref: UploadRef, partNumber: number, expiresInSeconds: number): Promise<SignedRequest> {
+  presignPart(
+    ref: UploadRef,
+    partNumber: number,
+    expiresInSeconds: number,
+    checksum?: PartChecksum,
+  ): Promise<SignedRequest> {
     return this.effect(undefined, () => {
       requireCapability(this.capabilities, 'presign');
-      return this.urls.sign(ref, partNumber, expiresInSeconds, this.clock.nowMs());
+      const signed = this.urls.sign(ref, partNumber, expiresInSeconds, this.clock.nowMs());
+      return { ...signed, headers: checksumHeaders(checksum) };
     });
   }
 

@@ -1,16 +1,14 @@
-import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import {
   writeOnceOptions,
   isStoreError,
-  signsParts,
   type CallOptions,
   type CompleteOptions,
   type ObjectRef,
   type ObjectStore,
-  type UploadRef,
 } from '../../ports/object-store.js';
 import { batchDeleteProbe } from './batch-delete-probe.js';
+import { partsNeedMd5, verifiesPartCrc32 } from './part-probes.js';
 import {
   cleanup,
   otherEtag,
@@ -37,6 +35,7 @@ export type ProbedCapability =
   | 'conditionalDeleteMany'
   | 'equalParts'
   | 'partsNeedMd5'
+  | 'verifiesPartCrc32'
   | 'listUploadsByPrefix'
   | 'seekableListing';
 
@@ -106,11 +105,8 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
     }
   }),
 
-  partsNeedMd5: (store, object, call) => {
-    if (!signsParts(store.capabilities))
-      return Promise.resolve({ value: false, seen: 'receives parts only from the daemon' });
-    return withUpload(store, object, call, (upload) => sendSignedPart(store, upload, call));
-  },
+  partsNeedMd5,
+  verifiesPartCrc32,
 
   /**
    * A store that lists uploads only by exact key, such as MinIO, returns an empty list for a prefix instead of an
@@ -173,27 +169,6 @@ export async function writeParts(
 /** Checks that the store accepts an upload with one part, and then aborts the upload. */
 export async function tryUpload(store: ObjectStore, object: ObjectRef, call?: CallOptions): Promise<void> {
   await withUpload(store, object, call, (upload) => store.uploadPart(upload, 1, text, call));
-}
-
-/** Sends a part to a signed URL, as executors do. The result is true if the store requires a Content-MD5 header. */
-export async function sendSignedPart(
-  store: ObjectStore,
-  upload: UploadRef,
-  call?: CallOptions,
-): Promise<Probed> {
-  const signed = await store.presignPart(upload, 1, 60);
-  try {
-    await store.sendPart(signed, text, call);
-    return { value: false, seen: 'accepts parts through signed URLs' };
-  } catch (error) {
-    if (!isStoreError(error, 'invalid')) throw error;
-    const headers = { ...signed.headers, 'content-md5': hash('md5', text, 'base64') };
-    await store.sendPart({ ...signed, headers }, text, call);
-    return {
-      value: true,
-      seen: `accepts parts through signed URLs only with Content-MD5 (${error.message})`,
-    };
-  }
 }
 
 function cleaningUp(probe: CapabilityProbe): CapabilityProbe {

@@ -45,7 +45,9 @@ const safeDefaults: Readonly<Record<ProbedCapability, boolean>> = {
   conditionalDelete: false,
   conditionalDeleteMany: false,
   equalParts: true,
-  partsNeedMd5: true,
+  // Clients send an MD5 anyway. Assuming that it is required would turn away older clients.
+  partsNeedMd5: false,
+  verifiesPartCrc32: false,
   listUploadsByPrefix: true,
   seekableListing: false,
 };
@@ -100,7 +102,7 @@ export class StoreProbe {
       const probed = this.#shown?.[name];
       return probed?.value === false ? probed.seen : undefined;
     }
-    if (this.capabilities[name]) return undefined;
+    if (this.capabilities[name] === true) return undefined;
     return this.#shown?.[name]?.seen ?? `could not be confirmed to have the capability ${name}`;
   }
 
@@ -190,7 +192,7 @@ export class StoreProbe {
     const valueOf = (name: ProbedCapability): boolean =>
       shown[name]?.value ??
       configured[name] ??
-      (documented.includes(name) ? capabilities[name] : safeDefaults[name]);
+      (documented.includes(name) ? capabilities[name] === true : safeDefaults[name]);
     return { ...capabilities, ...Object.fromEntries(names.map((name) => [name, valueOf(name)])) };
   }
 

@@ -1,3 +1,4 @@
+import type { PartChecksum } from '../../core/part-checksum.js';
 import {
   isStoreError,
   StoreError,
@@ -38,6 +39,7 @@ import {
   checkPartNumber,
   checkPut,
 } from '../requests/check-request.js';
+import { checksumHeaders } from '../requests/checksum-headers.js';
 import { requireCapability } from '../requests/require-capability.js';
 import { completeXml } from './complete-xml.js';
 import { conditionHeaders, creationHeaders, type Dialect } from './dialect.js';
@@ -179,12 +181,17 @@ export abstract class RestObjectStore implements ObjectStore {
     return listObjects(this.ask(call), bucket, prefix, page, this.dialect.versions?.element);
   }
 
-  async presignPart(upload: UploadRef, partNumber: number, expiresInSeconds: number): Promise<SignedRequest> {
+  async presignPart(
+    upload: UploadRef,
+    partNumber: number,
+    expiresInSeconds: number,
+    checksum?: PartChecksum,
+  ): Promise<SignedRequest> {
     requireCapability(this.capabilities, 'presign');
     checkPartNumber(this.capabilities, partNumber);
     const seconds = Math.min(expiresInSeconds, MAX_PART_URL_SECONDS);
-    const signed = await this.presign(partRequest(upload, partNumber), seconds);
-    const { url, headers, expiresAtMs } = signed;
+    const request = { headers: checksumHeaders(checksum), ...partRequest(upload, partNumber) };
+    const { url, headers, expiresAtMs } = await this.presign(request, seconds);
     return { method: 'PUT', url, headers, expiresAtMs };
   }
 

@@ -61,6 +61,7 @@ export const S3_CAPABILITIES: StoreCapabilities = {
   equalParts: false,
   partsNeedMd5: false,
   verifiesPartMd5: true,
+  verifiesPartCrc32: true,
   emptyParts: true,
   attributes: {
     metadataPunctuation: '-_',

@@ -1,5 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import { signHandle } from '../../core/handle.js';
+import type { PartChecksum } from '../../core/part-checksum.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import { formatUri } from '../../core/uri.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
@@ -8,10 +9,10 @@ import { checkContentType, parseFileUri, type FileRef } from '../requests/file-r
 import { requireAttributesAt } from '../requests/require-attributes.js';
 import type { JobRef } from '../records/job-directory.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
-import { isDirect } from '../records/roots.js';
-import { planParts, requireDirect, signParts, type SignedPart } from './sign-parts.js';
+import { chooseRoute, type ClientAbilities, type PartRoute } from './part-route.js';
+import { planParts, signParts, type SignedPart } from './sign-parts.js';
 
-export interface OpenFileInput {
+export interface OpenFileInput extends ClientAbilities {
   readonly job: JobRef;
   readonly attempt: AttemptRef;
   readonly uri: string;
@@ -19,31 +20,31 @@ export interface OpenFileInput {
   readonly contentType: string;
   /** The part size that the client asks for. By default the daemon chooses. */
   readonly partBytes?: number;
-  /** When the client is willing to stream parts through the daemon. By default it never streams. */
-  readonly stream?: 'always' | 'where needed' | undefined;
+  readonly firstPartChecksum?: PartChecksum | undefined;
 }
 
-export interface OpenedFile {
+export interface OpenedFile extends PartRoute {
   readonly file: FileRef;
-  readonly streamed: boolean;
   readonly signedParts: readonly SignedPart[];
 }
 
 /**
- * Opens one file and the files in `moreUris` concurrently, and waits for all of them. The call fails only if
+ * Opens one file and the files in `others` concurrently, and waits for all of them. The call fails only if
  * the first file fails. Any other file that fails is returned as `undefined`, and the client opens it again
  * later.
  */
 export async function openFiles(
   ctx: AppContext,
   input: OpenFileInput,
-  moreUris: readonly string[],
+  others: readonly Pick<OpenFileInput, 'uri' | 'firstPartChecksum'>[],
   principal: string,
 ): Promise<{ first: OpenedFile; more: readonly (OpenedFile | undefined)[] }> {
-  checkCounts(input.partsToSign, moreUris.length);
+  checkCounts(input.partsToSign, others.length);
   const [first, ...more] = await Promise.allSettled([
     openFile(ctx, input, principal),
-    ...moreUris.map((uri) => openFile(ctx, Object.assign({}, input, { uri }), principal)),
+    ...others.map(({ uri, firstPartChecksum }) =>
+      openFile(ctx, Object.assign({}, input, { uri, firstPartChecksum }), principal),
+    ),
   ]);
   if (first.status === 'rejected') throw first.reason;
   return {
@@ -76,10 +77,7 @@ export async function openFile(
   const job = await ctx.jobs.find(input.job, principal);
   const { uri, store } = parseFileUri(ctx.roots, job, input.uri);
   const root = ctx.roots.resolve(uri, principal);
-  // AWS rejects a Content-MD5 that is not signed, so only the daemon can send a part that needs one.
-  const needsStream = !isDirect(root) || store.capabilities.partsNeedMd5;
-  const streamed = input.stream === 'always' || (input.stream === 'where needed' && needsStream);
-  if (!streamed) requireDirect(root);
+  const { streamed, partChecksum } = chooseRoute(ctx, root, input);
   if (input.partsToSign < 0 || input.partsToSign > batchLimits.maxSignedParts) {
     throw new CommitterError(
       'INVALID_FIELD',
@@ -107,7 +105,10 @@ export async function openFile(
     attempt,
     ...identity,
   });
-  const signedParts = await signParts(ctx, store, plan, { streamed, ...identity }, 1, input.partsToSign);
+  const upload = { streamed, partChecksum, ...identity };
+  const signedParts = await signParts(ctx, store, plan, upload, 1, input.partsToSign, [
+    input.firstPartChecksum,
+  ]);
   const file = { uri: formatUri(uri), uploadId, commitbridgeId, handle };
-  return { file, streamed, signedParts };
+  return { file, streamed, partChecksum, signedParts };
 }

@@ -1,15 +1,20 @@
+import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
+import { partChecksumOf } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import type { AppContext } from '../context.js';
 import { inlineLimits, type InlineLimits } from '../requests/inline-limits.js';
 import type { JobRef } from '../records/job-directory.js';
+import { isDirect } from '../records/roots.js';
 
 /** Sends no store request if job.json is cached. No state is created for the task attempt. */
 export async function setupTask(
   ctx: AppContext,
   input: { readonly job: JobRef; readonly attempt: AttemptRef },
   principal: string,
-): Promise<{ token: string } & InlineLimits> {
+): Promise<{ token: string; partChecksum: ChecksumAlgorithm | undefined } & InlineLimits> {
   parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
-  return { token: job.token, ...inlineLimits(ctx, job.root.store.capabilities) };
+  const { capabilities } = job.root.store;
+  const partChecksum = isDirect(job.root) ? partChecksumOf(capabilities) : undefined;
+  return { token: job.token, partChecksum, ...inlineLimits(ctx, capabilities) };
 }

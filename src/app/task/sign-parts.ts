@@ -1,23 +1,22 @@
 import { CommitterError } from '../../core/errors.js';
+import type { ChecksumAlgorithm, PartChecksum } from '../../core/part-checksum.js';
 import { PartPlan } from '../../core/part-planning.js';
-import { formatUri } from '../../core/uri.js';
 import type { ObjectStore, UploadRef } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, type AppContext } from '../context.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
-import { isDirect, type Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
+import { requireDirect, type PartRoute } from './part-route.js';
 
 export interface SignedPart {
   readonly partNumber: number;
-  /** Empty if the part is streamed through the daemon. */
+  /** Empty if the part is streamed through the daemon, or if its checksum is needed and not yet known. */
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   /** The size that this part must have, unless it is the last part of the file. */
   readonly sizeBytes: number;
   readonly expiresAtMs: number;
-  readonly needsContentMd5: boolean;
 }
 
 export interface SignPartsInput {
@@ -28,6 +27,10 @@ export interface SignPartsInput {
   readonly partBytes?: number;
   /** The value of `streamed` that OpenFile returned. */
   readonly streamed?: boolean;
+  /** The value of `partChecksum` that OpenFile returned. */
+  readonly partChecksum?: ChecksumAlgorithm | undefined;
+  /** The checksums of the parts from `firstPartNumber` on, as far as they are known. */
+  readonly checksums?: readonly (PartChecksum | undefined)[];
   readonly firstPartNumber: number;
   readonly count: number;
 }
@@ -41,7 +44,7 @@ export async function signMoreParts(
   const job = await ctx.jobs.find(input.job, principal);
   const upload = parseFile(ctx.roots, job, attempt, input.file);
   const store = ctx.roots.storeOf(upload);
-  const { firstPartNumber, count, streamed = false } = input;
+  const { firstPartNumber, count, streamed = false, partChecksum, checksums = [] } = input;
   if (!streamed) requireDirect(ctx.roots.resolve(upload, principal));
   if (firstPartNumber < 1 || count < 1 || count > batchLimits.maxSignedParts) {
     throw new CommitterError(
@@ -64,9 +67,10 @@ export async function signMoreParts(
     ctx,
     store,
     plan,
-    { streamed, ...upload },
+    { streamed, partChecksum, ...upload },
     firstPartNumber,
     Math.min(count, maxParts - firstPartNumber + 1),
+    checksums,
   );
 }
 
@@ -86,26 +90,19 @@ export function signParts(
   ctx: AppContext,
   store: ObjectStore,
   plan: PartPlan,
-  { streamed, ...upload }: UploadRef & { readonly streamed: boolean },
+  { streamed, partChecksum, ...upload }: UploadRef & PartRoute,
   first: number,
   count: number,
+  checksums: readonly (PartChecksum | undefined)[],
 ): Promise<SignedPart[]> {
   const numbers = Array.from({ length: count }, (_, index) => first + index);
   return mapLimit(numbers, 16, async (partNumber) => {
-    const { url, headers, expiresAtMs } = streamed
-      ? { url: '', headers: {}, expiresAtMs: ctx.clock.nowMs() + ctx.options.signedUrlSeconds * 1_000 }
-      : await store.presignPart(upload, partNumber, ctx.options.signedUrlSeconds);
+    const checksum = partChecksum && checksums[partNumber - first];
+    const { url, headers, expiresAtMs } =
+      streamed || checksum?.algorithm !== partChecksum
+        ? { url: '', headers: {}, expiresAtMs: ctx.clock.nowMs() + ctx.options.signedUrlSeconds * 1_000 }
+        : await store.presignPart(upload, partNumber, ctx.options.signedUrlSeconds, checksum);
     const sizeBytes = plan.sizeOf(partNumber);
-    return { partNumber, url, headers, sizeBytes, expiresAtMs, needsContentMd5: false };
+    return { partNumber, url, headers, sizeBytes, expiresAtMs };
   });
-}
-
-export function requireDirect(root: Root): void {
-  if (isDirect(root)) return;
-  const ofStore = root.store.capabilities.partUrls ? 'capabilities.presign' : 'type';
-  const key = root.dataPlane === 'stream' ? 'roots[].dataPlane' : `stores.${root.storeName}.${ofStore}`;
-  throw new CommitterError(
-    'UNSUPPORTED',
-    `the client asked for presigned URLs, but parts under ${formatUri(root.uri)} must be streamed through the daemon (${key}): use a client from this release, and allow DATA_PLANE_STREAM (data_planes; in Hadoop commitbridge.data-plane=auto)`,
-  );
 }

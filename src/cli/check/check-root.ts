@@ -1,9 +1,9 @@
 import {
   capabilityProbes,
-  sendSignedPart,
   type Probed,
   type ProbedCapability,
 } from '../../adapters/probe/capability-probes.js';
+import { sendSignedPart } from '../../adapters/probe/part-probes.js';
 import { probeKey } from '../../adapters/probe/probe-key.js';
 import { stagingProbes, type StagingProperty } from '../../adapters/probe/staging-probes.js';
 import type { CapabilityOverrides, RootConfig } from '../../config/config.js';
@@ -115,6 +115,11 @@ class RootProbe {
       ['upload', holdsFiles, () => checkUpload(root, store, this.deps.random)],
       ['file of a job', holdsFiles, () => checkJobOutput(root, store, this.deps.random)],
       ['presigned part', holdsFiles, () => this.presignedPart()],
+      [
+        'checksum of parts',
+        holdsFiles && root.location.scheme === 's3',
+        () => this.trait('verifiesPartCrc32'),
+      ],
       ['conditional complete', holdsFiles, () => this.capability('conditionalComplete')],
       ['sizes of parts', holdsFiles, () => this.trait('equalParts')],
       ['order of listings', holdsFiles && root.location.scheme === 's3', () => this.trait('seekableListing')],
@@ -170,7 +175,7 @@ class RootProbe {
   }
 
   /** The daemon's guarantees hold with either result. */
-  private async trait(name: 'equalParts' | 'seekableListing' | 'conditionalDeleteMany'): Promise<Outcome> {
+  private async trait(name: ProbedCapability): Promise<Outcome> {
     const { value, seen } = await this.probe(name);
     return this.compareWithConfig(name, ok(`the store ${seen}`), value);
   }

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { protocolVersion, type AppContext } from '../../app/context.js';
 import { abortJob } from '../../app/job/abort-job.js';
@@ -9,6 +8,7 @@ import { listAll } from '../../app/support/list-all.js';
 import { TaskCommit, type ClosedFileRef } from '../../app/task/commit-task.js';
 import { openFile } from '../../app/task/open-file.js';
 import { setupTask } from '../../app/task/setup-task.js';
+import { checksumOf, type ChecksumAlgorithm } from '../../core/part-checksum.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 
@@ -94,14 +94,16 @@ export class TrialJobs {
     const setup = { job, options, setupId: 'check', description: 'commitbridge check' };
     await setupJob(engine, { ...setup, protocolVersion: protocolVersion.max }, principal);
     const task = { job, attempt: this.#attempt };
-    const { maxInlineBytes } = await setupTask(engine, task, principal);
+    const { maxInlineBytes, partChecksum } = await setupTask(engine, task, principal);
     const closed: ClosedFileRef[] = [];
     for (const [path, text] of Object.entries(files)) {
       const uri = `${job.destination}/${path}`;
       const content = Buffer.from(text);
       const isInline = path === smallFile && content.byteLength <= maxInlineBytes;
       closed.push(
-        isInline ? { inline: { uri, content, contentType: '' } } : await this.#upload(job, path, content),
+        isInline
+          ? { inline: { uri, content, contentType: '' } }
+          : await this.#upload(job, path, content, partChecksum),
       );
     }
     const commit = await TaskCommit.begin(engine, { ...task, fileCount: closed.length }, principal);
@@ -109,13 +111,20 @@ export class TrialJobs {
     await commit.commit();
   }
 
-  async #upload(job: JobRef, path: string, content: Buffer): Promise<ClosedFileRef> {
+  async #upload(
+    job: JobRef,
+    path: string,
+    content: Buffer,
+    algorithm: ChecksumAlgorithm | undefined,
+  ): Promise<ClosedFileRef> {
     const { destination, principal } = this.trial;
     const input = {
       job,
       attempt: this.#attempt,
       uri: `${job.destination}/${path}`,
       partsToSign: 1,
+      sendsChecksums: true,
+      firstPartChecksum: algorithm && checksumOf(algorithm, content),
       contentType: '',
     };
     const opened = await openFile(this.engine, { ...input, stream: 'where needed' }, principal);
@@ -125,14 +134,10 @@ export class TrialJobs {
       key: `${destination.key}/${path}`,
       uploadId: opened.file.uploadId,
     };
-    const digest = signed?.needsContentMd5 === true ? { 'content-md5': hash('md5', content, 'base64') } : {};
     const { etag } =
       opened.streamed || signed === undefined
         ? await this.#store.uploadPart(upload, 1, content)
-        : await this.#store.sendPart(
-            { ...signed, method: 'PUT', headers: { ...signed.headers, ...digest } },
-            content,
-          );
+        : await this.#store.sendPart({ ...signed, method: 'PUT' }, content);
     return { pending: opened.file, parts: [{ partNumber: 1, etag, sizeBytes: content.byteLength }] };
   }
 

@@ -39,6 +39,7 @@ import type { ListedFile as _commitbridge_v1_ListedFile, ListedFile__Output as _
 import type { NeedsTaskCommitRequest as _commitbridge_v1_NeedsTaskCommitRequest, NeedsTaskCommitRequest__Output as _commitbridge_v1_NeedsTaskCommitRequest__Output } from './commitbridge/v1/NeedsTaskCommitRequest.js';
 import type { NeedsTaskCommitResponse as _commitbridge_v1_NeedsTaskCommitResponse, NeedsTaskCommitResponse__Output as _commitbridge_v1_NeedsTaskCommitResponse__Output } from './commitbridge/v1/NeedsTaskCommitResponse.js';
 import type { ObjectAttributes as _commitbridge_v1_ObjectAttributes, ObjectAttributes__Output as _commitbridge_v1_ObjectAttributes__Output } from './commitbridge/v1/ObjectAttributes.js';
+import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Output as _commitbridge_v1_PartChecksum__Output } from './commitbridge/v1/PartChecksum.js';
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { Pendingsets as _commitbridge_v1_Pendingsets, Pendingsets__Output as _commitbridge_v1_Pendingsets__Output } from './commitbridge/v1/Pendingsets.js';
 import type { RecoverTaskRequest as _commitbridge_v1_RecoverTaskRequest, RecoverTaskRequest__Output as _commitbridge_v1_RecoverTaskRequest__Output } from './commitbridge/v1/RecoverTaskRequest.js';
@@ -66,6 +67,7 @@ export interface ProtoGrpcType {
       AbortTaskResponse: MessageTypeDefinition<_commitbridge_v1_AbortTaskResponse, _commitbridge_v1_AbortTaskResponse__Output>
       AddRemovalsRequest: MessageTypeDefinition<_commitbridge_v1_AddRemovalsRequest, _commitbridge_v1_AddRemovalsRequest__Output>
       AddRemovalsResponse: MessageTypeDefinition<_commitbridge_v1_AddRemovalsResponse, _commitbridge_v1_AddRemovalsResponse__Output>
+      ChecksumAlgorithm: EnumTypeDefinition
       ClosedFile: MessageTypeDefinition<_commitbridge_v1_ClosedFile, _commitbridge_v1_ClosedFile__Output>
       ClosedFiles: MessageTypeDefinition<_commitbridge_v1_ClosedFiles, _commitbridge_v1_ClosedFiles__Output>
       CommitJobHeader: MessageTypeDefinition<_commitbridge_v1_CommitJobHeader, _commitbridge_v1_CommitJobHeader__Output>
@@ -100,6 +102,7 @@ export interface ProtoGrpcType {
       NeedsTaskCommitRequest: MessageTypeDefinition<_commitbridge_v1_NeedsTaskCommitRequest, _commitbridge_v1_NeedsTaskCommitRequest__Output>
       NeedsTaskCommitResponse: MessageTypeDefinition<_commitbridge_v1_NeedsTaskCommitResponse, _commitbridge_v1_NeedsTaskCommitResponse__Output>
       ObjectAttributes: MessageTypeDefinition<_commitbridge_v1_ObjectAttributes, _commitbridge_v1_ObjectAttributes__Output>
+      PartChecksum: MessageTypeDefinition<_commitbridge_v1_PartChecksum, _commitbridge_v1_PartChecksum__Output>
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       Pendingsets: MessageTypeDefinition<_commitbridge_v1_Pendingsets, _commitbridge_v1_Pendingsets__Output>
       RecoverTaskRequest: MessageTypeDefinition<_commitbridge_v1_RecoverTaskRequest, _commitbridge_v1_RecoverTaskRequest__Output>

@@ -14,6 +14,7 @@ import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge
 import type { Limits as _commitbridge_v1_Limits, Limits__Output as _commitbridge_v1_Limits__Output } from './commitbridge/v1/Limits.js';
 import type { OpenFileRequest as _commitbridge_v1_OpenFileRequest, OpenFileRequest__Output as _commitbridge_v1_OpenFileRequest__Output } from './commitbridge/v1/OpenFileRequest.js';
 import type { OpenFileResponse as _commitbridge_v1_OpenFileResponse, OpenFileResponse__Output as _commitbridge_v1_OpenFileResponse__Output } from './commitbridge/v1/OpenFileResponse.js';
+import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Output as _commitbridge_v1_PartChecksum__Output } from './commitbridge/v1/PartChecksum.js';
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { SignPartsRequest as _commitbridge_v1_SignPartsRequest, SignPartsRequest__Output as _commitbridge_v1_SignPartsRequest__Output } from './commitbridge/v1/SignPartsRequest.js';
 import type { SignPartsResponse as _commitbridge_v1_SignPartsResponse, SignPartsResponse__Output as _commitbridge_v1_SignPartsResponse__Output } from './commitbridge/v1/SignPartsResponse.js';
@@ -36,6 +37,7 @@ export interface ProtoGrpcType {
       AbortFileRequest: MessageTypeDefinition<_commitbridge_v1_AbortFileRequest, _commitbridge_v1_AbortFileRequest__Output>
       AbortFileResponse: MessageTypeDefinition<_commitbridge_v1_AbortFileResponse, _commitbridge_v1_AbortFileResponse__Output>
       AdminService: SubtypeConstructor<typeof grpc.Client, _commitbridge_v1_AdminServiceClient> & { service: _commitbridge_v1_AdminServiceDefinition }
+      ChecksumAlgorithm: EnumTypeDefinition
       CloseFileRequest: MessageTypeDefinition<_commitbridge_v1_CloseFileRequest, _commitbridge_v1_CloseFileRequest__Output>
       CloseFileResponse: MessageTypeDefinition<_commitbridge_v1_CloseFileResponse, _commitbridge_v1_CloseFileResponse__Output>
       ClosedFile: MessageTypeDefinition<_commitbridge_v1_ClosedFile, _commitbridge_v1_ClosedFile__Output>
@@ -47,6 +49,7 @@ export interface ProtoGrpcType {
       Limits: MessageTypeDefinition<_commitbridge_v1_Limits, _commitbridge_v1_Limits__Output>
       OpenFileRequest: MessageTypeDefinition<_commitbridge_v1_OpenFileRequest, _commitbridge_v1_OpenFileRequest__Output>
       OpenFileResponse: MessageTypeDefinition<_commitbridge_v1_OpenFileResponse, _commitbridge_v1_OpenFileResponse__Output>
+      PartChecksum: MessageTypeDefinition<_commitbridge_v1_PartChecksum, _commitbridge_v1_PartChecksum__Output>
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       SignPartsRequest: MessageTypeDefinition<_commitbridge_v1_SignPartsRequest, _commitbridge_v1_SignPartsRequest__Output>
       SignPartsResponse: MessageTypeDefinition<_commitbridge_v1_SignPartsResponse, _commitbridge_v1_SignPartsResponse__Output>

@@ -75,7 +75,7 @@ const least = {
 };
 
 /** The capabilities before the probe has run. They never overwrite an object that a condition could protect. */
-const careful = { ...least, conditionalComplete: true, partsNeedMd5: true };
+const careful = { ...least, conditionalComplete: true };
 
 describe('a probed store', () => {
   it('ProbedStore assumes conservative capabilities until the first request triggers the capability probe', async () => {
@@ -178,7 +178,7 @@ describe('a probed store', () => {
     faults.watch(({ op }) => (op === 'initiate' ? { fail: 'before', kind: 'access-denied' } : undefined));
     const store = probed(faults.store, { configured: { conditionalComplete: true } });
     await store.head(object);
-    expect(flagsOf(store)).toEqual({ ...all, equalParts: true, partsNeedMd5: true });
+    expect(flagsOf(store)).toEqual({ ...all, equalParts: true });
   });
 
   it.each<When>(['before', 'after'])(

@@ -1,5 +1,6 @@
 // Original file: proto/commitbridge/v1/common.proto
 
+import type { ChecksumAlgorithm as _commitbridge_v1_ChecksumAlgorithm, ChecksumAlgorithm__Output as _commitbridge_v1_ChecksumAlgorithm__Output } from '../../commitbridge/v1/ChecksumAlgorithm.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface PendingFile {
@@ -9,6 +10,7 @@ export interface PendingFile {
   'handle'?: (Buffer | Uint8Array | string);
   'partBytes'?: (number | string | Long);
   'streamed'?: (boolean);
+  'partChecksum'?: (_commitbridge_v1_ChecksumAlgorithm);
 }
 
 export interface PendingFile__Output {
@@ -18,4 +20,5 @@ export interface PendingFile__Output {
   'handle': (Buffer);
   'partBytes': (string);
   'streamed': (boolean);
+  'partChecksum': (_commitbridge_v1_ChecksumAlgorithm__Output);
 }
