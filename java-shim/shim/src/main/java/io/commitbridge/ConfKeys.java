@@ -175,7 +175,7 @@ public final class ConfKeys {
 
   /**
    * Parts that a task attempt uploads at once, from 1 on, those of files that it has closed too. A part
-   * of more than 16 MiB counts as several, so that the attempt holds 16 MiB times this in memory at
+   * of more than 16 MiB counts as several, so that the attempt buffers 16 MiB times this at
    * most, or one part where that is larger, and the part that each open file is filling. Parts grow to
    * eight times the daemon's {@code upload.partSize}. Default {@value #UPLOAD_PARALLELISM_DEFAULT}.
    */
@@ -194,6 +194,18 @@ public final class ConfKeys {
 
   /** Default of {@link #UPLOAD_SMALL_FILE_PARALLELISM}. */
   public static final int UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT = 32;
+
+  /**
+   * The heap that all tasks of a JVM together may use to buffer parts, such as {@code 256m}. Further
+   * bytes go to {@link #UPLOAD_LOCAL_DIRS}. The default is an eighth of the maximum heap.
+   */
+  public static final String UPLOAD_MEMORY = "commitbridge.upload.memory";
+
+  /**
+   * Comma-separated directories for the parts that do not fit into {@link #UPLOAD_MEMORY}. The
+   * default is Spark's local directories, or else the YARN container's, or else java.io.tmpdir.
+   */
+  public static final String UPLOAD_LOCAL_DIRS = "commitbridge.upload.local-dirs";
 
   /**
    * How long a part is sent again after its first failure. Default

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.daemon;
 
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
@@ -42,7 +43,7 @@ import io.commitbridge.proto.v1.UploadServiceGrpc;
 import io.commitbridge.proto.v1.UploadedPart;
 import io.grpc.Channel;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -184,11 +185,10 @@ public final class DaemonClient {
    */
   public UploadedPart uploadPart(UploadPartHeader header, List<ByteString> data,
       Consumer<Future<?>> onTry) throws IOException {
-    List<UploadPartRequest> messages = new ArrayList<>();
-    messages.add(UploadPartRequest.newBuilder().setHeader(header).build());
-    for (ByteString piece : data) {
-      messages.add(UploadPartRequest.newBuilder().setData(piece).build());
-    }
+    // Lazy, because the data may be on a disk and too large for the heap.
+    Iterable<UploadPartRequest> messages = Iterables.concat(
+        Collections.singleton(UploadPartRequest.newBuilder().setHeader(header).build()),
+        Iterables.transform(data, piece -> UploadPartRequest.newBuilder().setData(piece).build()));
     // It may wait for its turn at the daemon, and then for the store.
     long tryMs = settings.rpcTimeoutMs + settings.uploadReadTimeoutMs;
     long windowMs = settings.uploadRetryTimeoutMs;

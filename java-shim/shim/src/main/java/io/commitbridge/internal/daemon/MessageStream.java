@@ -2,6 +2,7 @@ package io.commitbridge.internal.daemon;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -45,8 +46,14 @@ final class MessageStream<Q, R> implements ClientResponseObserver<Q, R> {
     if (result.isDone()) {
       return;
     }
-    while (requests.isReady() && messages.hasNext()) {
-      requests.onNext(messages.next());
+    try {
+      while (requests.isReady() && messages.hasNext()) {
+        requests.onNext(messages.next());
+      }
+    } catch (UncheckedIOException e) {
+      result.completeExceptionally(e);
+      cancel();
+      return;
     }
     if (!messages.hasNext() && !halfClosed) {
       halfClosed = true;

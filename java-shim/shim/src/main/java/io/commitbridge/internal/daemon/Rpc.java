@@ -4,6 +4,7 @@ import io.commitbridge.internal.daemon.Failures.Failure;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -103,6 +104,10 @@ final class Rpc {
         outage.isOver(channels.endpoint(index));
         return answer;
       } catch (ExecutionException e) {
+        if (e.getCause() instanceof UncheckedIOException) {
+          // The request could not be read on this side, so the daemon is not at fault.
+          throw ((UncheckedIOException) e.getCause()).getCause();
+        }
         failure = Failures.of(e.getCause());
       } catch (RuntimeException e) {
         failure = Failures.of(e);

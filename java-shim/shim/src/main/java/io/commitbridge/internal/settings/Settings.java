@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 
@@ -43,6 +44,9 @@ public final class Settings {
   public final List<DataPlane> dataPlanes;
   public final int uploadParallelism;
   public final int smallFileParallelism;
+  /** Empty for the default, which depends on the JVM's heap and so must not enter the hash. */
+  public final OptionalLong uploadMemoryBytes;
+  public final String uploadLocalDirs;
   public final long uploadRetryTimeoutMs;
   public final int uploadConnectTimeoutMs;
   public final int uploadReadTimeoutMs;
@@ -84,6 +88,9 @@ public final class Settings {
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
     smallFileParallelism = Values.count(conf, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM,
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT));
+    uploadMemoryBytes = conf.getTrimmed(ConfKeys.UPLOAD_MEMORY, "").isEmpty()
+        ? OptionalLong.empty() : OptionalLong.of(Values.bytes(conf, ConfKeys.UPLOAD_MEMORY, 0));
+    uploadLocalDirs = conf.getTrimmed(ConfKeys.UPLOAD_LOCAL_DIRS, "");
     uploadRetryTimeoutMs =
         ms(conf, ConfKeys.UPLOAD_RETRY_TIMEOUT, ConfKeys.UPLOAD_RETRY_TIMEOUT_DEFAULT);
     uploadConnectTimeoutMs = (int) Math.min(Integer.MAX_VALUE,
@@ -158,7 +165,7 @@ public final class Settings {
         Long.toString(rpcTimeoutMs), Long.toString(rpcRetryTimeoutMs),
         Long.toString(commitJobTimeoutMs), Long.toString(inlineLimitBytes),
         Boolean.toString(uniqueFilenames), Integer.toString(uploadParallelism),
-        Integer.toString(smallFileParallelism),
+        Integer.toString(smallFileParallelism), uploadMemoryBytes.toString(), uploadLocalDirs,
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
         Integer.toString(uploadReadTimeoutMs), dataPlanes.toString()));
   }

@@ -31,12 +31,14 @@ public final class AttemptWriter {
   private static final long BLOCK_BYTES = 32 * 1024 * 1024;
 
   private final Settings settings;
+  private final BufferSpace space;
   /** Not the JVM's: a thread acts as the user who started it, and Hadoop has a FileSystem for each. */
   private final Executor uploadThreads = AttemptUploads.newThreads();
 
   /** Nothing is sent. The configuration may be another job's with the same settings. */
   public AttemptWriter(Configuration conf) {
     settings = new Settings(conf).detached();
+    space = new BufferSpace(settings);
   }
 
   /**
@@ -69,7 +71,7 @@ public final class AttemptWriter {
     if (before != null) {
       giveUp(location, attempt, before);
     }
-    return new UploadStream(file, session, uploader, attempt, progress);
+    return new UploadStream(file, session, uploader, attempt, space, progress);
   }
 
   /** As FileSystem.mkdirs. The work path and the directories above it always exist. */

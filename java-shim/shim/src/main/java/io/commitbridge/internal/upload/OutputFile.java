@@ -21,6 +21,7 @@ final class OutputFile {
   /** See {@link WorkPath.Location#key()}. */
   final String key;
   final String uri;
+  final FileBuffers buffers = new FileBuffers();
   private final long createdAt = System.currentTimeMillis();
   private volatile long length;
   private PartUploader uploader;
@@ -186,6 +187,7 @@ final class OutputFile {
     if (sender != null) {
       sender.stop();
     }
+    buffers.releaseAll();
   }
 
   /** Gives it up; returns the upload, or null where none is open yet. */

@@ -6,8 +6,12 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -16,33 +20,47 @@ import java.util.zip.Checksum;
 import org.apache.hadoop.io.IOUtils.NullOutputStream;
 
 /**
- * Bytes of a part, in pieces that grow with it: a file of a few bytes takes a few kilobytes, and a
- * large one is never copied to grow.
+ * The bytes of one part. In order, they are stored in full arrays on the heap, in a local file if
+ * the memory budget ran out, and in the array that is being filled. The arrays grow with the part,
+ * so a small file takes little memory and a large one is never copied to grow.
+ *
+ * <p>One thread writes the buffer, and then any thread may read it. A thread that aborts the task
+ * may release it at any time, so all access to the full arrays and the file is synchronized.
  */
 final class PartBuffer {
-  private static final int FIRST_PIECE = 8 * 1024;
-  private static final int LARGEST_PIECE = 1024 * 1024;
+  /** Every buffer has this much outside the budget, to collect small writes for the disk. */
+  private static final int FIRST_PIECE = 16 * 1024;
   /**
-   * The first pieces, which hold a small file, stay small: many such files are under way, and G1
-   * gives a large array whole regions of the heap.
+   * G1 gives whole regions to an array of half a region or more. Four of these arrays, with their
+   * headers, fill its smallest region.
    */
-  private static final int SMALL_PIECES = 12;
-  private static final int LARGEST_SMALL_PIECE = 128 * 1024;
-  private static final int LARGEST_SLICE = 256 * 1024;
+  private static final int LARGEST_PIECE = 256 * 1024 - 64;
 
-  private final List<byte[]> pieces = new ArrayList<>();
+  private final BufferSpace space;
+  private final List<byte[]> full = new ArrayList<>();
+  private long reserved;
+  private SpillFile spill;
+  private long spilled;
+  private byte[] last = new byte[FIRST_PIECE];
   private int usedInLast;
   private long length;
+  private boolean released;
+
+  PartBuffer(BufferSpace space) {
+    this.space = space;
+  }
 
   long length() {
     return length;
   }
 
-  void write(byte[] bytes, int offset, int count) {
+  void write(byte[] bytes, int offset, int count) throws IOException {
     int from = offset;
     int left = count;
     while (left > 0) {
-      byte[] last = room();
+      if (usedInLast == last.length) {
+        storeLast();
+      }
       int taken = Math.min(left, last.length - usedInLast);
       System.arraycopy(bytes, from, last, usedInLast, taken);
       usedInLast += taken;
@@ -52,65 +70,124 @@ final class PartBuffer {
     length += count;
   }
 
-  void write(int value) {
-    byte[] last = room();
+  void write(int value) throws IOException {
+    if (usedInLast == last.length) {
+      storeLast();
+    }
     last[usedInLast++] = (byte) value;
     length++;
   }
 
-  private byte[] room() {
-    int count = pieces.size();
-    if (count > 0 && usedInLast < pieces.get(count - 1).length) {
-      return pieces.get(count - 1);
+  private synchronized void storeLast() throws IOException {
+    requireNotReleased();
+    int size = Math.min(LARGEST_PIECE, last.length * 2);
+    if (spill == null && space.reserve(size)) {
+      reserved += size;
+      full.add(last);
+      last = new byte[size];
+    } else {
+      if (spill == null) {
+        spill = space.newSpillFile();
+      }
+      spill.append(last);
+      spilled += last.length;
     }
-    int size = FIRST_PIECE;
-    if (count > 0) {
-      int largest = count < SMALL_PIECES ? LARGEST_SMALL_PIECE : LARGEST_PIECE;
-      size = Math.min(largest, pieces.get(count - 1).length * 2);
-    }
-    byte[] piece = new byte[size];
-    pieces.add(piece);
     usedInLast = 0;
-    return piece;
   }
 
-  /** Writes a range; may be called again, by any thread, once the buffer is full. */
-  void writeTo(OutputStream out, long from, long count) throws IOException {
+  /** Frees the memory and the local file. Later reads fail. */
+  synchronized void release() {
+    if (!released) {
+      released = true;
+      full.clear();
+      space.release(reserved);
+      if (spill != null) {
+        spill.delete();
+      }
+    }
+  }
+
+  private void requireNotReleased() throws IOException {
+    if (released) {
+      throw PartPut.stopped();
+    }
+  }
+
+  private synchronized int pieceCount() throws IOException {
+    requireNotReleased();
+    int inFile = (int) ((spilled + LARGEST_PIECE - 1) / LARGEST_PIECE);
+    return full.size() + inFile + (usedInLast > 0 ? 1 : 0);
+  }
+
+  private synchronized ByteBuffer piece(int index) throws IOException {
+    requireNotReleased();
+    if (index < full.size()) {
+      return ByteBuffer.wrap(full.get(index));
+    }
+    long position = (long) (index - full.size()) * LARGEST_PIECE;
+    return position < spilled
+        ? ByteBuffer.wrap(spill.read(position, (int) Math.min(LARGEST_PIECE, spilled - position)))
+        : ByteBuffer.wrap(last, 0, usedInLast);
+  }
+
+  void writeTo(OutputStream out) throws IOException {
+    for (int index = 0, count = pieceCount(); index < count; index++) {
+      ByteBuffer piece = piece(index);
+      out.write(piece.array(), 0, piece.limit());
+    }
+  }
+
+  /** Appends a range to another buffer. */
+  void copyTo(PartBuffer other, long from, long count) throws IOException {
     long pieceStart = 0;
-    long end = from + count;
-    for (byte[] piece : pieces) {
+    for (int index = 0; pieceStart < from + count; index++) {
+      ByteBuffer piece = piece(index);
       long start = Math.max(from, pieceStart);
-      long stop = Math.min(end, pieceStart + piece.length);
+      long stop = Math.min(from + count, pieceStart + piece.limit());
       if (start < stop) {
-        out.write(piece, (int) (start - pieceStart), (int) (stop - start));
+        other.write(piece.array(), (int) (start - pieceStart), (int) (stop - start));
       }
-      pieceStart += piece.length;
+      pieceStart += piece.limit();
     }
   }
 
-  /** A range in sizes for messages, without a copy. */
-  List<ByteString> slices(long from, long count) {
-    List<ByteString> slices = new ArrayList<>();
-    long pieceStart = 0;
-    for (byte[] piece : pieces) {
-      long stop = Math.min(from + count, pieceStart + piece.length);
-      for (long at = Math.max(from, pieceStart); at < stop; at += LARGEST_SLICE) {
-        slices.add(UnsafeByteOperations.unsafeWrap(
-            piece, (int) (at - pieceStart), (int) Math.min(LARGEST_SLICE, stop - at)));
-      }
-      pieceStart += piece.length;
+  /** Returns a copy that has no unused capacity and no large array. */
+  ByteString toByteString() throws IOException {
+    ByteString content = ByteString.EMPTY;
+    for (int index = 0, count = pieceCount(); index < count; index++) {
+      content = content.concat(ByteString.copyFrom(piece(index)));
     }
-    return slices;
+    return content;
   }
 
-  /** Feeds a range to a new checksum, and returns its value. */
-  long checksum(Checksum checksum, long from, long count) throws IOException {
-    writeTo(new CheckedOutputStream(new NullOutputStream(), checksum), from, count);
+  /** Returns a view in sizes for messages. It reads on demand, and throws UncheckedIOException. */
+  List<ByteString> slices() throws IOException {
+    int count = pieceCount();
+    return new AbstractList<ByteString>() {
+      @Override
+      public int size() {
+        return count;
+      }
+
+      @Override
+      public ByteString get(int index) {
+        try {
+          return UnsafeByteOperations.unsafeWrap(piece(index));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    };
+  }
+
+  /** Feeds the bytes to a new checksum, and returns its value. */
+  long checksum(Checksum checksum) throws IOException {
+    writeTo(new CheckedOutputStream(new NullOutputStream(), checksum));
     return checksum.getValue();
   }
 
-  /** The digest of a range, as the header Content-MD5 has it. */
-  String md5(long from, long count) throws IOException {
+  /** The digest, as the header Content-MD5 has it. */
+  String md5() throws IOException {
     MessageDigest digest;
     try {
       digest = MessageDigest.getInstance("MD5");
@@ -121,32 +198,7 @@ final class PartBuffer {
           + " not use Object Lock, you can instead set the daemon's"
           + " stores.NAME.capabilities.verifiesPartMd5=false", e);
     }
-    writeTo(new OutputStream() {
-      @Override
-      public void write(int value) {
-        digest.update((byte) value);
-      }
-
-      @Override
-      public void write(byte[] bytes, int offset, int length) {
-        digest.update(bytes, offset, length);
-      }
-    }, from, count);
+    writeTo(new DigestOutputStream(new NullOutputStream(), digest));
     return Base64.getEncoder().encodeToString(digest.digest());
-  }
-
-  /** The bytes from a position on, in a buffer of their own. */
-  PartBuffer tail(long from) {
-    PartBuffer rest = new PartBuffer();
-    long pieceStart = 0;
-    for (byte[] piece : pieces) {
-      long start = Math.max(from, pieceStart);
-      long stop = Math.min(length, pieceStart + piece.length);
-      if (start < stop) {
-        rest.write(piece, (int) (start - pieceStart), (int) (stop - start));
-      }
-      pieceStart += piece.length;
-    }
-    return rest;
   }
 }

@@ -101,10 +101,10 @@ final class PartPut {
     }
   }
 
-  Answer send(SignedPart part, PartBuffer buffer, long from, long count) throws IOException {
+  Answer send(SignedPart part, PartBuffer buffer) throws IOException {
     requireNotStopped();
     // Outside the try block, which would report a JVM without MD5 as a failure to be retried.
-    String md5 = part.getNeedsContentMd5() ? buffer.md5(from, count) : null;
+    String md5 = part.getNeedsContentMd5() ? buffer.md5() : null;
     HttpURLConnection connection = open(part);
     active.add(connection);
     try {
@@ -115,7 +115,7 @@ final class PartPut {
       connection.setUseCaches(false);
       connection.setConnectTimeout(settings.uploadConnectTimeoutMs);
       connection.setReadTimeout(settings.uploadReadTimeoutMs);
-      connection.setFixedLengthStreamingMode(count);
+      connection.setFixedLengthStreamingMode(buffer.length());
       for (Map.Entry<String, String> header : part.getHeadersMap().entrySet()) {
         connection.setRequestProperty(header.getKey(), header.getValue());
       }
@@ -124,11 +124,11 @@ final class PartPut {
       }
       try (OutputStream out = new TimedOutput(connection.getOutputStream(),
           settings.uploadReadTimeoutMs, connection::disconnect)) {
-        buffer.writeTo(out, from, count);
+        buffer.writeTo(out);
       }
       Answer answer = read(connection);
       if (answer.isStored()
-          && ReportedChecksums.differ(connection.getHeaderFields(), buffer, from, count)) {
+          && ReportedChecksums.differ(connection.getHeaderFields(), buffer)) {
         return new Answer(HttpURLConnection.HTTP_BAD_REQUEST, null, "BadDigest",
             "the checksum that the store reported does not match the bytes that were sent");
       }
@@ -136,6 +136,10 @@ final class PartPut {
     } catch (IOException e) {
       connection.disconnect();
       requireNotStopped();
+      if (e instanceof CommitbridgeException) {
+        // The local buffer failed, not the store.
+        throw e;
+      }
       return new Answer(-1, null, "", e.getClass().getSimpleName() + ": "
           + QUERY.matcher(String.valueOf(e.getMessage())).replaceAll(""));
     } finally {
@@ -191,8 +195,12 @@ final class PartPut {
 
   private void requireNotStopped() throws IOException {
     if (stopped) {
-      throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
-          "The upload was stopped, because the file was discarded or its task attempt has ended");
+      throw stopped();
     }
+  }
+
+  static IOException stopped() {
+    return new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
+        "The upload was stopped, because the file was discarded or its task attempt has ended");
   }
 }

@@ -41,14 +41,14 @@ final class PartUploader {
     streams.values().forEach(call -> call.cancel(true));
   }
 
-  UploadedPart upload(int number, PartBuffer buffer, long from, long count) throws IOException {
-    return session.isStreamed() ? stream(number, buffer, from, count) : put(number, buffer, from, count);
+  UploadedPart upload(int number, PartBuffer buffer) throws IOException {
+    return session.isStreamed() ? stream(number, buffer) : put(number, buffer);
   }
 
-  private UploadedPart stream(int number, PartBuffer buffer, long from, long count) throws IOException {
+  private UploadedPart stream(int number, PartBuffer buffer) throws IOException {
     try {
-      int crc32 = (int) buffer.checksum(new CRC32(), from, count);
-      return session.stream(number, buffer.slices(from, count), count, crc32, call -> {
+      int crc32 = (int) buffer.checksum(new CRC32());
+      return session.stream(number, buffer.slices(), buffer.length(), crc32, call -> {
         streams.put(number, call);
         if (stopped.getCount() == 0) {
           call.cancel(true);
@@ -59,20 +59,20 @@ final class PartUploader {
     }
   }
 
-  private UploadedPart put(int number, PartBuffer buffer, long from, long count) throws IOException {
+  private UploadedPart put(int number, PartBuffer buffer) throws IOException {
     SignedPart signed = session.part(number);
     long firstFailure = -1;
     int failures = 0;
     int refused = 0;
     while (true) {
-      PartPut.Answer answer = put.send(signed, buffer, from, count);
+      PartPut.Answer answer = put.send(signed, buffer);
       if (answer.isStored()) {
         session.done(number);
         if (answer.etag == null) {
           throw failed(number, "the store's response has no ETag header", "");
         }
         return UploadedPart.newBuilder().setPartNumber(number).setEtag(answer.etag)
-            .setSizeBytes(count).build();
+            .setSizeBytes(buffer.length()).build();
       }
       long now = Retry.nowMs();
       firstFailure = firstFailure < 0 ? now : firstFailure;

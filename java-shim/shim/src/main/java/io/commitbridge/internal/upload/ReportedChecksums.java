@@ -22,17 +22,16 @@ final class ReportedChecksums {
   }
 
   /** Returns whether a checksum in these response headers differs from that of the bytes sent. */
-  static boolean differ(Map<String, List<String>> headers, PartBuffer buffer, long from, long count)
-      throws IOException {
+  static boolean differ(Map<String, List<String>> headers, PartBuffer buffer) throws IOException {
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
       if ("x-oss-hash-crc64ecma".equalsIgnoreCase(header.getKey())) {
-        String sent = Long.toUnsignedString(buffer.checksum(new Crc64(), from, count));
+        String sent = Long.toUnsignedString(buffer.checksum(new Crc64()));
         return !sent.equals(header.getValue().get(0));
       }
       if ("x-goog-hash".equalsIgnoreCase(header.getKey())) {
         Matcher reported = CRC32C.matcher(String.join(",", header.getValue()));
         return reported.find()
-            && !base64((int) buffer.checksum(newCrc32c(), from, count)).equals(reported.group(1));
+            && !base64((int) buffer.checksum(newCrc32c())).equals(reported.group(1));
       }
     }
     return false;

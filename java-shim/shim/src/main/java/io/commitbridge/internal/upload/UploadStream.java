@@ -1,6 +1,6 @@
 package io.commitbridge.internal.upload;
 
-import com.google.protobuf.ByteString;
+import com.google.common.base.Preconditions;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
@@ -27,37 +27,51 @@ final class UploadStream extends OutputStream {
   private final InlineBudget inline;
   private final AttemptUploads uploads;
   private final Progress progress;
-  private PartBuffer current = new PartBuffer();
+  private final BufferSpace space;
+  private final LeakWatch leakWatch;
+  private PartBuffer current;
   private long target = ASSUMED_PART_BYTES;
   private int nextPart = 1;
   private long total;
   private boolean closed;
 
   UploadStream(OutputFile file, UploadSession session, PartUploader uploader, AttemptFiles attempt,
-      Progress progress) {
+      BufferSpace space, Progress progress) throws IOException {
     this.file = file;
     this.session = session;
     this.uploader = uploader;
     inline = attempt.inline;
     uploads = attempt.uploads;
     this.progress = progress;
+    this.space = space;
+    current = file.buffers.allocate(space);
+    leakWatch = LeakWatch.watch(this, file);
   }
 
   @Override
   public void write(int value) throws IOException {
     requireWritable();
-    current.write(value);
+    try {
+      current.write(value);
+    } catch (IOException | RuntimeException | Error e) {
+      throw failed(e);
+    }
     grew(1);
   }
 
   @Override
   public void write(byte[] bytes, int offset, int count) throws IOException {
+    Preconditions.checkPositionIndexes(offset, offset + count, bytes.length);
     int from = offset;
     int left = count;
     do {
       requireWritable();
       int taken = (int) Math.min(left, target - current.length());
-      current.write(bytes, from, taken);
+      try {
+        current.write(bytes, from, taken);
+      } catch (IOException | RuntimeException | Error e) {
+        throw failed(e);
+      }
       from += taken;
       left -= taken;
       grew(taken);
@@ -83,6 +97,7 @@ final class UploadStream extends OutputStream {
       return;
     }
     closed = true;
+    leakWatch.cancel();
     PartBuffer rest = current;
     current = null;
     failingTheFile(() -> handOver(rest));
@@ -96,54 +111,49 @@ final class UploadStream extends OutputStream {
   private void failingTheFile(Step step) throws IOException {
     try {
       step.run();
-    } catch (IOException | RuntimeException e) {
-      throw file.failed(e);
-    } catch (Error e) {
-      file.failed(e);
-      throw e;
+    } catch (IOException | RuntimeException | Error e) {
+      throw failed(e);
     }
+  }
+
+  private IOException failed(Throwable cause) {
+    IOException failure = file.failed(cause);
+    if (cause instanceof Error) {
+      throw (Error) cause;
+    }
+    return failure;
   }
 
   private void handOver(PartBuffer rest) throws IOException {
     file.requireWritable();
     if (!session.isOpen() && inline.take(total)) {
-      file.closedInline(contentOf(rest));
+      file.closedInline(rest.toByteString());
+      file.buffers.release(rest);
       return;
     }
     if (rest.length() > 0 || total == 0) {
       uploads.begin(file, rest.length(), progress, () -> sendRest(rest));
+    } else {
+      file.buffers.release(rest);
     }
     file.closed();
-  }
-
-  private static ByteString contentOf(PartBuffer buffer) throws IOException {
-    ByteString.Output content = ByteString.newOutput((int) buffer.length());
-    buffer.writeTo(content, 0, buffer.length());
-    return content.toByteString();
   }
 
   private void sendFullParts() throws IOException {
     if (!session.isOpen()) {
       session.open(UploadSession.SIGN_AHEAD);
     }
-    PartBuffer buffer = current;
-    long from = 0;
-    while (from < buffer.length()) {
+    while (current.length() > 0) {
       target = session.sizeOf(nextPart);
-      if (buffer.length() - from < target) {
+      if (current.length() < target) {
         break;
       }
-      sendPart(nextPart++, buffer, from, target);
-      from += target;
+      PartBuffer whole = current;
+      current = copy(whole, target, whole.length() - target);
+      PartBuffer part = truncate(whole, target);
+      int number = nextPart++;
+      uploads.begin(file, target, progress, () -> Collections.singletonList(send(number, part)));
     }
-    if (from > 0) {
-      current = buffer.tail(from);
-    }
-  }
-
-  private void sendPart(int number, PartBuffer buffer, long from, long count) throws IOException {
-    uploads.begin(file, count, progress,
-        () -> Collections.singletonList(uploader.upload(number, buffer, from, count)));
   }
 
   /** What is left after the full parts, which is a part, or a few where the daemon's are small. */
@@ -153,14 +163,42 @@ final class UploadStream extends OutputStream {
     } else if (!session.isOpen()) {
       session.open(1);
     }
+    if (rest.length() <= session.sizeOf(nextPart)) {
+      return Collections.singletonList(send(nextPart, rest));
+    }
     List<UploadedPart> sent = new ArrayList<>();
-    long from = 0;
-    do {
+    for (long from = 0; from < rest.length(); ) {
       long count = Math.min(rest.length() - from, session.sizeOf(nextPart));
-      sent.add(uploader.upload(nextPart++, rest, from, count));
+      sent.add(send(nextPart++, copy(rest, from, count)));
       from += count;
-    } while (from < rest.length());
+    }
+    file.buffers.release(rest);
     return sent;
+  }
+
+  /** A failure stops the file, which releases all of its buffers. */
+  private UploadedPart send(int number, PartBuffer part) throws IOException {
+    UploadedPart stored = uploader.upload(number, part);
+    file.buffers.release(part);
+    return stored;
+  }
+
+  /** Only a file's first buffer is too long, and only if parts are smaller than was assumed. */
+  private PartBuffer truncate(PartBuffer buffer, long length) throws IOException {
+    if (buffer.length() == length) {
+      return buffer;
+    }
+    PartBuffer head = copy(buffer, 0, length);
+    file.buffers.release(buffer);
+    return head;
+  }
+
+  private PartBuffer copy(PartBuffer buffer, long from, long count) throws IOException {
+    PartBuffer copy = file.buffers.allocate(space);
+    if (count > 0) {
+      buffer.copyTo(copy, from, count);
+    }
+    return copy;
   }
 
   private void requireWritable() throws IOException {

@@ -35,26 +35,28 @@ class PartPutTest {
   private static final int COUNT = 32 * 1024 * 1024;
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
-  private final PartBuffer buffer = new PartBuffer();
+  private PartBuffer buffer;
   private PartPut put;
 
   @BeforeEach
-  void make() {
+  void make() throws Exception {
     Configuration conf = new Configuration(false);
     conf.set(ConfKeys.UPLOAD_READ_TIMEOUT, "1s");
     put = new PartPut(new Settings(conf));
+    buffer = new PartBuffer(new BufferSpace(new Settings(conf)));
     buffer.write(new byte[COUNT], 0, COUNT);
   }
 
   @AfterEach
   void restore() {
+    buffer.release();
     HttpsURLConnection.setDefaultSSLSocketFactory(usual);
   }
 
   private PartPut.Answer send(String scheme, int port) {
     SignedPart part = SignedPart.newBuilder().setUrl(scheme + "://127.0.0.1:" + port + "/").build();
     return assertTimeoutPreemptively(
-        Duration.ofSeconds(30), () -> put.send(part, buffer, 0, COUNT));
+        Duration.ofSeconds(30), () -> put.send(part, buffer));
   }
 
   private static void requireTimedOut(PartPut.Answer answer) {

@@ -29,6 +29,7 @@ abstract class UploadFixture extends Fixture {
       store.gate.release(1_000);
     }
     committer(task(0, 0)).abortTask(task(0, 0));
+    assertEquals(0, BufferSpace.reserved(), "bytes left in the memory budget");
   }
 
   /** A committer after a change of the configuration, which changes the path. */
