@@ -24,6 +24,59 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// The algorithm of a part's checksum.
+type ChecksumAlgorithm int32
+
+const (
+	// No checksum.
+	ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED ChecksumAlgorithm = 0
+	// The CRC-32 that zlib computes, as 4 bytes in big-endian order.
+	ChecksumAlgorithm_CHECKSUM_ALGORITHM_CRC32 ChecksumAlgorithm = 1
+	// The MD5 digest, 16 bytes.
+	ChecksumAlgorithm_CHECKSUM_ALGORITHM_MD5 ChecksumAlgorithm = 2
+)
+
+// Enum value maps for ChecksumAlgorithm.
+var (
+	ChecksumAlgorithm_name = map[int32]string{
+		0: "CHECKSUM_ALGORITHM_UNSPECIFIED",
+		1: "CHECKSUM_ALGORITHM_CRC32",
+		2: "CHECKSUM_ALGORITHM_MD5",
+	}
+	ChecksumAlgorithm_value = map[string]int32{
+		"CHECKSUM_ALGORITHM_UNSPECIFIED": 0,
+		"CHECKSUM_ALGORITHM_CRC32":       1,
+		"CHECKSUM_ALGORITHM_MD5":         2,
+	}
+)
+
+func (x ChecksumAlgorithm) Enum() *ChecksumAlgorithm {
+	p := new(ChecksumAlgorithm)
+	*p = x
+	return p
+}
+
+func (x ChecksumAlgorithm) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ChecksumAlgorithm) Descriptor() protoreflect.EnumDescriptor {
+	return file_commitbridge_v1_common_proto_enumTypes[0].Descriptor()
+}
+
+func (ChecksumAlgorithm) Type() protoreflect.EnumType {
+	return &file_commitbridge_v1_common_proto_enumTypes[0]
+}
+
+func (x ChecksumAlgorithm) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ChecksumAlgorithm.Descriptor instead.
+func (ChecksumAlgorithm) EnumDescriptor() ([]byte, []int) {
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{0}
+}
+
 // Identifies a job. The daemon keeps state per token and job attempt, in the
 // staging root of the configured root that contains `destination`.
 type JobRef struct {
@@ -181,7 +234,10 @@ type PendingFile struct {
 	PartBytes int64 `protobuf:"varint,5,opt,name=part_bytes,json=partBytes,proto3" json:"part_bytes,omitempty"`
 	// True if the parts must be sent with UploadService.UploadPart. The file's
 	// SignedPart messages then have sizes but no URLs.
-	Streamed      bool `protobuf:"varint,6,opt,name=streamed,proto3" json:"streamed,omitempty"`
+	Streamed bool `protobuf:"varint,6,opt,name=streamed,proto3" json:"streamed,omitempty"`
+	// If set, a part gets a URL only if the request has its checksum of this
+	// algorithm. It is set only if OpenFileRequest.sends_checksums was true.
+	PartChecksum  ChecksumAlgorithm `protobuf:"varint,7,opt,name=part_checksum,json=partChecksum,proto3,enum=commitbridge.v1.ChecksumAlgorithm" json:"part_checksum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -258,6 +314,69 @@ func (x *PendingFile) GetStreamed() bool {
 	return false
 }
 
+func (x *PendingFile) GetPartChecksum() ChecksumAlgorithm {
+	if x != nil {
+		return x.PartChecksum
+	}
+	return ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED
+}
+
+// The checksum of a part. The daemon signs it and returns it in
+// SignedPart.headers, and the store rejects a body that does not match.
+type PartChecksum struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The algorithm.
+	Algorithm ChecksumAlgorithm `protobuf:"varint,1,opt,name=algorithm,proto3,enum=commitbridge.v1.ChecksumAlgorithm" json:"algorithm,omitempty"`
+	// The checksum of exactly the bytes that the PUT will send.
+	Value         []byte `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartChecksum) Reset() {
+	*x = PartChecksum{}
+	mi := &file_commitbridge_v1_common_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartChecksum) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartChecksum) ProtoMessage() {}
+
+func (x *PartChecksum) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_common_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartChecksum.ProtoReflect.Descriptor instead.
+func (*PartChecksum) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *PartChecksum) GetAlgorithm() ChecksumAlgorithm {
+	if x != nil {
+		return x.Algorithm
+	}
+	return ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED
+}
+
+func (x *PartChecksum) GetValue() []byte {
+	if x != nil {
+		return x.Value
+	}
+	return nil
+}
+
 // One uploaded part, with the ETag that the store returned for it.
 type UploadedPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -273,7 +392,7 @@ type UploadedPart struct {
 
 func (x *UploadedPart) Reset() {
 	*x = UploadedPart{}
-	mi := &file_commitbridge_v1_common_proto_msgTypes[3]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -285,7 +404,7 @@ func (x *UploadedPart) String() string {
 func (*UploadedPart) ProtoMessage() {}
 
 func (x *UploadedPart) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_common_proto_msgTypes[3]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -298,7 +417,7 @@ func (x *UploadedPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadedPart.ProtoReflect.Descriptor instead.
 func (*UploadedPart) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{3}
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *UploadedPart) GetPartNumber() int32 {
@@ -339,7 +458,7 @@ type ClosedFile struct {
 
 func (x *ClosedFile) Reset() {
 	*x = ClosedFile{}
-	mi := &file_commitbridge_v1_common_proto_msgTypes[4]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -351,7 +470,7 @@ func (x *ClosedFile) String() string {
 func (*ClosedFile) ProtoMessage() {}
 
 func (x *ClosedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_common_proto_msgTypes[4]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -364,7 +483,7 @@ func (x *ClosedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClosedFile.ProtoReflect.Descriptor instead.
 func (*ClosedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{4}
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ClosedFile) GetPending() *PendingFile {
@@ -409,7 +528,7 @@ type InlineFile struct {
 
 func (x *InlineFile) Reset() {
 	*x = InlineFile{}
-	mi := &file_commitbridge_v1_common_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -421,7 +540,7 @@ func (x *InlineFile) String() string {
 func (*InlineFile) ProtoMessage() {}
 
 func (x *InlineFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_common_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -434,7 +553,7 @@ func (x *InlineFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InlineFile.ProtoReflect.Descriptor instead.
 func (*InlineFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{5}
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *InlineFile) GetUri() string {
@@ -473,7 +592,8 @@ type SignedPart struct {
 	PartNumber int32 `protobuf:"varint,1,opt,name=part_number,json=partNumber,proto3" json:"part_number,omitempty"`
 	// The absolute URL for an HTTP PUT of the part. Its query string grants write
 	// access, so a client MUST keep it out of logs and errors. Empty if the file
-	// is `streamed`.
+	// is `streamed`, or if the request lacked the checksum that
+	// PendingFile.part_checksum asks for.
 	Url string `protobuf:"bytes,2,opt,name=url,proto3" json:"url,omitempty"`
 	// Headers that the PUT must carry, in addition to Content-Length.
 	Headers map[string]string `protobuf:"bytes,3,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
@@ -487,8 +607,8 @@ type SignedPart struct {
 	// daemon's credentials expire. After that, the client calls SignParts again.
 	ExpireTime *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
 	// If true, the PUT must carry Content-MD5, the Base64-encoded MD5 digest of
-	// its body. The store then detects a damaged part, and some stores reject a
-	// part without the header. If false, the header MAY be omitted.
+	// its body. Only daemons that predate PartChecksum set it. Otherwise a client
+	// MUST NOT add the header, because AWS rejects it unless it is signed.
 	NeedsContentMd5 bool `protobuf:"varint,6,opt,name=needs_content_md5,json=needsContentMd5,proto3" json:"needs_content_md5,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
@@ -496,7 +616,7 @@ type SignedPart struct {
 
 func (x *SignedPart) Reset() {
 	*x = SignedPart{}
-	mi := &file_commitbridge_v1_common_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -508,7 +628,7 @@ func (x *SignedPart) String() string {
 func (*SignedPart) ProtoMessage() {}
 
 func (x *SignedPart) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_common_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_common_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -521,7 +641,7 @@ func (x *SignedPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedPart.ProtoReflect.Descriptor instead.
 func (*SignedPart) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{6}
+	return file_commitbridge_v1_common_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SignedPart) GetPartNumber() int32 {
@@ -580,7 +700,7 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\x04task\x18\x01 \x01(\tR\x04task\x12%\n" +
 	"\x0eattempt_number\x18\x02 \x01(\x05R\rattemptNumber\x12\x1d\n" +
 	"\n" +
-	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\xb8\x01\n" +
+	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\x81\x02\n" +
 	"\vPendingFile\x12\x10\n" +
 	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x1b\n" +
 	"\tupload_id\x18\x02 \x01(\tR\buploadId\x12'\n" +
@@ -588,7 +708,11 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\x06handle\x18\x04 \x01(\fR\x06handle\x12\x1d\n" +
 	"\n" +
 	"part_bytes\x18\x05 \x01(\x03R\tpartBytes\x12\x1a\n" +
-	"\bstreamed\x18\x06 \x01(\bR\bstreamed\"b\n" +
+	"\bstreamed\x18\x06 \x01(\bR\bstreamed\x12G\n" +
+	"\rpart_checksum\x18\a \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\fpartChecksum\"f\n" +
+	"\fPartChecksum\x12@\n" +
+	"\talgorithm\x18\x01 \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\talgorithm\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05value\"b\n" +
 	"\fUploadedPart\x12\x1f\n" +
 	"\vpart_number\x18\x01 \x01(\x05R\n" +
 	"partNumber\x12\x12\n" +
@@ -619,7 +743,11 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\x11needs_content_md5\x18\x06 \x01(\bR\x0fneedsContentMd5\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01BL\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01*q\n" +
+	"\x11ChecksumAlgorithm\x12\"\n" +
+	"\x1eCHECKSUM_ALGORITHM_UNSPECIFIED\x10\x00\x12\x1c\n" +
+	"\x18CHECKSUM_ALGORITHM_CRC32\x10\x01\x12\x1a\n" +
+	"\x16CHECKSUM_ALGORITHM_MD5\x10\x02BL\n" +
 	"\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3"
 
 var (
@@ -634,29 +762,34 @@ func file_commitbridge_v1_common_proto_rawDescGZIP() []byte {
 	return file_commitbridge_v1_common_proto_rawDescData
 }
 
-var file_commitbridge_v1_common_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_commitbridge_v1_common_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_commitbridge_v1_common_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_commitbridge_v1_common_proto_goTypes = []any{
-	(*JobRef)(nil),                // 0: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),        // 1: commitbridge.v1.TaskAttemptRef
-	(*PendingFile)(nil),           // 2: commitbridge.v1.PendingFile
-	(*UploadedPart)(nil),          // 3: commitbridge.v1.UploadedPart
-	(*ClosedFile)(nil),            // 4: commitbridge.v1.ClosedFile
-	(*InlineFile)(nil),            // 5: commitbridge.v1.InlineFile
-	(*SignedPart)(nil),            // 6: commitbridge.v1.SignedPart
-	nil,                           // 7: commitbridge.v1.SignedPart.HeadersEntry
-	(*timestamppb.Timestamp)(nil), // 8: google.protobuf.Timestamp
+	(ChecksumAlgorithm)(0),        // 0: commitbridge.v1.ChecksumAlgorithm
+	(*JobRef)(nil),                // 1: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),        // 2: commitbridge.v1.TaskAttemptRef
+	(*PendingFile)(nil),           // 3: commitbridge.v1.PendingFile
+	(*PartChecksum)(nil),          // 4: commitbridge.v1.PartChecksum
+	(*UploadedPart)(nil),          // 5: commitbridge.v1.UploadedPart
+	(*ClosedFile)(nil),            // 6: commitbridge.v1.ClosedFile
+	(*InlineFile)(nil),            // 7: commitbridge.v1.InlineFile
+	(*SignedPart)(nil),            // 8: commitbridge.v1.SignedPart
+	nil,                           // 9: commitbridge.v1.SignedPart.HeadersEntry
+	(*timestamppb.Timestamp)(nil), // 10: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_common_proto_depIdxs = []int32{
-	2, // 0: commitbridge.v1.ClosedFile.pending:type_name -> commitbridge.v1.PendingFile
-	3, // 1: commitbridge.v1.ClosedFile.parts:type_name -> commitbridge.v1.UploadedPart
-	5, // 2: commitbridge.v1.ClosedFile.inline:type_name -> commitbridge.v1.InlineFile
-	7, // 3: commitbridge.v1.SignedPart.headers:type_name -> commitbridge.v1.SignedPart.HeadersEntry
-	8, // 4: commitbridge.v1.SignedPart.expire_time:type_name -> google.protobuf.Timestamp
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	0,  // 0: commitbridge.v1.PendingFile.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	0,  // 1: commitbridge.v1.PartChecksum.algorithm:type_name -> commitbridge.v1.ChecksumAlgorithm
+	3,  // 2: commitbridge.v1.ClosedFile.pending:type_name -> commitbridge.v1.PendingFile
+	5,  // 3: commitbridge.v1.ClosedFile.parts:type_name -> commitbridge.v1.UploadedPart
+	7,  // 4: commitbridge.v1.ClosedFile.inline:type_name -> commitbridge.v1.InlineFile
+	9,  // 5: commitbridge.v1.SignedPart.headers:type_name -> commitbridge.v1.SignedPart.HeadersEntry
+	10, // 6: commitbridge.v1.SignedPart.expire_time:type_name -> google.protobuf.Timestamp
+	7,  // [7:7] is the sub-list for method output_type
+	7,  // [7:7] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_common_proto_init() }
@@ -669,13 +802,14 @@ func file_commitbridge_v1_common_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_common_proto_rawDesc), len(file_commitbridge_v1_common_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   8,
+			NumEnums:      1,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_commitbridge_v1_common_proto_goTypes,
 		DependencyIndexes: file_commitbridge_v1_common_proto_depIdxs,
+		EnumInfos:         file_commitbridge_v1_common_proto_enumTypes,
 		MessageInfos:      file_commitbridge_v1_common_proto_msgTypes,
 	}.Build()
 	File_commitbridge_v1_common_proto = out.File

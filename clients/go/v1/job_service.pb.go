@@ -801,8 +801,11 @@ type SetupTaskResponse struct {
 	MaxInlineBytes int64 `protobuf:"varint,2,opt,name=max_inline_bytes,json=maxInlineBytes,proto3" json:"max_inline_bytes,omitempty"`
 	// The maximum total size of the inline files of one task attempt.
 	MaxInlineBytesPerAttempt int64 `protobuf:"varint,3,opt,name=max_inline_bytes_per_attempt,json=maxInlineBytesPerAttempt,proto3" json:"max_inline_bytes_per_attempt,omitempty"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	// The algorithm that PendingFile.part_checksum will have for direct files in
+	// the job's destination. See OpenFileRequest.first_part_checksums.
+	PartChecksum  ChecksumAlgorithm `protobuf:"varint,4,opt,name=part_checksum,json=partChecksum,proto3,enum=commitbridge.v1.ChecksumAlgorithm" json:"part_checksum,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetupTaskResponse) Reset() {
@@ -854,6 +857,13 @@ func (x *SetupTaskResponse) GetMaxInlineBytesPerAttempt() int64 {
 		return x.MaxInlineBytesPerAttempt
 	}
 	return 0
+}
+
+func (x *SetupTaskResponse) GetPartChecksum() ChecksumAlgorithm {
+	if x != nil {
+		return x.PartChecksum
+	}
+	return ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED
 }
 
 // The request of NeedsTaskCommit.
@@ -2837,11 +2847,12 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
-	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\x93\x01\n" +
+	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\xdc\x01\n" +
 	"\x11SetupTaskResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12(\n" +
 	"\x10max_inline_bytes\x18\x02 \x01(\x03R\x0emaxInlineBytes\x12>\n" +
-	"\x1cmax_inline_bytes_per_attempt\x18\x03 \x01(\x03R\x18maxInlineBytesPerAttempt\"~\n" +
+	"\x1cmax_inline_bytes_per_attempt\x18\x03 \x01(\x03R\x18maxInlineBytesPerAttempt\x12G\n" +
+	"\rpart_checksum\x18\x04 \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\fpartChecksum\"~\n" +
 	"\x16NeedsTaskCommitRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"E\n" +
@@ -3057,9 +3068,10 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*FindOmittedTasksResponse)(nil),         // 44: commitbridge.v1.FindOmittedTasksResponse
 	(*JobRef)(nil),                           // 45: commitbridge.v1.JobRef
 	(*TaskAttemptRef)(nil),                   // 46: commitbridge.v1.TaskAttemptRef
-	(*ClosedFile)(nil),                       // 47: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 48: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 49: google.protobuf.Timestamp
+	(ChecksumAlgorithm)(0),                   // 47: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 48: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 49: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 50: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -3072,74 +3084,75 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	4,  // 7: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	45, // 8: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
 	46, // 9: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	45, // 10: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 11: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 12: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
-	15, // 13: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	45, // 14: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	46, // 15: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	47, // 16: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	45, // 17: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 18: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	48, // 19: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	45, // 20: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
-	20, // 21: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
-	46, // 22: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	23, // 23: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
-	24, // 24: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	45, // 25: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	45, // 26: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 27: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	3,  // 28: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	45, // 29: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 30: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 31: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 32: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	45, // 33: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	38, // 34: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	49, // 35: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	45, // 36: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 37: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 38: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 39: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	45, // 40: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	7,  // 41: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	9,  // 42: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	11, // 43: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	13, // 44: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	17, // 45: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	19, // 46: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	22, // 47: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	26, // 48: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	28, // 49: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	30, // 50: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	32, // 51: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	34, // 52: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	36, // 53: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	39, // 54: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	41, // 55: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	43, // 56: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	8,  // 57: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	10, // 58: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	12, // 59: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	16, // 60: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	18, // 61: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	21, // 62: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	25, // 63: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	27, // 64: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	29, // 65: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	31, // 66: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	33, // 67: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	35, // 68: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	37, // 69: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	40, // 70: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	42, // 71: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	44, // 72: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	57, // [57:73] is the sub-list for method output_type
-	41, // [41:57] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	47, // 10: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	45, // 11: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	46, // 12: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	14, // 13: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
+	15, // 14: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
+	45, // 15: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	46, // 16: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	48, // 17: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	45, // 18: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	46, // 19: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	49, // 20: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	45, // 21: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	20, // 22: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
+	46, // 23: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	23, // 24: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
+	24, // 25: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	45, // 26: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	45, // 27: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	45, // 28: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	3,  // 29: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	45, // 30: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	45, // 31: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	45, // 32: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	46, // 33: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	45, // 34: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	38, // 35: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	50, // 36: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	45, // 37: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	45, // 38: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 39: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 40: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	45, // 41: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	7,  // 42: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	9,  // 43: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	11, // 44: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	13, // 45: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	17, // 46: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	19, // 47: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	22, // 48: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	26, // 49: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	28, // 50: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	30, // 51: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	32, // 52: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	34, // 53: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	36, // 54: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	39, // 55: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	41, // 56: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	43, // 57: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	8,  // 58: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	10, // 59: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	12, // 60: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	16, // 61: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	18, // 62: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	21, // 63: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	25, // 64: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	27, // 65: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	29, // 66: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	31, // 67: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	33, // 68: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	35, // 69: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	37, // 70: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	40, // 71: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	42, // 72: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	44, // 73: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	58, // [58:74] is the sub-list for method output_type
+	42, // [42:58] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }

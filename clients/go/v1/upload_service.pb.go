@@ -58,9 +58,18 @@ type OpenFileRequest struct {
 	// when every file is done, and its status is that of `uri`. If it fails, a
 	// client SHOULD fall back to one call per file, because a retry would open
 	// all of them again.
-	MoreUris      []string `protobuf:"bytes,8,rep,name=more_uris,json=moreUris,proto3" json:"more_uris,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	MoreUris []string `protobuf:"bytes,8,rep,name=more_uris,json=moreUris,proto3" json:"more_uris,omitempty"`
+	// OPTIONAL. True if the client follows PendingFile.part_checksum. Otherwise
+	// its direct parts have no checksum, and DATA_PLANE_DIRECT is not supported on
+	// a store that requires one.
+	SendsChecksums bool `protobuf:"varint,9,opt,name=sends_checksums,json=sendsChecksums,proto3" json:"sends_checksums,omitempty"`
+	// OPTIONAL. The checksum of part 1 of `uri`, followed by those of `more_uris`,
+	// so that a file of one part needs no SignParts call. Use the algorithm in
+	// SetupTaskResponse.part_checksum. An entry may be empty or missing. It is
+	// ignored if the file needs another algorithm or none.
+	FirstPartChecksums []*PartChecksum `protobuf:"bytes,10,rep,name=first_part_checksums,json=firstPartChecksums,proto3" json:"first_part_checksums,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *OpenFileRequest) Reset() {
@@ -149,6 +158,20 @@ func (x *OpenFileRequest) GetMoreUris() []string {
 	return nil
 }
 
+func (x *OpenFileRequest) GetSendsChecksums() bool {
+	if x != nil {
+		return x.SendsChecksums
+	}
+	return false
+}
+
+func (x *OpenFileRequest) GetFirstPartChecksums() []*PartChecksum {
+	if x != nil {
+		return x.FirstPartChecksums
+	}
+	return nil
+}
+
 // The response of OpenFile.
 type OpenFileResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -228,7 +251,10 @@ type SignPartsRequest struct {
 	// REQUIRED. The first part to sign, from 1.
 	FirstPartNumber int32 `protobuf:"varint,4,opt,name=first_part_number,json=firstPartNumber,proto3" json:"first_part_number,omitempty"`
 	// REQUIRED. How many parts to sign, 1 to Limits.max_signed_parts.
-	Count         int32 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
+	Count int32 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
+	// OPTIONAL. The checksums of the parts from `first_part_number` on, if
+	// PendingFile.part_checksum is set. A part without one gets only its size.
+	Checksums     []*PartChecksum `protobuf:"bytes,6,rep,name=checksums,proto3" json:"checksums,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -296,6 +322,13 @@ func (x *SignPartsRequest) GetCount() int32 {
 		return x.Count
 	}
 	return 0
+}
+
+func (x *SignPartsRequest) GetChecksums() []*PartChecksum {
+	if x != nil {
+		return x.Checksums
+	}
+	return nil
 }
 
 // The response of SignParts.
@@ -778,7 +811,7 @@ var File_commitbridge_v1_upload_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\n" +
-	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xc9\x02\n" +
+	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xc3\x03\n" +
 	"\x0fOpenFileRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x12\x10\n" +
@@ -789,17 +822,21 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"part_bytes\x18\x06 \x01(\x03R\tpartBytes\x12;\n" +
 	"\vdata_planes\x18\a \x03(\x0e2\x1a.commitbridge.v1.DataPlaneR\n" +
 	"dataPlanes\x12\x1b\n" +
-	"\tmore_uris\x18\b \x03(\tR\bmoreUris\"\xbb\x01\n" +
+	"\tmore_uris\x18\b \x03(\tR\bmoreUris\x12'\n" +
+	"\x0fsends_checksums\x18\t \x01(\bR\x0esendsChecksums\x12O\n" +
+	"\x14first_part_checksums\x18\n" +
+	" \x03(\v2\x1d.commitbridge.v1.PartChecksumR\x12firstPartChecksums\"\xbb\x01\n" +
 	"\x10OpenFileResponse\x120\n" +
 	"\x04file\x18\x01 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12>\n" +
 	"\fsigned_parts\x18\x02 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\x125\n" +
-	"\x04more\x18\x03 \x03(\v2!.commitbridge.v1.OpenFileResponseR\x04more\"\xec\x01\n" +
+	"\x04more\x18\x03 \x03(\v2!.commitbridge.v1.OpenFileResponseR\x04more\"\xa9\x02\n" +
 	"\x10SignPartsRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x120\n" +
 	"\x04file\x18\x03 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12*\n" +
 	"\x11first_part_number\x18\x04 \x01(\x05R\x0ffirstPartNumber\x12\x14\n" +
-	"\x05count\x18\x05 \x01(\x05R\x05count\"S\n" +
+	"\x05count\x18\x05 \x01(\x05R\x05count\x12;\n" +
+	"\tchecksums\x18\x06 \x03(\v2\x1d.commitbridge.v1.PartChecksumR\tchecksums\"S\n" +
 	"\x11SignPartsResponse\x12>\n" +
 	"\fsigned_parts\x18\x01 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\"q\n" +
 	"\x11UploadPartRequest\x12;\n" +
@@ -864,48 +901,51 @@ var file_commitbridge_v1_upload_service_proto_goTypes = []any{
 	(*JobRef)(nil),             // 11: commitbridge.v1.JobRef
 	(*TaskAttemptRef)(nil),     // 12: commitbridge.v1.TaskAttemptRef
 	(DataPlane)(0),             // 13: commitbridge.v1.DataPlane
-	(*PendingFile)(nil),        // 14: commitbridge.v1.PendingFile
-	(*SignedPart)(nil),         // 15: commitbridge.v1.SignedPart
-	(*UploadedPart)(nil),       // 16: commitbridge.v1.UploadedPart
-	(*ClosedFile)(nil),         // 17: commitbridge.v1.ClosedFile
+	(*PartChecksum)(nil),       // 14: commitbridge.v1.PartChecksum
+	(*PendingFile)(nil),        // 15: commitbridge.v1.PendingFile
+	(*SignedPart)(nil),         // 16: commitbridge.v1.SignedPart
+	(*UploadedPart)(nil),       // 17: commitbridge.v1.UploadedPart
+	(*ClosedFile)(nil),         // 18: commitbridge.v1.ClosedFile
 }
 var file_commitbridge_v1_upload_service_proto_depIdxs = []int32{
 	11, // 0: commitbridge.v1.OpenFileRequest.job:type_name -> commitbridge.v1.JobRef
 	12, // 1: commitbridge.v1.OpenFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	13, // 2: commitbridge.v1.OpenFileRequest.data_planes:type_name -> commitbridge.v1.DataPlane
-	14, // 3: commitbridge.v1.OpenFileResponse.file:type_name -> commitbridge.v1.PendingFile
-	15, // 4: commitbridge.v1.OpenFileResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	1,  // 5: commitbridge.v1.OpenFileResponse.more:type_name -> commitbridge.v1.OpenFileResponse
-	11, // 6: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 7: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 8: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
-	15, // 9: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
-	5,  // 10: commitbridge.v1.UploadPartRequest.header:type_name -> commitbridge.v1.UploadPartHeader
-	11, // 11: commitbridge.v1.UploadPartHeader.job:type_name -> commitbridge.v1.JobRef
-	12, // 12: commitbridge.v1.UploadPartHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 13: commitbridge.v1.UploadPartHeader.file:type_name -> commitbridge.v1.PendingFile
-	16, // 14: commitbridge.v1.UploadPartResponse.part:type_name -> commitbridge.v1.UploadedPart
-	11, // 15: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 16: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	17, // 17: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
-	11, // 18: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 19: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	14, // 20: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
-	0,  // 21: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
-	2,  // 22: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
-	4,  // 23: commitbridge.v1.UploadService.UploadPart:input_type -> commitbridge.v1.UploadPartRequest
-	7,  // 24: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
-	9,  // 25: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
-	1,  // 26: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
-	3,  // 27: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
-	6,  // 28: commitbridge.v1.UploadService.UploadPart:output_type -> commitbridge.v1.UploadPartResponse
-	8,  // 29: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
-	10, // 30: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
-	26, // [26:31] is the sub-list for method output_type
-	21, // [21:26] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	14, // 3: commitbridge.v1.OpenFileRequest.first_part_checksums:type_name -> commitbridge.v1.PartChecksum
+	15, // 4: commitbridge.v1.OpenFileResponse.file:type_name -> commitbridge.v1.PendingFile
+	16, // 5: commitbridge.v1.OpenFileResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
+	1,  // 6: commitbridge.v1.OpenFileResponse.more:type_name -> commitbridge.v1.OpenFileResponse
+	11, // 7: commitbridge.v1.SignPartsRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 8: commitbridge.v1.SignPartsRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	15, // 9: commitbridge.v1.SignPartsRequest.file:type_name -> commitbridge.v1.PendingFile
+	14, // 10: commitbridge.v1.SignPartsRequest.checksums:type_name -> commitbridge.v1.PartChecksum
+	16, // 11: commitbridge.v1.SignPartsResponse.signed_parts:type_name -> commitbridge.v1.SignedPart
+	5,  // 12: commitbridge.v1.UploadPartRequest.header:type_name -> commitbridge.v1.UploadPartHeader
+	11, // 13: commitbridge.v1.UploadPartHeader.job:type_name -> commitbridge.v1.JobRef
+	12, // 14: commitbridge.v1.UploadPartHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	15, // 15: commitbridge.v1.UploadPartHeader.file:type_name -> commitbridge.v1.PendingFile
+	17, // 16: commitbridge.v1.UploadPartResponse.part:type_name -> commitbridge.v1.UploadedPart
+	11, // 17: commitbridge.v1.CloseFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 18: commitbridge.v1.CloseFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	18, // 19: commitbridge.v1.CloseFileRequest.file:type_name -> commitbridge.v1.ClosedFile
+	11, // 20: commitbridge.v1.AbortFileRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 21: commitbridge.v1.AbortFileRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	15, // 22: commitbridge.v1.AbortFileRequest.file:type_name -> commitbridge.v1.PendingFile
+	0,  // 23: commitbridge.v1.UploadService.OpenFile:input_type -> commitbridge.v1.OpenFileRequest
+	2,  // 24: commitbridge.v1.UploadService.SignParts:input_type -> commitbridge.v1.SignPartsRequest
+	4,  // 25: commitbridge.v1.UploadService.UploadPart:input_type -> commitbridge.v1.UploadPartRequest
+	7,  // 26: commitbridge.v1.UploadService.CloseFile:input_type -> commitbridge.v1.CloseFileRequest
+	9,  // 27: commitbridge.v1.UploadService.AbortFile:input_type -> commitbridge.v1.AbortFileRequest
+	1,  // 28: commitbridge.v1.UploadService.OpenFile:output_type -> commitbridge.v1.OpenFileResponse
+	3,  // 29: commitbridge.v1.UploadService.SignParts:output_type -> commitbridge.v1.SignPartsResponse
+	6,  // 30: commitbridge.v1.UploadService.UploadPart:output_type -> commitbridge.v1.UploadPartResponse
+	8,  // 31: commitbridge.v1.UploadService.CloseFile:output_type -> commitbridge.v1.CloseFileResponse
+	10, // 32: commitbridge.v1.UploadService.AbortFile:output_type -> commitbridge.v1.AbortFileResponse
+	28, // [28:33] is the sub-list for method output_type
+	23, // [23:28] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_upload_service_proto_init() }

@@ -1,10 +1,20 @@
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
+
+class ChecksumAlgorithm(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    CHECKSUM_ALGORITHM_UNSPECIFIED: _ClassVar[ChecksumAlgorithm]
+    CHECKSUM_ALGORITHM_CRC32: _ClassVar[ChecksumAlgorithm]
+    CHECKSUM_ALGORITHM_MD5: _ClassVar[ChecksumAlgorithm]
+CHECKSUM_ALGORITHM_UNSPECIFIED: ChecksumAlgorithm
+CHECKSUM_ALGORITHM_CRC32: ChecksumAlgorithm
+CHECKSUM_ALGORITHM_MD5: ChecksumAlgorithm
 
 class JobRef(_message.Message):
     __slots__ = ("tokens", "job_attempt", "destination")
@@ -27,20 +37,30 @@ class TaskAttemptRef(_message.Message):
     def __init__(self, task: _Optional[str] = ..., attempt_number: _Optional[int] = ..., attempt_id: _Optional[str] = ...) -> None: ...
 
 class PendingFile(_message.Message):
-    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes", "streamed")
+    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes", "streamed", "part_checksum")
     URI_FIELD_NUMBER: _ClassVar[int]
     UPLOAD_ID_FIELD_NUMBER: _ClassVar[int]
     COMMITBRIDGE_ID_FIELD_NUMBER: _ClassVar[int]
     HANDLE_FIELD_NUMBER: _ClassVar[int]
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
     STREAMED_FIELD_NUMBER: _ClassVar[int]
+    PART_CHECKSUM_FIELD_NUMBER: _ClassVar[int]
     uri: str
     upload_id: str
     commitbridge_id: str
     handle: bytes
     part_bytes: int
     streamed: bool
-    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ..., streamed: bool = ...) -> None: ...
+    part_checksum: ChecksumAlgorithm
+    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ..., streamed: bool = ..., part_checksum: _Optional[_Union[ChecksumAlgorithm, str]] = ...) -> None: ...
+
+class PartChecksum(_message.Message):
+    __slots__ = ("algorithm", "value")
+    ALGORITHM_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    algorithm: ChecksumAlgorithm
+    value: bytes
+    def __init__(self, algorithm: _Optional[_Union[ChecksumAlgorithm, str]] = ..., value: _Optional[bytes] = ...) -> None: ...
 
 class UploadedPart(_message.Message):
     __slots__ = ("part_number", "etag", "size_bytes")

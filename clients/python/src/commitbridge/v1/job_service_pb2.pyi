@@ -133,14 +133,16 @@ class SetupTaskRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ...) -> None: ...
 
 class SetupTaskResponse(_message.Message):
-    __slots__ = ("token", "max_inline_bytes", "max_inline_bytes_per_attempt")
+    __slots__ = ("token", "max_inline_bytes", "max_inline_bytes_per_attempt", "part_checksum")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     MAX_INLINE_BYTES_FIELD_NUMBER: _ClassVar[int]
     MAX_INLINE_BYTES_PER_ATTEMPT_FIELD_NUMBER: _ClassVar[int]
+    PART_CHECKSUM_FIELD_NUMBER: _ClassVar[int]
     token: str
     max_inline_bytes: int
     max_inline_bytes_per_attempt: int
-    def __init__(self, token: _Optional[str] = ..., max_inline_bytes: _Optional[int] = ..., max_inline_bytes_per_attempt: _Optional[int] = ...) -> None: ...
+    part_checksum: _common_pb2.ChecksumAlgorithm
+    def __init__(self, token: _Optional[str] = ..., max_inline_bytes: _Optional[int] = ..., max_inline_bytes_per_attempt: _Optional[int] = ..., part_checksum: _Optional[_Union[_common_pb2.ChecksumAlgorithm, str]] = ...) -> None: ...
 
 class NeedsTaskCommitRequest(_message.Message):
     __slots__ = ("job", "attempt")

@@ -8,7 +8,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class OpenFileRequest(_message.Message):
-    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes", "more_uris")
+    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes", "more_uris", "sends_checksums", "first_part_checksums")
     JOB_FIELD_NUMBER: _ClassVar[int]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     URI_FIELD_NUMBER: _ClassVar[int]
@@ -17,6 +17,8 @@ class OpenFileRequest(_message.Message):
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
     DATA_PLANES_FIELD_NUMBER: _ClassVar[int]
     MORE_URIS_FIELD_NUMBER: _ClassVar[int]
+    SENDS_CHECKSUMS_FIELD_NUMBER: _ClassVar[int]
+    FIRST_PART_CHECKSUMS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     attempt: _common_pb2.TaskAttemptRef
     uri: str
@@ -25,7 +27,9 @@ class OpenFileRequest(_message.Message):
     part_bytes: int
     data_planes: _containers.RepeatedScalarFieldContainer[_admin_service_pb2.DataPlane]
     more_uris: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ..., more_uris: _Optional[_Iterable[str]] = ...) -> None: ...
+    sends_checksums: bool
+    first_part_checksums: _containers.RepeatedCompositeFieldContainer[_common_pb2.PartChecksum]
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ..., more_uris: _Optional[_Iterable[str]] = ..., sends_checksums: bool = ..., first_part_checksums: _Optional[_Iterable[_Union[_common_pb2.PartChecksum, _Mapping]]] = ...) -> None: ...
 
 class OpenFileResponse(_message.Message):
     __slots__ = ("file", "signed_parts", "more")
@@ -38,18 +42,20 @@ class OpenFileResponse(_message.Message):
     def __init__(self, file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., signed_parts: _Optional[_Iterable[_Union[_common_pb2.SignedPart, _Mapping]]] = ..., more: _Optional[_Iterable[_Union[OpenFileResponse, _Mapping]]] = ...) -> None: ...
 
 class SignPartsRequest(_message.Message):
-    __slots__ = ("job", "attempt", "file", "first_part_number", "count")
+    __slots__ = ("job", "attempt", "file", "first_part_number", "count", "checksums")
     JOB_FIELD_NUMBER: _ClassVar[int]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     FILE_FIELD_NUMBER: _ClassVar[int]
     FIRST_PART_NUMBER_FIELD_NUMBER: _ClassVar[int]
     COUNT_FIELD_NUMBER: _ClassVar[int]
+    CHECKSUMS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     attempt: _common_pb2.TaskAttemptRef
     file: _common_pb2.PendingFile
     first_part_number: int
     count: int
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., first_part_number: _Optional[int] = ..., count: _Optional[int] = ...) -> None: ...
+    checksums: _containers.RepeatedCompositeFieldContainer[_common_pb2.PartChecksum]
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., file: _Optional[_Union[_common_pb2.PendingFile, _Mapping]] = ..., first_part_number: _Optional[int] = ..., count: _Optional[int] = ..., checksums: _Optional[_Iterable[_Union[_common_pb2.PartChecksum, _Mapping]]] = ...) -> None: ...
 
 class SignPartsResponse(_message.Message):
     __slots__ = ("signed_parts",)
