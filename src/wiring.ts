@@ -10,6 +10,7 @@ import { SystemRandom } from './adapters/system/random.js';
 import { CommitterApp } from './app/app.js';
 import { collectGarbage } from './app/gc/collect-garbage.js';
 import { maintain } from './app/gc/maintenance.js';
+import type { ManualEnd } from './app/operator/end-by-hand.js';
 import { JobAdmin } from './app/operator/job-admin.js';
 import { JobWatch } from './app/operator/job-watch.js';
 import type { Root } from './app/records/roots.js';
@@ -174,6 +175,14 @@ function buildRoots(
 
 function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
   const show = async (token: string): Promise<JobView> => ({ ...(await admin.show(token)) });
+  const report = async (token: string, { keys, unreadable }: ManualEnd): Promise<JobView> => {
+    const summary = await admin.summary(token);
+    return {
+      ...(summary.state === 'unreadable' ? summary : await show(token)),
+      ...(keys.length === 0 ? {} : { keys }),
+      ...(unreadable.length === 0 ? {} : { unreadable }),
+    };
+  };
   return {
     async list(query) {
       const roots = await listedRoots(context.roots.all, query);
@@ -184,14 +193,9 @@ function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
       await admin.commit(token);
       return show(token);
     },
-    async abort(token, { force }) {
-      const { keys, unreadable } = await admin.abort(token, 'aborted by an operator', force);
-      return {
-        ...(await show(token)),
-        ...(keys.length === 0 ? {} : { keys }),
-        ...(unreadable.length === 0 ? {} : { unreadable }),
-      };
-    },
+    abort: async (token, { force }) =>
+      report(token, await admin.abort(token, 'aborted by an operator', force)),
+    repair: async (token) => report(token, await admin.repair(token, 'repaired by an operator')),
   };
 }
 

@@ -119,6 +119,8 @@ export interface AppOptions {
   readonly ledgerIntervalMs: number;
   readonly maxMessageBytes: number;
   readonly recovery: RecoveryOptions;
+  /** The options with which a recommended command reaches the same stores, such as `--config FILE`. */
+  readonly commandOptions?: readonly string[] | undefined;
 }
 
 export interface RecoveryOptions {

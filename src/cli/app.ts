@@ -58,6 +58,7 @@ export interface JobsAdmin {
    * affected keys.
    */
   abort(token: string, options: { readonly force: boolean }): Promise<JobView>;
+  repair(token: string): Promise<JobView>;
 }
 
 export interface JobsQuery {

@@ -8,7 +8,7 @@ import { type ParsedCommand, refuseOptionsOfOthers } from './options.js';
 import { endpointOption, withRootArgument } from './root-argument.js';
 import { withApp } from './with-app.js';
 
-type Action = 'list' | 'show' | 'commit' | 'abort';
+type Action = 'list' | 'show' | 'commit' | 'abort' | 'repair';
 
 const actions: NonNullable<Command['actions']> & Record<Action, unknown> = {
   list: { argument: '[ROOT]', summary: 'List the jobs in all staging roots, newest first.' },
@@ -18,12 +18,13 @@ const actions: NonNullable<Command['actions']> & Record<Action, unknown> = {
   },
   commit: { argument: 'TOKEN [ROOT]', summary: 'Finish a job commit that was interrupted.' },
   abort: { argument: 'TOKEN [ROOT]', summary: 'Abort an unpublished job, and remove its files and uploads.' },
+  repair: { argument: 'TOKEN [ROOT]', summary: 'End a dead job in the way that is safe for its table now.' },
 };
 
 export const jobsCommand: Command = {
   name: 'jobs',
-  usage: '(list | show TOKEN | commit TOKEN | abort TOKEN) [ROOT]',
-  summary: 'List and inspect jobs, and commit or abort a job whose driver has died.',
+  usage: '(list | show TOKEN | commit TOKEN | abort TOKEN | repair TOKEN) [ROOT]',
+  summary: 'List and inspect jobs, and end a job whose driver has died.',
   actions,
   options: {
     json: { type: 'boolean', doc: 'Print JSON: one object, or for `list` one object per line.' },
@@ -94,9 +95,11 @@ async function runAction(
       printView(io, view, isJson);
       return exitCodes.ok;
     }
-    case 'abort': {
-      const view = await jobs.abort(token, { force: parsed.values['force'] === true });
-      if (view.state === 'done')
+    case 'abort':
+    case 'repair': {
+      const force = parsed.values['force'] === true;
+      const view = await (action === 'abort' ? jobs.abort(token, { force }) : jobs.repair(token));
+      if (action === 'abort' && view.state === 'done')
         printNotice(io, `Job ${token} was already published. Nothing was aborted, and its output stays.`);
       const unreadable = view['unreadable'];
       if (Array.isArray(unreadable)) printNotice(io, unreadableRecordsWarning(unreadable));

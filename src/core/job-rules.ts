@@ -18,7 +18,7 @@ interface Rule {
   /** What AbortJob does, after it has written an `abort` decision if the job was undecided. */
   readonly abortJob:
     'clean up' | 'roll back' | 'finish' | 'report as published' | 'finish the rollback' | Refusal;
-  /** What `gc` does with an abandoned job, which is one that has not changed for days. */
+  /** The usual ending of a dead job. `decideEnding` departs from it according to what the table holds. */
   readonly abandoned: 'abort' | 'roll back' | 'finish' | 'finish the rollback' | 'nothing';
   /**
    * What CommitTask does with the record that it has just written. After a commit decision, the outcome does
@@ -167,7 +167,10 @@ function refusalOf(state: JobState): readonly [Refusal | 'INTERNAL', string] {
       return ['JOB_ABORTED', ` was aborted: ${state.reason}`];
     case 'rolling-back':
     case 'rolled-back':
-      return ['JOB_ABORTED', ` was rolled back: ${state.outcome.reason}`];
+      return [
+        'JOB_ABORTED',
+        ` was ${state.outcome.keepsFiles === true ? 'ended' : 'rolled back'}: ${state.outcome.reason}`,
+      ];
     case 'publishing':
     case 'published':
     case 'done':

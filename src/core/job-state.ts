@@ -13,7 +13,8 @@ export type JobState =
    * pending.
    */
   | { readonly state: 'published'; readonly decision: CommitDecision }
-  | { readonly state: 'done'; readonly decision: CommitDecision }
+  /** `unfinished` says why the deletions and the success marker were skipped, if they were. */
+  | { readonly state: 'done'; readonly decision: CommitDecision; readonly unfinished?: string }
   | { readonly state: 'rolling-back'; readonly decision: CommitDecision; readonly outcome: Rollback }
   | { readonly state: 'rolled-back'; readonly decision: CommitDecision; readonly outcome: Rollback };
 
@@ -33,12 +34,19 @@ function stateOfOutcome(decision: CommitDecision, outcome: Outcome): JobState {
   switch (outcome.outcome) {
     case 'published':
     case 'done':
-      return { state: outcome.outcome, decision };
+      return outcome.keepsFiles === true
+        ? { state: 'done', decision, unfinished: outcome.reason }
+        : { state: outcome.outcome, decision };
     case 'rollback':
       return { state: 'rolling-back', decision, outcome };
     case 'rolled-back':
       return { state: 'rolled-back', decision, outcome };
   }
+}
+
+/** True if the job was rolled back, so that a file of it that appears late must be deleted too. */
+export function isUndone(state: JobState): state is Extract<JobState, { state: 'rolled-back' }> {
+  return state.state === 'rolled-back' && state.outcome.keepsFiles !== true;
 }
 
 /** True if the job is in a final state. Only cleanup may remain. */

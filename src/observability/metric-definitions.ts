@@ -34,7 +34,7 @@ export const metricDefinitions: Readonly<Record<string, MetricDefinition>> = {
     buckets: callSeconds,
   },
   commitbridge_repairs_total: {
-    help: 'Stale jobs that this daemon has ended, by result: abort, finish, roll-back or failed.',
+    help: 'Stale jobs that this daemon has ended, by result: abort, finish, roll-back, leave or failed.',
   },
   commitbridge_gc_runs_total: { help: 'Automatic gc runs of this daemon, by result: ok or failed.' },
   commitbridge_task_commits_total: { help: 'Commits of task attempts, by result.' },

@@ -120,10 +120,10 @@ describe('gc of an abandoned job', () => {
   });
 
   it.each([
-    ['the key to overwrite was rewritten', { a: 'again' }, ['foreign', 'absent']],
-    ['another writer created one of its new keys', { a: 'before', b: 'again' }, ['foreign', 'foreign']],
-    ['the key to overwrite was deleted', {}, ['absent', 'absent']],
-  ])('gc leaves an overwriting job to the operator if %s', async (_, since, fates) => {
+    ['the key to overwrite was rewritten', { a: 'again' }],
+    ['another writer created one of its new keys', { a: 'before', b: 'again' }],
+    ['the key to overwrite was deleted', {}],
+  ])('gc ends an overwriting job without changing the table if %s', async (_, since) => {
     const job = await runAndDie();
     if (!('a' in since)) await scene.remove(job, 'a');
     for (const [name, content] of Object.entries(since)) {
@@ -132,18 +132,11 @@ describe('gc of an abandoned job', () => {
 
     scene.later(8 * day);
     const { jobs } = await scene.gc();
-    expect(jobs).toMatchObject([
-      { problem: expect.stringMatching(/another writer has changed or deleted.*jobs abort .* --force/) },
-    ]);
-    expect(job.visible()).toEqual(since);
-    expect(await scene.operator.app.admin.abort(job.token, 'by hand', true)).toMatchObject({
-      published: false,
-      keys: [
-        { fate: fates[0], overwrote: true },
-        { fate: fates[1], overwrote: false },
-      ],
+    expect(jobs).toMatchObject([{ ending: 'leave' }]);
+    expect(job.fact('outcome.json')).toMatchObject({
+      reason: expect.stringMatching(/another writer has changed or deleted/),
     });
-    expect(job.visible()).toEqual(since);
+    expect([job.visible(), job.marker()]).toEqual([since, undefined]);
     expect(job.openUploads()).toEqual([]);
   });
 
@@ -160,7 +153,7 @@ describe('gc of an abandoned job', () => {
     expect(job.visible()).toEqual({ a: 'a', b: 'b' });
   });
 
-  it('gc finishes a published overwrite without deleting identical files that a later job wrote', async () => {
+  it('gc ends a published overwrite without deleting identical files that a later job wrote', async () => {
     const old = scene.newJob();
     const rows = { a: '0', b: '1', c: '2' };
     await old.setup();
@@ -185,7 +178,7 @@ describe('gc of an abandoned job', () => {
 
     scene.later(8 * day);
     const { jobs } = await scene.gc();
-    expect(jobs.find(({ token }) => token === job.token)).toMatchObject({ ending: 'finish' });
+    expect(jobs.find(({ token }) => token === job.token)).toMatchObject({ ending: 'leave' });
     expect(again.visible()).toEqual(rows);
   });
 
@@ -291,7 +284,7 @@ describe('gc of an abandoned job', () => {
     },
   );
 
-  it('gc reports an overwriting job that cannot be finished, and continues with other jobs', async () => {
+  it('gc ends an overwriting job that cannot be finished, and continues with other jobs', async () => {
     const stuck = scene.newJob({ token: 'a-stuck' });
     await scene.put(stuck, 'a', 'before');
     await stuck.setup();
@@ -307,11 +300,11 @@ describe('gc of an abandoned job', () => {
     scene.later(8 * day);
     const report = await scene.gc();
     expect(report.jobs).toMatchObject([
-      { token: 'a-stuck', problem: expect.stringMatching(/upload.*is gone.*FOREIGN_OBJECT/) },
+      { token: 'a-stuck', ending: 'leave' },
       { token: 'b-other', ending: 'abort' },
     ]);
     expect(stuck.visible()).toEqual({ a: 'before', b: 'b' });
-    expect(stuck.fact('outcome.json')).toBeUndefined();
+    expect(stuck.fact('outcome.json')).toMatchObject({ keepsFiles: true });
   });
 
   it('gc aborts an abandoned job whose next job attempt died before writing job.json', async () => {

@@ -35,7 +35,7 @@ describe('jobs abort --force', () => {
     await scene.destroyUpload('b');
     expect(await reasonOf(scene.operator.app.admin.commit(job.token))).toMatch(/^FOREIGN_OBJECT/);
     expect(await reasonOf(scene.operator.app.admin.abort(job.token, 'by hand'))).toMatch(
-      /^OVERWROTE_OBJECTS.*--force/,
+      /^OVERWROTE_OBJECTS.*jobs repair/,
     );
     expect(await force(job.token)).toEqual({
       unreadable: [],
@@ -65,17 +65,18 @@ describe('jobs abort --force', () => {
     expect((await scene.gc()).jobs).toMatchObject([{ state: 'rolled-back', collected: 5 }]);
   });
 
-  it('`jobs abort --force` ends a job in which another writer replaced a file, and keeps that writer’s object', async () => {
+  it('`jobs abort --force` ends a job in which another writer replaced a file, and deletes nothing', async () => {
     const job = await stuckJob();
     await scene.put(job, 'a', 'foreign');
     const { keys } = await force(job.token);
+    expect(keys[2]).toEqual({ uri: uri(job, 'c'), fate: 'kept', overwrote: false });
     expect(keys[0]).toEqual({ uri: uri(job, 'a'), fate: 'foreign', overwrote: true });
-    expect(job.visible()).toEqual({ a: 'foreign', b: 'before' });
+    expect(job.visible()).toEqual({ a: 'foreign', b: 'before', c: 'c' });
   });
 
   it('`jobs abort --force` rejects a job that `jobs commit` can still finish', async () => {
     const job = await stuckJob();
-    expect(await reasonOf(force(job.token))).toMatch(/^OVERWROTE_OBJECTS.*jobs commit/);
+    expect(await reasonOf(force(job.token))).toMatch(/^OVERWROTE_OBJECTS.*jobs repair/);
     expect(job.fact('outcome.json')).toBeUndefined();
     await scene.operator.app.admin.commit(job.token);
     expect(job.visible()).toEqual({ a: 'a', b: 'b', c: 'c' });

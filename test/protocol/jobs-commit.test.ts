@@ -97,7 +97,7 @@ describe('jobs commit of a job that was not decided', () => {
       'JOB_COMMITTED',
       /jobs commit [^,]* before the job runs again/,
     );
-    await expectError(first.abort(), 'OVERWROTE_OBJECTS', /jobs commit/);
+    await expectError(first.abort(), 'OVERWROTE_OBJECTS', /jobs repair/);
     await commitByHand();
     await expectEnd(daemon, first, { a: 'a', b: 'b', c: 'c' });
   });

@@ -253,7 +253,7 @@ describe('a job that overwrites', () => {
     await job.runTask(0, { a: 'new', b: 'b' });
     await stopAfterComplete(1);
     expect(job.visible()).toEqual({ a: 'old', b: 'b' });
-    await expectError(job.abort(), 'OVERWROTE_OBJECTS', /commitbridge jobs commit/);
+    await expectError(job.abort(), 'OVERWROTE_OBJECTS', /commitbridge jobs repair/);
     expect(job.visible()).toEqual({ a: 'old', b: 'b' });
     await job.commit();
     expect(await job.abort()).toEqual({ published: true });

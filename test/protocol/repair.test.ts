@@ -147,23 +147,15 @@ describe('a later commit to the same table', () => {
     expect(table.names()).toEqual(['b']);
   });
 
-  it('a commit is aborted with an explanation if it conflicts with a dead job that cannot be repaired', async () => {
+  it('an overwrite succeeds after a dead job that can be neither finished nor rolled back', async () => {
     await (await table.job(['a1', 'a2'], append)).job.commit();
     const dead = await table.job(['a1', 'a2'], append);
     await dead.dieHalfway();
     for (const upload of memory.uploads(bucket)) await memory.abort(upload);
     nowMs += 150_000;
-    // Another daemon's failed attempt must not make the job look alive.
-    await poll(await start());
     const daemon = await start();
-    const { job } = await table.job(['b'], replace, { on: daemon });
-    await expectError(
-      job.commit(),
-      'JOB_ABORTED',
-      new RegExp(`repair of job ${dead.job.token} failed: the upload`),
-    );
-    await (await table.job(['c'], append, { on: daemon })).job.commit();
-    expect(table.names()).toEqual(['a1', 'a2', 'c']);
+    await (await table.job(['b'], replace, { on: daemon })).job.commit();
+    expect([table.names(), repairs(daemon)]).toEqual([['b'], ['leave']]);
   });
 });
 

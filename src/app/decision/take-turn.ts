@@ -115,7 +115,7 @@ class Repairs {
     );
     await eachLimit(stale, ctx.options.recordConcurrency, async (job) => {
       try {
-        await repairJob(ctx, place.job.root, job, place.storeNowMs);
+        await repairJob(ctx, place.job.root, job, place.storeNowMs, place.job.record.destination);
       } catch (thrown) {
         const error = toError(thrown, `job ${job.token}`);
         if (error.code === 'UNAVAILABLE') throw error;

@@ -1,3 +1,4 @@
+import type { Ending } from '../../core/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
@@ -7,7 +8,7 @@ import type { AppContext } from '../context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
-import { endAbandoned, endingOf, type Ending } from '../repair/end-abandoned.js';
+import { endAbandoned, previewEnding } from '../repair/end-abandoned.js';
 import { isServed, removeLeftoverEntries } from '../repair/repair-job.js';
 import { holdsOwnRecord, stagedJobs, type StagedJob } from '../records/staged-jobs.js';
 import { readStates, type DecidingState } from '../records/deciding-states.js';
@@ -225,8 +226,11 @@ class StagingRun {
     const open = [...new Set(states.values())].filter(({ isOver }) => !isOver);
     for (const deciding of open.sort((a, b) => b.deciding.number - a.deciding.number)) {
       const done = this.options.dryRun
-        ? endingOf(deciding.state)
-        : await endAbandoned(this.ctx, deciding, { reason: 'abandoned: ended by commitbridge gc' });
+        ? await previewEnding(this.ctx, deciding)
+        : await endAbandoned(this.ctx, deciding, {
+            wish: 'repair',
+            reason: 'abandoned: ended by commitbridge gc',
+          });
       ending ??= done;
     }
     return ending;

@@ -1,4 +1,5 @@
 import { losers, UploadSet } from '../../core/abort-rule.js';
+import { isUndone } from '../../core/job-state.js';
 import { pushAll } from '../../core/push-all.js';
 import {
   pendingSetDigest,
@@ -71,7 +72,7 @@ export async function processLateRecords(
     const { keys, sets } = await readClaims(ctx, attempt, staged.claims);
     pushAll(claims, keys);
     pushAll(claimed, sets);
-    if (known.state.state === 'rolled-back') {
+    if (isUndone(known.state)) {
       pushAll(
         rolledBack,
         found.map(({ record }) => pendingSetIn(record)).filter((set) => set !== undefined),

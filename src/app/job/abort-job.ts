@@ -1,7 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import type { CommitDecision } from '../../core/records/decision.js';
 import { tokenPrefix } from '../../core/staging-layout.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers, abortLosers } from '../cleanup/abort-losers.js';
@@ -19,6 +18,7 @@ import {
   type JobRef,
 } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
+import { overwroteObjects } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
@@ -187,7 +187,7 @@ async function end(
         return 'published';
       }
       case 'OVERWROTE_OBJECTS':
-        throw overwroteObjects(token, now.decision);
+        throw overwroteObjects(ctx, await requireJob(attempt), now.decision);
       case 'roll back':
         // gc deletes the outcome before the decision, so a finished job can briefly look half published. gc deletes
         // job.json before both, so checking for it prevents the rollback of such a job.
@@ -199,13 +199,6 @@ async function end(
         break;
     }
   }
-}
-
-function overwroteObjects(token: JobToken, { overwrites }: CommitDecision): CommitterError {
-  return new CommitterError(
-    'OVERWROTE_OBJECTS',
-    `job ${token} cannot be rolled back, because it overwrites ${overwrites} objects whose old data may already be gone. Finish it with CommitJob or \`commitbridge jobs commit ${token}\`. If it cannot be finished, \`commitbridge jobs abort ${token} --force\` ends it and lists the affected keys`,
-  );
 }
 
 async function requireJob(attempt: JobAttempt): Promise<Job> {

@@ -17,6 +17,7 @@ import { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { reportResult } from '../support/report-result.js';
 import { refuseOtherWinners } from './refuse-other-winners.js';
+import { withAdvice } from './stuck-commit.js';
 
 export interface CommitJobResult {
   readonly files: number;
@@ -72,7 +73,11 @@ export async function commitSetUpJob(
 }
 
 async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise<CommitDecision> {
-  const { job, decision, isOwnPlan } = await publishInPlace(ctx, found, named);
+  const { job, decision, isOwnPlan } = await publishInPlace(ctx, found, named).catch(
+    async (error: unknown) => {
+      throw await withAdvice(ctx, found, error);
+    },
+  );
   // This check comes after the publication, because the AbortJob that follows a refusal would roll the job back.
   if (!isOwnPlan) await refuseOtherWinners(job, decision, named);
   return decision;

@@ -4,7 +4,6 @@ import { pushAll } from '../../core/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import { parseTokens, recordsInGroup } from '../../core/staging-layout.js';
 import type { AppContext } from '../context.js';
-import { abortUpTo } from '../job/abort-job.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
 import { findBlocker } from '../queue/blockers.js';
 import { listQueue } from '../queue/list-queue.js';
@@ -15,10 +14,10 @@ import type { Root } from '../records/roots.js';
 import { holdsOwnRecord } from '../records/staged-jobs.js';
 import { listState, type StagedState } from '../records/staged-objects.js';
 import { stagingRoots } from '../records/staging-roots.js';
+import { refuseStaleCommit } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
-import { abortListedUploads } from '../uploads/exclusive-destination.js';
-import { abortByForce, type ForcedEnd } from './abort-by-force.js';
+import { endByHand, onBehalfOf, type ManualEnd } from './end-by-hand.js';
 import {
   isOver,
   type JobAttempts,
@@ -104,18 +103,22 @@ export class JobAdmin {
         `job ${attempt.token} has no job.json. Either it was never set up, or gc has deleted its state`,
       );
     }
-    return commitSetUpJob(this.ctx, job, { byHand: true });
+    await refuseStaleCommit(this.ctx, job);
+    return commitSetUpJob(onBehalfOf(this.ctx, job), job, { byHand: true });
   }
 
-  /** `force` also ends a job that can be neither finished nor rolled back. `keys` then reports each of its files. */
-  async abort(tokenText: string, reason: string, force = false): Promise<ForcedEnd> {
-    const attempts = await this.#find(tokenText);
-    const last = await successorOf(attempts.at(-1) ?? attempts[0]);
-    const result = force
-      ? await abortByForce(this.ctx, last, reason)
-      : { published: await abortUpTo(this.ctx, last, reason), keys: [], unreadable: [] };
-    if (!result.published) await abortListedUploads(this.ctx, (await lastSetUp(attempts)).attempt);
-    return result;
+  async abort(tokenText: string, reason: string, force = false): Promise<ManualEnd> {
+    return endByHand(this.ctx, await this.#find(tokenText), { wish: force ? 'force' : 'abort', reason });
+  }
+
+  /** Ends a job now, as the automatic repair would once the job is stale. */
+  async repair(tokenText: string, reason: string): Promise<ManualEnd> {
+    return endByHand(this.ctx, await this.#find(tokenText), { wish: 'repair', reason });
+  }
+
+  /** Unlike {@link show}, this also describes a job whose state is unreadable. */
+  async summary(tokenText: string): Promise<JobSummary> {
+    return summarize(await this.#find(tokenText));
   }
 
   /** Returns the job's attempts in ascending order. */
@@ -149,10 +152,4 @@ async function attemptsOf(root: Root, token: JobToken): Promise<JobAttempts | un
   if (first === undefined) return undefined;
   const attemptOf = (number: number): JobAttempt => new JobAttempt(root, token, number);
   return [attemptOf(first), ...rest.map(attemptOf)];
-}
-
-/** Follows `superseded` decisions. A SetupJob may have superseded an attempt and died before writing job.json. */
-async function successorOf(attempt: JobAttempt): Promise<JobAttempt> {
-  const decision = await attempt.readDecision();
-  return decision?.decision === 'superseded' ? successorOf(attempt.at(decision.by)) : attempt;
 }

@@ -104,7 +104,8 @@ function reasonOf(state: JobState): Pick<JobSummary, 'reason'> {
     case 'superseded':
     case 'publishing':
     case 'published':
-    case 'done':
       return {};
+    case 'done':
+      return state.unfinished === undefined ? {} : { reason: state.unfinished };
   }
 }

@@ -10,7 +10,7 @@ import {
   type ObjectStore,
 } from '../../ports/object-store.js';
 import { patiently, type AppContext } from '../context.js';
-import { isOpen } from '../uploads/is-open.js';
+import { mayBeOpen } from '../uploads/is-open.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import { sameEtag } from '../records/record-set.js';
 import { discardedInConflict, newerUploadWon, unusableUpload, type FailingJob } from './foreign-object.js';
@@ -123,16 +123,6 @@ async function settle(
     throw unusableUpload(job, file, now, error);
   }
   throw isStoreError(error, 'invalid', 'immutable') ? refused(file, error) : error;
-}
-
-/** True if the upload is still open, or if the daemon has no permission to check. */
-async function mayBeOpen(store: ObjectStore, file: PendingFile, call: CallOptions): Promise<boolean> {
-  try {
-    return await isOpen(store, file, call);
-  } catch (error) {
-    if (isStoreError(error, 'access-denied')) return true;
-    throw error;
-  }
 }
 
 /** An HTTP error without a store error code may come from a proxy, so it says nothing about the upload. */

@@ -171,7 +171,7 @@ function undeletable(
 ): CommitterError {
   return new CommitterError(
     'STORE_ACCESS_DENIED',
-    `job ${token} has published its files, but the store refuses to delete the replaced file ${formatUri({ scheme, bucket, key })}: ${cause.message}. Readers see both old and new data. Allow the delete, then commit the job again or run \`commitbridge jobs commit ${token}\``,
+    `job ${token} has published its files, but the store refuses to delete the replaced file ${formatUri({ scheme, bucket, key })}: ${cause.message}. Readers see both old and new data until that file is deleted`,
     { cause },
   );
 }
@@ -185,11 +185,15 @@ function undeletable(
 async function isUnchanged(ctx: AppContext, deletion: Deletion, decidedMs: number): Promise<boolean> {
   const found = await ctx.roots.storeOf(deletion).head(deletion);
   if (found === undefined) return false;
-  if (sameEtag(found.etag, deletion.etag) && !isRewritten(found, deletion, decidedMs)) return true;
+  if (isAsPlanned(found, deletion, decidedMs)) return true;
   ctx.logger.warn('kept an object that another writer changed after the overwrite was planned', {
     object: formatUri(deletion),
   });
   return false;
+}
+
+export function isAsPlanned(found: ObjectHead, deletion: Deletion, decidedMs: number): boolean {
+  return sameEtag(found.etag, deletion.etag) && !isRewritten(found, deletion, decidedMs);
 }
 
 function isRewritten({ lastModifiedMs }: ObjectHead, planned: Deletion, decidedMs: number): boolean {

@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import type { JobState } from '../../core/job-state.js';
+import { isUndone, type JobState } from '../../core/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { forbidsOverwrites, type JobRecord } from '../../core/records/job-record.js';
@@ -98,7 +98,8 @@ export class Publication {
             break;
           case 'return the result':
             this.place.markJobDone();
-            return now.decision;
+            if (now.unfinished === undefined) return now.decision;
+            throw new CommitterError('FOREIGN_OBJECT', `job ${this.job.token} was ended: ${now.unfinished}`);
           case 'finish the rollback, then reject':
             // Free the plan and the pendingsets, because the rollback reads them again.
             this.#known = { decidedHere: false };
@@ -106,7 +107,7 @@ export class Publication {
             await finishRollback(this.ctx, this.#deciding, now.decision);
             throw jobRefusal(this.job.token, now);
           case 'JOB_ABORTED':
-            if (now.state === 'rolled-back') await this.#removeLate();
+            if (isUndone(state)) await this.#removeLate();
             throw jobRefusal(this.job.token, now);
           case 'JOB_SUPERSEDED':
             throw jobRefusal(this.job.token, now);

@@ -1,3 +1,4 @@
+import { isUndone } from '../../core/job-state.js';
 import { uriOf, type OutputFile, type PendingSet } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
@@ -24,20 +25,24 @@ export async function beginRollback(ctx: AppContext, deciding: JobAttempt, reaso
 export type KeyFate =
   /** The object was the job's own and has been deleted. */
   | 'removed'
+  /** The object is the job's own. It is kept, because others may rely on it or it has replaced older data. */
+  | 'kept'
   /** The object belongs to another writer or existed before the job. It is kept. */
   | 'foreign'
   | 'absent';
 
+export type ObserveKey = (file: OutputFile, fate: KeyFate) => void;
+
 /**
  * Rolls back a publication whose outcome is `rollback`. It first aborts every upload, so that a daemon that is still
- * publishing cannot complete one. Then it deletes the objects that are provably this job's. Any daemon can safely
- * repeat this.
+ * publishing cannot complete one. Then it deletes the objects that are provably this job's, unless the outcome
+ * says to keep them. Any daemon can safely repeat this.
  */
 export async function finishRollback(
   ctx: AppContext,
   deciding: JobAttempt,
   decision: CommitDecision,
-  observe?: (file: OutputFile, fate: KeyFate) => void,
+  observe?: ObserveKey,
 ): Promise<void> {
   const stored = await deciding.readOutcome();
   if (stored?.value.outcome !== 'rollback') return;
@@ -50,10 +55,11 @@ export async function finishRollback(
     lateUploads += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
     await abortUploads(ctx, set.files, limit);
   });
+  const keepsFiles = stored.value.keepsFiles === true;
   const removedEarly = new Set<string>();
   // Readers should not see the job's files during the wait below. A store with late Completes skips this pass, because
   // its adapter assembles the files itself and may be doing so right now.
-  if (inlineFiles > 0 && lateUploads === 0) {
+  if (inlineFiles > 0 && lateUploads === 0 && !keepsFiles) {
     await removeOutputs(ctx, winners, limit, (file, fate) => {
       if (observe !== undefined && fate === 'removed') removedEarly.add(uriOf(file));
     });
@@ -61,12 +67,14 @@ export async function finishRollback(
   // Another daemon may have read the outcome just before the rollback began and may still send these files. Wait until
   // its requests have arrived or their signatures have expired, and then delete what they created.
   if (inlineFiles + lateUploads > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);
-  await removeOutputs(ctx, winners, limit, (file, fate) =>
-    observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
-  );
+  if (!keepsFiles) {
+    await removeOutputs(ctx, winners, limit, (file, fate) =>
+      observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
+    );
+  } else if (observe !== undefined) await visitOutputs(ctx, winners, limit, inspect, observe);
   // The job publishes nothing, so every upload counts as a loser.
   const processed = await abortLosers(ctx, deciding);
-  const done = { outcome: 'rolled-back', reason: stored.value.reason, at: isoNow(ctx.clock) } as const;
+  const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
   await deciding.replaceOutcome(done, stored.etag, inTime(ctx));
   scheduleRollbackRecheck(ctx, [deciding], processed);
 }
@@ -86,9 +94,9 @@ export function scheduleRollbackRecheck(
   scheduleSecondCleanup(ctx, processed.aborted, async () => {
     const limit = new Limit(ctx.options.recordConcurrency);
     for (const deciding of undone) {
-      const decision = await deciding.readDecision();
-      if (decision?.decision !== 'commit') continue;
-      await removeOutputs(ctx, await winnersOf(ctx, deciding, decision, limit), limit);
+      const state = await deciding.readState();
+      if (!isUndone(state)) continue;
+      await removeOutputs(ctx, await winnersOf(ctx, deciding, state.decision, limit), limit);
     }
     removeProcessed(ctx, { ...processed, aborted: [] });
   });
@@ -121,11 +129,26 @@ export function removeOutputs(
   ctx: AppContext,
   winners: EachWinner,
   limit = new Limit(ctx.options.recordConcurrency),
-  observe: (file: OutputFile, fate: KeyFate) => void = () => undefined,
+  observe: ObserveKey = () => undefined,
+): Promise<void> {
+  return visitOutputs(ctx, winners, limit, deleteOwnObject, observe);
+}
+
+async function inspect(store: ObjectStore, file: OutputFile): Promise<KeyFate> {
+  const fate = fateOf(await store.head(file), file);
+  return fate === 'removed' ? 'kept' : fate;
+}
+
+function visitOutputs(
+  ctx: AppContext,
+  winners: EachWinner,
+  limit: Limit,
+  visit: (store: ObjectStore, file: OutputFile) => Promise<KeyFate>,
+  observe: ObserveKey,
 ): Promise<void> {
   return winners(async (set) => {
     await eachLimit(outputsOf([set]), ctx.options.recordConcurrency, async (file) => {
-      observe(file, await limit.run(() => deleteOwnObject(ctx.roots.storeOf(file), file)));
+      observe(file, await limit.run(() => visit(ctx.roots.storeOf(file), file)));
     });
   });
 }

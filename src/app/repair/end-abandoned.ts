@@ -1,126 +1,162 @@
+import { decideEnding, type Ending, type Wish } from '../../core/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import { jobStep } from '../../core/job-rules.js';
 import type { JobState } from '../../core/job-state.js';
-import { uriOf } from '../../core/records/attempt-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isoNow, type AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
-import { isReplacedSince, readReplacing } from '../publication/replaced-since.js';
-import { beginRollback, finishRollback } from '../publication/rollback.js';
+import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { Place } from '../queue/place.js';
 import { readDecidingState, type DecidingState } from '../records/deciding-states.js';
-import { outputsOf } from '../records/files-of.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
-import { eachWinner } from '../records/load-records.js';
-import { Limit } from '../support/limit.js';
-import { eachLimit } from '../support/map-limit.js';
+import { repairCommand } from '../support/repair-command.js';
+import { toError } from '../support/store-errors.js';
+import { leaveAsItIs } from './leave.js';
+import { isOpenCommit, survey, type OpenCommit, type Survey } from './survey.js';
 
-/** How an abandoned job is ended. */
-export type Ending = 'abort' | 'finish' | 'roll-back';
+export interface EndRequest {
+  readonly wish: Exclude<Wish, 'commit'>;
+  readonly reason: string;
+  /** An operator accepts that the files stay as they are if the store refuses to publish or delete one. */
+  readonly insists?: boolean;
+  /** Receives each key of a job that is neither published nor cleanly rolled back. */
+  readonly observe?: ObserveKey;
+}
 
-/** The first action that {@link endAbandoned} would take, or `undefined` if the job has already ended. */
-export function endingOf(state: JobState): Ending | undefined {
-  const { step } = jobStep('abandoned', state);
-  if (step === 'roll back' || step === 'finish the rollback') return 'roll-back';
-  return step === 'nothing' ? undefined : step;
+/** What a repair would do now, or `undefined` if the job has already ended. */
+export async function previewEnding(
+  ctx: AppContext,
+  { deciding, state }: DecidingState,
+): Promise<Ending | undefined> {
+  const ending = decideEnding(state, await survey(ctx, deciding, state), 'repair');
+  return ending === 'nothing' || ending === 'refuse' ? undefined : ending;
+}
+
+/** @throws CommitterError FOREIGN_OBJECT if `jobs commit` would put the job's data over that of a later writer. */
+export async function refuseStaleCommit(ctx: AppContext, job: Job): Promise<void> {
+  const { deciding, state } = await readDecidingState(job.decidedBy);
+  try {
+    const found = await survey(ctx, deciding, state);
+    if (decideEnding(state, found, 'commit') === 'refuse') throw othersRelyOnIt(ctx, job, 'committed', found);
+  } catch (error) {
+    if (!(await isOvertaken(error, deciding, state))) throw error;
+  }
 }
 
 /**
- * Ends an abandoned job attempt. A half-finished publication is rolled back if possible, because its driver never saw a
- * success and the job may have been rerun under another token (docs/decisions/0014). The decision and the outcome are
- * write-once, so a job that turns out to be alive either fails cleanly or finds itself published.
+ * Ends an abandoned job attempt as {@link decideEnding} says. The decision and the outcome are write-once, so a job
+ * that turns out to be alive either fails cleanly or finds itself published.
  *
  * @returns what was done, or `undefined` if another call ended the job first.
- * @throws CommitterError FOREIGN_OBJECT or OVERWROTE_OBJECTS if the commit can be neither finished nor rolled back.
+ * @throws CommitterError OVERWROTE_OBJECTS or FOREIGN_OBJECT if the abort that an operator asks for would lose data.
  */
 export async function endAbandoned(
   ctx: AppContext,
   from: DecidingState,
-  { reason, mustFinish = false }: { readonly reason: string; readonly mustFinish?: boolean },
+  request: EndRequest,
 ): Promise<Ending | undefined> {
-  let ending: Ending | undefined;
+  const { deciding } = from;
   let current = from;
-  let wasDecided = false;
-  while (!current.isOver) {
-    const { deciding } = current;
-    const now = jobStep('abandoned', current.state);
-    switch (now.step) {
-      case 'abort': {
-        // If a decision has disappeared, another gc has deleted the job. Do not recreate its state.
-        if (wasDecided) return ending;
-        const abort = { decision: 'abort', reason, decidedAt: isoNow(ctx.clock) } as const;
-        if ((await deciding.createDecision(abort)).status === 'created') ending = 'abort';
-        break;
-      }
-      case 'finish the rollback':
-        await finishRollback(ctx, deciding, now.decision);
-        ending = 'roll-back';
-        break;
-      case 'roll back':
-      case 'finish': {
-        const job = await Job.read(deciding);
-        // Another gc has ended the job and deleted its state.
-        if (job === undefined) return ending;
-        if (now.step === 'finish' || mustFinish) ending = await rollForward(ctx, job, now);
-        else if (await beginRollback(ctx, deciding, reason)) ending = 'roll-back';
-        break;
-      }
-      case 'nothing':
-        // A later job attempt has superseded this one meanwhile, so the job is alive.
-        return ending;
+  if (current.state.state === 'undecided') {
+    const abort = { decision: 'abort', reason: request.reason, decidedAt: isoNow(ctx.clock) } as const;
+    if ((await deciding.createDecision(abort)).status === 'created') return 'abort';
+    current = await readDecidingState(deciding);
+  }
+  let ending: Ending | undefined;
+  while (!current.isOver && isOpenCommit(current.state)) {
+    const job = await Job.read(deciding);
+    // Another gc has ended the job and deleted its state.
+    if (job === undefined) break;
+    try {
+      ending = await endCommit(ctx, job, current.state, request);
+    } catch (error) {
+      if (!(await isOvertaken(error, deciding, current.state))) throw error;
     }
-    wasDecided = true;
     current = await readDecidingState(deciding);
   }
   return ending;
 }
 
-async function rollForward(
+/** Returns `undefined` if another call changed the job's state first. */
+async function endCommit(
   ctx: AppContext,
   job: Job,
-  state: Extract<JobState, { state: 'publishing' | 'published' }>,
+  state: OpenCommit,
+  request: EndRequest,
 ): Promise<Ending | undefined> {
+  const found = await survey(ctx, job, state);
+  const ending = decideEnding(state, found, request.wish);
+  if (ending === 'refuse') {
+    throw state.decision.overwrites > 0
+      ? overwroteObjects(ctx, job, state.decision)
+      : othersRelyOnIt(ctx, job, 'rolled back', found);
+  }
   try {
-    if (state.state === 'publishing') await refuseReplaced(ctx, job, state.decision);
-    await Place.duringRepair(ctx, job, (place) => new Publication(ctx, job, place).run(state));
-    return 'finish';
-  } catch (error) {
-    // Another call has rolled the job back meanwhile.
-    if (isCommitterError(error, 'JOB_ABORTED')) return 'roll-back';
-    // The records are missing because another call has ended the job, or gc has deleted it.
-    if (isCommitterError(error, 'RECORD_UNREADABLE') && (await hasMovedOn(job, state))) {
-      return undefined;
-    }
-    throw error;
+    return await carryOut(ctx, job, state, { ending, found }, request);
+  } catch (thrown) {
+    // Only the attempt shows that the store rejects the parts of an upload, or protects a file.
+    const { reason, message } = toError(thrown, job.record.destination);
+    const isDenied = reason === 'STORE_ACCESS_DENIED' || reason === 'UNSUPPORTED';
+    if (reason !== 'FOREIGN_OBJECT' && !(isDenied && request.insists === true)) throw thrown;
+    const now = await job.readState();
+    if (!isOpenCommit(now)) return undefined;
+    const obstacle = isDenied ? message : 'one of its uploads is unusable';
+    const stuck = { ...(await survey(ctx, job, now)), lost: 1, obstacle };
+    const next = ending === 'finish' ? decideEnding(now, stuck, request.wish) : 'leave';
+    return carryOut(ctx, job, now, { ending: next, found: stuck }, request);
   }
 }
 
-/** @throws CommitterError OVERWROTE_OBJECTS */
-async function refuseReplaced(ctx: AppContext, job: Job, decision: CommitDecision): Promise<void> {
-  const plan = await job.readPlan(decision.plan);
-  // If gc has deleted the plan, the publication that follows detects that.
-  if (plan === undefined) return;
-  const replacing = await readReplacing(job, plan);
-  const limit = new Limit(ctx.options.recordConcurrency);
-  await eachWinner(
-    ctx,
-    job,
-    plan.winners,
-    async (set) => {
-      await eachLimit(outputsOf([set]), ctx.options.recordConcurrency, async (file) => {
-        if (!(await limit.run(() => isReplacedSince(ctx, replacing, file)))) return;
-        throw new CommitterError(
-          'OVERWROTE_OBJECTS',
-          `cannot finish the abandoned commit of job ${job.token}, because another writer has changed or deleted ${uriOf(file)} since the commit began. If the job was rerun, end it with \`commitbridge jobs abort ${job.token} --force\`. To overwrite the newer data instead, run \`commitbridge jobs commit ${job.token}\``,
-        );
-      });
-    },
-    limit,
+async function carryOut(
+  ctx: AppContext,
+  job: Job,
+  state: OpenCommit,
+  { ending, found }: { readonly ending: ReturnType<typeof decideEnding>; readonly found: Survey },
+  { reason, observe }: EndRequest,
+): Promise<Ending | undefined> {
+  const { decision } = state;
+  if (ending === 'finish') {
+    await Place.duringRepair(ctx, job, (place) => new Publication(ctx, job, place).run(state));
+    return ending;
+  }
+  if (ending === 'roll-back') {
+    const isForced = decision.overwrites > 0;
+    const why = isForced ? `${reason}, by force: ${found.obstacle ?? ''}` : reason;
+    if (state.state === 'publishing' && !(await beginRollback(ctx, job, why))) return undefined;
+    await finishRollback(ctx, job, decision, isForced ? observe : undefined);
+    return ending;
+  }
+  const why = `${reason}. The destination was left as it was, with ${found.visible} of the job's ${decision.files} files, because ${found.obstacle ?? ''}`;
+  return (await leaveAsItIs(ctx, job, state, why, observe)) ? 'leave' : undefined;
+}
+
+export function overwroteObjects(
+  ctx: AppContext,
+  { token, record }: Job,
+  { overwrites }: CommitDecision,
+): CommitterError {
+  return new CommitterError(
+    'OVERWROTE_OBJECTS',
+    `job ${token} cannot be rolled back, because it overwrites ${overwrites} objects whose old data may already be gone. Run the job again, or end it now with ${repairCommand(ctx, record)}, which finishes it if that is still safe`,
   );
 }
 
-async function hasMovedOn(job: JobAttempt, before: JobState): Promise<boolean> {
+function othersRelyOnIt(
+  ctx: AppContext,
+  job: Job,
+  action: string,
+  { obstacle = '' }: Survey,
+): CommitterError {
+  return new CommitterError(
+    'FOREIGN_OBJECT',
+    `job ${job.token} was not ${action}, because ${obstacle}. To end the job and keep the table as it is, run ${repairCommand(ctx, job.record)}`,
+  );
+}
+
+/** True if the error only means that another call has moved the job on, and perhaps deleted its records. */
+async function isOvertaken(error: unknown, job: JobAttempt, before: JobState): Promise<boolean> {
+  if (!isCommitterError(error, 'RECORD_UNREADABLE', 'FOREIGN_OBJECT', 'JOB_ABORTED', 'DESTINATION_EXISTS'))
+    return false;
   const { state, isOver } = await readDecidingState(job);
   return isOver || state.state !== before.state;
 }

@@ -1,5 +1,6 @@
-import { isCommitterError } from '../../core/errors.js';
+import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
+import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/abort-losers.js';
 import type { AppContext } from '../context.js';
 import { idOf, listQueue, type QueuedJob } from '../queue/list-queue.js';
@@ -14,33 +15,69 @@ import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
 import { mapLimit } from '../support/map-limit.js';
+import { repairCommand } from '../support/repair-command.js';
+import { toError } from '../support/store-errors.js';
 import { endAbandoned } from './end-abandoned.js';
 
 /**
  * Ends a stale job, or removes its entries if it has ended already. Safety does not depend on the timeout: the job's
  * write-once decision and outcome fence a daemon that turns out to be alive.
+ *
+ * @param blocked the destination of a job that cannot go on before this one has ended.
+ * @throws CommitterError whose message names the command that frees the table.
  */
-export function repairJob(ctx: AppContext, root: Root, stale: QueuedJob, nowMs: number): Promise<void> {
+export async function repairJob(
+  ctx: AppContext,
+  root: Root,
+  stale: QueuedJob,
+  nowMs: number,
+  blocked?: string,
+): Promise<void> {
   const attempt = attemptOf(root, stale);
-  return ctx.singleFlight.run(`repair ${attempt.name}`, async () => {
+  let destination = blocked ?? formatUri(root.uri);
+  try {
     const job = await Job.read(attempt);
-    if (job !== undefined && !isServed(ctx, job)) return;
-    const presence = await readPresence(ctx, root, stale, nowMs);
-    if (presence === 'over') {
-      // The daemon that left these entries did not clean up after the job either. But a later job attempt may have
-      // recovered the uploads of a superseded attempt, and a rollback still needs its records for its delayed check.
-      const { state } = await attempt.readState();
-      if (state === 'done' || state === 'aborted') abortLeftovers(ctx, attempt);
-      await removeEntries(ctx, root, stale);
-    } else if (
-      job !== undefined &&
-      presence === 'active' &&
-      ctx.options.recovery.enabled &&
-      (await staysSilent(ctx, root, stale))
-    ) {
-      await endStaleJob(ctx, job);
+    destination = job?.record.destination ?? destination;
+    if (job === undefined || isServed(ctx, job)) {
+      await ctx.singleFlight.run(`repair ${attempt.name}`, () => repairServed(ctx, root, stale, job, nowMs));
+    } else if (blocked !== undefined && (await mustEnd(ctx, root, stale, nowMs))) {
+      throw new CommitterError(
+        'PRINCIPAL_NOT_ALLOWED',
+        `the roots of this daemon do not allow its principal, ${job.record.principal}, to write to ${destination}`,
+      );
     }
-  });
+  } catch (cause) {
+    if (isCommitterError(cause, 'DRAINING')) throw cause;
+    const { token, jobAttempt } = stale;
+    const { reason, message } = toError(cause, destination);
+    const advice = `To end that job and free the table, run ${repairCommand(ctx, { token, destination })}`;
+    const error = new CommitterError(reason, `${message}. ${advice}`, { cause });
+    ctx.metrics.count('commitbridge_repairs_total', { result: 'failed' });
+    ctx.logger.error('job not repaired', { job: token, job_attempt: jobAttempt, destination, error });
+    throw error;
+  }
+}
+
+async function repairServed(
+  ctx: AppContext,
+  root: Root,
+  stale: QueuedJob,
+  job: Job | undefined,
+  nowMs: number,
+): Promise<void> {
+  const attempt = attemptOf(root, stale);
+  if ((await readPresence(ctx, root, stale, nowMs)) === 'over') {
+    // The daemon that left these entries did not clean up after the job either. But a later job attempt may have
+    // recovered the uploads of a superseded attempt, and a rollback still needs its records for its delayed check.
+    const { state } = await attempt.readState();
+    if (state === 'done' || state === 'aborted') abortLeftovers(ctx, attempt);
+    await removeEntries(ctx, root, stale);
+  } else if (job !== undefined && (await mustEnd(ctx, root, stale, nowMs))) await endStaleJob(ctx, job);
+}
+
+async function mustEnd(ctx: AppContext, root: Root, stale: QueuedJob, nowMs: number): Promise<boolean> {
+  if (!ctx.options.recovery.enabled) return false;
+  return (await readPresence(ctx, root, stale, nowMs)) === 'active' && staysSilent(ctx, root, stale);
 }
 
 /** Daemons with different roots may share a staging root. A daemon cannot see the files of a job outside its own roots. */
@@ -65,7 +102,11 @@ export async function removeLeftoverEntries(
   }
 }
 
-async function removeEntries(ctx: AppContext, { store, staging }: Root, job: QueuedJob): Promise<void> {
+export async function removeEntries(
+  ctx: AppContext,
+  { store, staging }: Root,
+  job: QueuedJob,
+): Promise<void> {
   await deleteAll(store, staging.bucket, job.entries.keys(), ctx.options.recordConcurrency);
 }
 
@@ -81,19 +122,18 @@ async function staysSilent(ctx: AppContext, root: Root, stale: QueuedJob): Promi
 async function endStaleJob(ctx: AppContext, job: Job): Promise<void> {
   const fields = { job: job.token, job_attempt: job.number, destination: job.record.destination };
   const reason = `no daemon worked on its commit for ${ctx.options.recovery.afterMs / 1_000} s (recovery.after)`;
-  try {
-    const ending = await Place.duringRepair(ctx, job, async () =>
-      endAbandoned(ctx, await readDecidingState(job), { reason, mustFinish: await isAdopted(ctx, job) }),
-    );
-    if (ending === undefined) return;
-    if (ending === 'abort') abortLeftovers(ctx, job);
-    ctx.metrics.count('commitbridge_repairs_total', { result: ending });
-    ctx.logger.warn('job repaired', { ...fields, result: ending, reason });
-  } catch (error) {
-    ctx.metrics.count('commitbridge_repairs_total', { result: 'failed' });
-    ctx.logger.error('job not repaired', { ...fields, error });
-    throw error;
-  }
+  const ending = await Place.duringRepair(ctx, job, async () =>
+    endAbandoned(ctx, await readDecidingState(job), {
+      reason,
+      wish: (await isAdopted(ctx, job)) ? 'adopt' : 'repair',
+    }),
+  );
+  if (ending === undefined) return;
+  if (ending === 'abort') abortLeftovers(ctx, job);
+  ctx.metrics.count('commitbridge_repairs_total', { result: ending });
+  const outcome = ending === 'leave' ? (await job.readOutcome())?.value : undefined;
+  const told = outcome?.keepsFiles === true ? outcome.reason : reason;
+  ctx.logger.warn('job repaired', { ...fields, result: ending, reason: told });
 }
 
 /** A restarted application master may run for hours between adopting a commit and calling CommitJob. */

@@ -19,3 +19,13 @@ export async function isOpen(
     return false;
   }
 }
+
+/** True if the upload is still open, or if the daemon has no permission to check. */
+export async function mayBeOpen(store: ObjectStore, upload: UploadRef, call?: CallOptions): Promise<boolean> {
+  try {
+    return await isOpen(store, upload, call);
+  } catch (error) {
+    if (isStoreError(error, 'access-denied')) return true;
+    throw error;
+  }
+}

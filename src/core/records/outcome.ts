@@ -6,21 +6,42 @@ import { decodeJson, encodeJson } from './codec.js';
  * the race between publication and rollback. Later it is overwritten once, with `done` or `rolled-back`.
  */
 export type Outcome =
-  | { readonly outcome: 'published' | 'done'; readonly at: string }
-  | { readonly outcome: 'rollback' | 'rolled-back'; readonly at: string; readonly reason: string };
+  | { readonly outcome: 'published' | 'done'; readonly at: string; readonly keepsFiles?: undefined }
+  | { readonly outcome: 'done'; readonly at: string; readonly reason: string; readonly keepsFiles: true }
+  | {
+      readonly outcome: 'rollback' | 'rolled-back';
+      readonly at: string;
+      readonly reason: string;
+      /** The job was ended without changing its destination. Nothing may delete its visible files. */
+      readonly keepsFiles?: true;
+    };
 
 export type Rollback = Extract<Outcome, { outcome: 'rollback' | 'rolled-back' }>;
 
 const format = 'commitbridge/outcome/1';
 const common = { format: z.literal(format), at: z.string() };
 
-const schema = z.discriminatedUnion('outcome', [
+const plainSchema = z.discriminatedUnion('outcome', [
   z.object({ ...common, outcome: z.enum(['published', 'done']) }),
   z.object({ ...common, outcome: z.enum(['rollback', 'rolled-back']), reason: z.string() }),
 ]);
 
+/** An earlier release would ignore `keepsFiles` and delete the files, so such an outcome has a format that it rejects. */
+const keepingFormat = 'commitbridge/outcome/2';
+const keeping = {
+  format: z.literal(keepingFormat),
+  at: z.string(),
+  reason: z.string(),
+  keepsFiles: z.literal(true),
+};
+
+const schema = z.discriminatedUnion('format', [
+  plainSchema,
+  z.object({ ...keeping, outcome: z.enum(['done', 'rollback', 'rolled-back']) }),
+]);
+
 export function encodeOutcome(outcome: Outcome): Uint8Array {
-  return encodeJson({ format, ...outcome });
+  return encodeJson({ format: outcome.keepsFiles === true ? keepingFormat : format, ...outcome });
 }
 
 export function decodeOutcome(body: Uint8Array, where: string): Outcome {

@@ -128,7 +128,7 @@ export const turnMutations: readonly Mutation[] = [
   },
   {
     name: 'repair: a stale job is never ended',
-    edits: [edit('app/repair/repair-job.ts', '      await endStaleJob(ctx, job);\n', '')],
+    edits: [edit('app/repair/repair-job.ts', 'await endStaleJob(ctx, job);', 'return;')],
     tryFirst: ['turns, two appends'],
   },
   {

@@ -184,6 +184,16 @@ const formats: Readonly<Record<string, Format>> = {
       format({ outcome, at, reason: 'KILLED' }, encodeOutcome, decodeOutcome as never),
     ]),
   ),
+  ...Object.fromEntries(
+    (['done', 'rollback', 'rolled-back'] as const).map((outcome) => [
+      `outcome-2-${outcome}.json`,
+      format(
+        { outcome, at, reason: 'changed', keepsFiles: true as const },
+        encodeOutcome,
+        decodeOutcome as never,
+      ),
+    ]),
+  ),
   'job-task-records.json': format(
     { ...job, options: { ...job.options, taskRecords: 'store' } } as const,
     encodeJobRecord,

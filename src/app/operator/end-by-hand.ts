@@ -1,0 +1,129 @@
+import type { Wish } from '../../core/dead-job.js';
+import { isCommitterError, type CommitterError } from '../../core/errors.js';
+import { uriOf } from '../../core/records/attempt-record.js';
+import { abortLosers } from '../cleanup/abort-losers.js';
+import { isoNow, leaveOutUnreadable, type AppContext } from '../context.js';
+import { abortUpTo } from '../job/abort-job.js';
+import type { KeyFate } from '../publication/rollback.js';
+import { listQueue } from '../queue/list-queue.js';
+import { readStates } from '../records/deciding-states.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import { Job } from '../records/job.js';
+import { Roots } from '../records/roots.js';
+import { endAbandoned } from '../repair/end-abandoned.js';
+import { removeEntries } from '../repair/repair-job.js';
+import { isOpenCommit } from '../repair/survey.js';
+import { eachLimit } from '../support/map-limit.js';
+import { abortListedUploads } from '../uploads/exclusive-destination.js';
+import { lastSetUp, type JobAttempts } from './job-summary.js';
+
+/** A final key of a job that was neither published nor cleanly rolled back. */
+export interface ReportedKey {
+  readonly uri: string;
+  readonly fate: KeyFate;
+  /** An object existed at this key when the job was decided. If the fate is `foreign`, it may still exist. */
+  readonly overwrote: boolean;
+}
+
+export interface ManualEnd {
+  readonly published: boolean;
+  readonly keys: readonly ReportedKey[];
+  /** The error of each unreadable record. The uploads and objects that only these list were kept. */
+  readonly unreadable: readonly string[];
+}
+
+interface Request {
+  readonly wish: Extract<Wish, 'repair' | 'abort' | 'force'>;
+  readonly reason: string;
+}
+
+/**
+ * Implements `jobs repair` and `jobs abort`. Except for a plain abort, it also frees the table of a job that has
+ * unreadable records, or a file that the store protects.
+ */
+export async function endByHand(
+  strict: AppContext,
+  attempts: JobAttempts,
+  request: Request,
+): Promise<ManualEnd> {
+  const unreadable = new Set<string>();
+  const leaveOut = ({ message }: CommitterError): void => void unreadable.add(message);
+  const ctx = request.wish === 'abort' ? strict : { ...strict, leaveOut };
+  try {
+    const ended = await endReadable(ctx, attempts, request);
+    return { ...ended, unreadable: [...unreadable].sort() };
+  } catch (error) {
+    leaveOutUnreadable(ctx, error);
+    if (!(await evict(ctx, attempts, request.reason))) throw error;
+    return { published: false, keys: [], unreadable: [...unreadable].sort() };
+  }
+}
+
+/** An operator acts for the job's principal, whom the operator's own configuration need not name. */
+export function onBehalfOf(ctx: AppContext, { destination }: Job): AppContext {
+  const own = ctx.roots.rootOf(destination);
+  const roots = ctx.roots.all.map((root) => (root === own ? { ...root, principals: [] } : root));
+  return { ...ctx, roots: new Roots(roots) };
+}
+
+async function endReadable(
+  ctx: AppContext,
+  attempts: JobAttempts,
+  request: Request,
+): Promise<Omit<ManualEnd, 'unreadable'>> {
+  const keys: ReportedKey[] = [];
+  for (const current of new Set((await readStates(attempts)).values())) {
+    if (!isOpenCommit(current.state)) continue;
+    const job = await Job.read(current.deciding);
+    if (job === undefined) continue;
+    const overwrites = new Set((await job.readPlan(current.state.decision.plan))?.overwrites);
+    await endAbandoned(onBehalfOf(ctx, job), current, {
+      ...request,
+      insists: request.wish !== 'abort',
+      observe: (file, fate) => keys.push({ uri: uriOf(file), fate, overwrote: overwrites.has(uriOf(file)) }),
+    });
+  }
+  const published = await abortUpTo(ctx, await successorOf(attempts.at(-1) ?? attempts[0]), request.reason);
+  if (!published) await abortListedUploads(ctx, (await lastSetUp(attempts)).attempt);
+  return { published, keys: keys.sort((a, b) => (a.uri < b.uri ? -1 : 1)) };
+}
+
+/** Follows `superseded` decisions. A SetupJob may have superseded an attempt and died before writing job.json. */
+async function successorOf(attempt: JobAttempt): Promise<JobAttempt> {
+  const decision = await attempt.readDecision();
+  return decision?.decision === 'superseded' ? successorOf(attempt.at(decision.by)) : attempt;
+}
+
+/**
+ * Takes a job whose state or keys are unknown out of the commit queue. No visible file is changed.
+ *
+ * @returns false if the job is not queued. It then blocks nothing, and its directory may hold foreign data.
+ */
+async function evict(ctx: AppContext, attempts: JobAttempts, why: string): Promise<boolean> {
+  const [first] = attempts;
+  const queued = (await listQueue(first.root)).jobs.filter(({ token }) => token === first.token);
+  const reason = `${why}. The destination was left as it was, because a record of the job cannot be read`;
+  await eachLimit(queued, ctx.options.recordConcurrency, async (entry) => {
+    const attempt = first.at(entry.jobAttempt);
+    await fence(attempt, reason, isoNow(ctx.clock));
+    await abortLosers(ctx, attempt);
+    await removeEntries(ctx, first.root, entry);
+  });
+  return queued.length > 0;
+}
+
+/** Ends the job in those records that can still be written. An unreadable record stops every daemon by itself. */
+async function fence(attempt: JobAttempt, reason: string, at: string): Promise<void> {
+  const ignoreUnreadable = (error: unknown): undefined => {
+    if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
+  };
+  const decision = await attempt
+    .createDecision({ decision: 'abort', reason, decidedAt: at })
+    .catch(ignoreUnreadable);
+  if (decision !== undefined && decision.value.decision !== 'commit') return;
+  const left = { outcome: 'rolled-back', keepsFiles: true, reason, at } as const;
+  const stored = await attempt.createOutcome(left).catch(ignoreUnreadable);
+  if (stored?.value.outcome === 'rollback') await attempt.replaceOutcome(left, stored.etag);
+  if (stored?.value.outcome === 'published')
+    await attempt.replaceOutcome({ ...left, outcome: 'done' }, stored.etag);
+}

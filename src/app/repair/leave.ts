@@ -1,0 +1,42 @@
+import { abortLosers } from '../cleanup/abort-losers.js';
+import { removeProcessed } from '../cleanup/processed-records.js';
+import { inTime, isoNow, leniently, type AppContext } from '../context.js';
+import { finishRollback, type ObserveKey } from '../publication/rollback.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import type { OpenCommit } from './survey.js';
+
+/**
+ * Ends a commit and aborts its open uploads, but changes no visible file. The outcome records that, so that no later
+ * cleanup deletes the files either.
+ *
+ * @returns false if another call has moved the job on from `state`.
+ */
+export async function leaveAsItIs(
+  ctx: AppContext,
+  deciding: JobAttempt,
+  state: OpenCommit,
+  reason: string,
+  observe?: ObserveKey,
+): Promise<boolean> {
+  const left = { keepsFiles: true, reason, at: isoNow(ctx.clock) } as const;
+  if (state.state === 'published') {
+    const stored = await deciding.readOutcome();
+    if (stored?.value.outcome !== 'published') return false;
+    // Every winner's upload is completed, so aborting it has no effect.
+    const processed = await abortLosers(leniently(ctx), deciding);
+    if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))
+      return false;
+    removeProcessed(ctx, processed);
+    return true;
+  }
+  const outcome = { outcome: 'rollback', ...left } as const;
+  if (state.state === 'publishing') {
+    if ((await deciding.createOutcome(outcome)).status === 'exists') return false;
+  } else if (state.outcome.keepsFiles !== true) {
+    const stored = await deciding.readOutcome();
+    if (stored?.value.outcome !== 'rollback') return false;
+    if (!(await deciding.replaceOutcome(outcome, stored.etag, inTime(ctx)))) return false;
+  }
+  await finishRollback(ctx, deciding, state.decision, observe);
+  return true;
+}

@@ -1,0 +1,145 @@
+import { noFindings, type Findings } from '../../core/dead-job.js';
+import type { JobState } from '../../core/job-state.js';
+import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
+import { unreadable } from '../../core/records/codec.js';
+import type { Deletion, Plan } from '../../core/records/plan.js';
+import { successMarkerName } from '../../core/records/success-marker.js';
+import type { StoreUri } from '../../core/uri.js';
+import { hasRealDirectories, type ObjectHead } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import { isAsPlanned } from '../publication/delete-replaced.js';
+import { outputsOf } from '../records/files-of.js';
+import { isMadeBy } from '../records/is-made-by.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import { eachWinner } from '../records/load-records.js';
+import { sameEtag } from '../records/record-set.js';
+import { Limit } from '../support/limit.js';
+import { eachLimit } from '../support/map-limit.js';
+import { mayBeOpen } from '../uploads/is-open.js';
+
+/** The state of a job that has decided to commit and has not ended. */
+export type OpenCommit = Extract<JobState, { state: 'publishing' | 'published' | 'rolling-back' }>;
+
+export function isOpenCommit(state: JobState): state is OpenCommit {
+  return state.state === 'publishing' || state.state === 'published' || state.state === 'rolling-back';
+}
+
+export interface Survey extends Findings {
+  /** Why the job cannot be finished, with one key as an example. */
+  readonly obstacle?: string;
+}
+
+/**
+ * Compares a job's plan with what its destination holds now. It costs one HEAD per file that the job writes or deletes.
+ *
+ * @throws CommitterError RECORD_UNREADABLE also if another call has ended the job and deleted its records.
+ */
+export async function survey(ctx: AppContext, deciding: JobAttempt, state: JobState): Promise<Survey> {
+  if (!isOpenCommit(state)) return noFindings;
+  const [plan, decidedMs = Infinity, rollbackMs = -Infinity] = await Promise.all([
+    deciding.readPlan(state.decision.plan),
+    deciding.decidedMs(),
+    state.state === 'rolling-back' ? deciding.outcomeMs() : undefined,
+  ]);
+  const found = plan && (await new Surveyor(ctx, state, plan, { decidedMs, rollbackMs }).run(deciding));
+  if (found !== undefined) return found;
+  const key = deciding.layout.plan(state.decision.plan);
+  throw unreadable(key, 'this commit plan, or a record that it lists, is gone');
+}
+
+type Finding = keyof Findings | 'as planned';
+
+class Surveyor {
+  readonly #overwrites: ReadonlySet<string>;
+
+  constructor(
+    private readonly ctx: AppContext,
+    private readonly state: OpenCommit,
+    private readonly plan: Plan,
+    private readonly times: { readonly decidedMs: number; readonly rollbackMs: number },
+  ) {
+    this.#overwrites = new Set(plan.overwrites);
+  }
+
+  /** Returns `undefined` if a record is gone. */
+  async run(deciding: JobAttempt): Promise<Survey | undefined> {
+    const { ctx, plan } = this;
+    const { recordConcurrency } = ctx.options;
+    const limit = new Limit(recordConcurrency);
+    const counts = { visible: 0, lost: 0, changed: 0, 'as planned': 0 };
+    const examples = new Map<Finding, StoreUri>();
+    const note = (object: StoreUri, finding: Finding): void => {
+      counts[finding]++;
+      examples.set(finding, object);
+    };
+    let unread = this.state.decision.files;
+    const visit = async (file: OutputFile): Promise<void> => {
+      unread--;
+      note(file, await limit.run(() => this.#checkOutput(file)));
+    };
+    const isWhole = await eachWinner(
+      ctx,
+      deciding,
+      plan.winners,
+      (set) => eachLimit(outputsOf([set]), recordConcurrency, visit),
+      limit,
+    );
+    if (!isWhole) return undefined;
+    await eachLimit(plan.deletions, recordConcurrency, async (old) => {
+      note(old, await this.#checkReplaced(old));
+    });
+    const { visible, lost, changed } = counts;
+    const obstacle = obstacleOf(examples, unread);
+    return { visible, lost: lost + unread, changed, ...(obstacle !== undefined && { obstacle }) };
+  }
+
+  async #checkOutput(file: OutputFile): Promise<Finding> {
+    const { state, decision } = this.state;
+    const store = this.ctx.roots.storeOf(file);
+    const found = await store.head(file);
+    if (isMadeBy(found, file)) return 'visible';
+    if (state === 'published') return 'changed';
+    if (state === 'rolling-back') {
+      // An object that is older than the rollback may be its cause. The rollback itself may have emptied a key.
+      const isLater = found !== undefined && found.lastModifiedMs > this.times.rollbackMs;
+      return isLater ? 'changed' : 'as planned';
+    }
+    if (this.#isRewritten(file, found)) return 'changed';
+    // A job that overwrites nothing can be rolled back whatever has become of its uploads.
+    if (decision.overwrites === 0 || !('uploadId' in file)) return 'as planned';
+    if (await mayBeOpen(store, file as PendingFile)) return 'as planned';
+    // Another daemon may have completed the upload between the two requests.
+    return isMadeBy(await store.head(file), file) ? 'visible' : 'lost';
+  }
+
+  /** True if the key of an unpublished file no longer holds what the plan found there. */
+  #isRewritten(file: OutputFile, found: ObjectHead | undefined): boolean {
+    const uri = uriOf(file);
+    if (!this.#overwrites.has(uri)) return found !== undefined;
+    if (found === undefined) return true;
+    const etag = this.plan.overwrittenEtags.get(uri);
+    // A file on a disk can have any date, even a future one. Its ETag changes with every write.
+    const isDated = etag === undefined || !hasRealDirectories(this.ctx.roots.storeOf(file).capabilities);
+    if (isDated && found.lastModifiedMs > this.times.decidedMs) return true;
+    // Also compare the ETag, because on S3 Last-Modified is the start of the upload, which may precede the decision.
+    return etag !== undefined && !sameEtag(found.etag, etag);
+  }
+
+  async #checkReplaced(old: Deletion): Promise<Finding> {
+    // A directory holds no rows. Markers, and files in the way of a directory, are deleted before anything is published.
+    if (old.key.endsWith('/') || this.#overwrites.has(uriOf(old))) return 'as planned';
+    if (old.key.endsWith(`/${successMarkerName}`)) return 'as planned';
+    const found = await this.ctx.roots.storeOf(old).head(old);
+    if (found === undefined) return this.state.state === 'published' ? 'as planned' : 'changed';
+    return isAsPlanned(found, old, this.times.decidedMs) ? 'as planned' : 'changed';
+  }
+}
+
+function obstacleOf(examples: ReadonlyMap<Finding, StoreUri>, unread: number): string | undefined {
+  const changed = examples.get('changed');
+  if (changed !== undefined)
+    return `another writer has changed or deleted ${uriOf(changed)} since the commit began`;
+  const lost = examples.get('lost');
+  if (lost !== undefined) return `the upload of ${uriOf(lost)} is gone`;
+  return unread > 0 ? 'a task record cannot be read' : undefined;
+}
