@@ -34,6 +34,7 @@ export function buildProbe(
     ...(type === 'gcs' ? documentedByGcs : []),
     ...(type === 's3' ? [] : (['verifiesPartCrc32'] as const)),
     ...(isS3Compatible ? [] : (['seekableListing'] as const)),
+    ...(isS3Compatible || type === 'oss' || type === 'gcs' ? [] : (['ranksUploadsByStart'] as const)),
   ];
   const testsStaging = isS3Compatible && stagings.length > 0;
   return new StoreProbe(store, {

@@ -18,6 +18,8 @@ export interface StoreCapabilities {
    * exists.
    */
   readonly dearConditionalComplete: boolean;
+  /** An upload produces no object if its key was written or deleted after the upload began, as on AWS. */
+  readonly ranksUploadsByStart: boolean;
   /** `delete` honours `ifMatch`. */
   readonly conditionalDelete: boolean;
   /** The store has `prepareDeleteMany`, and compares the ETag of each object in such a batch. */

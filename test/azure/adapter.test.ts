@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SystemClock } from '../../src/adapters/system/clock.js';
-import { existingKeysWithoutSeeking } from '../../src/app/decision/existing-keys.js';
+import { existingKeys } from '../../src/app/decision/existing-keys.js';
 import { SortedKeys } from '../../src/app/decision/sorted-keys.js';
 import type { ObjectStore } from '../../src/ports/object-store.js';
 import { bytes, expectKind, ignoreKinds, times } from '../conformance/expectations.js';
@@ -171,7 +171,7 @@ it('a commit finds the files that it replaces, although Azure lists keys in anot
     await store.put(at(key), bytes(''), {});
   const keys = new SortedKeys();
   for (const key of ['t/p=1.5/a', 't/p=1.5/new', 't/p=1/0']) keys.add(key);
-  const existing = await existingKeysWithoutSeeking(store, bucket, keys, 2);
+  const existing = await existingKeys(store, bucket, keys, { completeConcurrency: 2, recordConcurrency: 2 });
   expect([...existing.keys()].sort()).toEqual(['t/p=1.5/a', 't/p=1/0']);
 });
 

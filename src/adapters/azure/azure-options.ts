@@ -26,6 +26,7 @@ export const AZURE_CAPABILITIES: StoreCapabilities = {
   ...{ overwrite: true, conditionalPut: true, conditionalOverwrite: true, conditionalDelete: true },
   conditionalDeleteMany: false,
   ...{ conditionalComplete: true, dearConditionalComplete: false, idempotentComplete: false },
+  ranksUploadsByStart: false,
   // Clients get no part URLs, because a URL that allows writing a block also allows overwriting the whole blob.
   ...{ presign: true, partUrls: false },
   // A hierarchical namespace sorts the slash before every other character, so listings are not in byte order.

@@ -19,6 +19,7 @@ export const FILE_CAPABILITIES: StoreCapabilities = {
   ...{ overwrite: true, conditionalPut: true, conditionalOverwrite: false, conditionalDelete: false },
   conditionalDeleteMany: false,
   ...{ conditionalComplete: true, dearConditionalComplete: false, idempotentComplete: false },
+  ranksUploadsByStart: false,
   ...{ presign: true, partUrls: false },
   // A listing cannot skip ahead cheaply, because a directory is always read in full.
   ...{ seekableListing: false, listUploadsByPrefix: true },

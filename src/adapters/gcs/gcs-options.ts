@@ -29,6 +29,7 @@ export const GCS_CAPABILITIES: StoreCapabilities = {
   conditionalDeleteMany: false,
   // Cloud Storage does not support preconditions on multipart uploads.
   ...{ conditionalComplete: false, dearConditionalComplete: false, idempotentComplete: false },
+  ranksUploadsByStart: false,
   ...{ listUploadsByPrefix: true, presign: true, equalParts: false, partsNeedMd5: false, emptyParts: true },
   ...{ minPartBytes: 5 * MIB, maxPartBytes: 5 * 1024 * MIB, maxParts: 10_000 },
   ...{ maxObjectBytes: 5 * 1024 * 1024 * MIB, maxKeyBytes: 1_024 },

@@ -20,7 +20,8 @@ export abstract class MemoryState {
   private readonly buckets = new Map<string, MemoryBucket>();
 
   constructor(protected readonly options: MemoryStoreOptions) {
-    this.capabilities = { ...MEMORY_CAPABILITIES, ...options.capabilities };
+    const ranksUploadsByStart = options.startOrder !== undefined;
+    this.capabilities = { ...MEMORY_CAPABILITIES, ranksUploadsByStart, ...options.capabilities };
     for (const name of options.buckets)
       this.buckets.set(name, new MemoryBucket(this.capabilities, options.startOrder));
   }

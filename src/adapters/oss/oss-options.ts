@@ -88,6 +88,7 @@ export const OSS_CAPABILITIES: StoreCapabilities = {
   conditionalOverwrite: false,
   conditionalComplete: true,
   dearConditionalComplete: true,
+  ranksUploadsByStart: false,
   conditionalDelete: false,
   conditionalDeleteMany: false,
   listUploadsByPrefix: true,

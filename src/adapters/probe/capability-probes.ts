@@ -31,6 +31,7 @@ export type ProbedCapability =
   | 'conditionalPut'
   | 'conditionalOverwrite'
   | 'conditionalComplete'
+  | 'ranksUploadsByStart'
   | 'conditionalDelete'
   | 'conditionalDeleteMany'
   | 'equalParts'
@@ -77,6 +78,16 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
       );
     });
   }),
+
+  ranksUploadsByStart: cleaningUp((store, object, call) =>
+    withUpload(store, object, call, async (upload) => {
+      const part = await store.uploadPart(upload, 1, text, call);
+      await store.put(object, otherText, {}, call);
+      await store.complete(upload, [part], {}, call);
+      const value = (await store.head(object, call))?.sizeBytes !== text.byteLength;
+      return { value, seen: `keeps the write that ${value ? 'began' : 'ended'} last` };
+    }),
+  ),
 
   conditionalDelete: ifMatchProbe('If-Match on DELETE', async (store, object, ifMatch, call) => {
     await store.delete(object, { ifMatch }, call);

@@ -42,6 +42,7 @@ const safeDefaults: Readonly<Record<ProbedCapability, boolean>> = {
   conditionalPut: true,
   conditionalOverwrite: false,
   conditionalComplete: true,
+  ranksUploadsByStart: true,
   conditionalDelete: false,
   conditionalDeleteMany: false,
   equalParts: true,
@@ -215,7 +216,7 @@ function leastOf(places: readonly Shown[]): Shown {
   const least: Partial<Record<keyof Shown, Probed>> = {};
   for (const name of [...names, ...stagingProperties]) {
     const probed = places.flatMap((shown) => shown[name] ?? []);
-    const worse = name === 'equalParts' || name === 'partsNeedMd5';
+    const worse = name === 'equalParts' || name === 'ranksUploadsByStart' || name === 'partsNeedMd5';
     const decisive = probed.find(({ value }) => value === worse) ?? probed[0];
     if (decisive !== undefined) least[name] = decisive;
   }

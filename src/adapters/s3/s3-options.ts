@@ -53,6 +53,7 @@ export const S3_CAPABILITIES: StoreCapabilities = {
   conditionalOverwrite: true,
   conditionalComplete: true,
   dearConditionalComplete: false,
+  ranksUploadsByStart: true,
   conditionalDelete: true,
   conditionalDeleteMany: true,
   listUploadsByPrefix: true,

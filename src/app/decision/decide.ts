@@ -1,10 +1,6 @@
-import { isDataFile } from '../../core/data-objects.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job-state.js';
-import { uriOf } from '../../core/records/attempt-record.js';
-import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { DeletionList, type Plan } from '../../core/records/plan.js';
-import { parseUri } from '../../core/uri.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
 import type { Known } from '../publication/publication.js';
@@ -15,10 +11,9 @@ import type { Job } from '../records/job.js';
 import { allDone } from '../support/map-limit.js';
 import { scopeOf } from './commit-scope.js';
 import { judgeConflicts } from './conflicts.js';
-import { existingKeys, existingKeysWithoutSeeking } from './existing-keys.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
 import { refuseObstacles } from './obstacles.js';
-import type { OutputKeys } from './output-keys.js';
+import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
 import { inTurn } from './take-turn.js';
 
 export interface Decided extends Known {
@@ -120,22 +115,26 @@ async function judgeInTurn(
   return inTurn(ctx, place, {
     scope: await scopeOf(ctx, job, winners.keys),
     mayGrow: named.byHand === true,
-    read: () => judge(ctx, job, winners),
+    read: () => judge(ctx, job, place, winners),
   });
 }
 
-async function judge(ctx: AppContext, job: Job, winners: Winners): Promise<Affected> {
+async function judge(ctx: AppContext, job: Job, place: Place, winners: Winners): Promise<Affected> {
   const { keys } = winners;
   const judged = judgeConflicts(ctx, job, keys);
   // In mode `fail`, wait for this check first. It may fail quickly, and the next check can cost one request per key.
   if (job.record.options.conflictMode === 'fail') await judged;
   const [{ deletions, blockers }, found] = await allDone(judged, findOverwrites(ctx, keys));
-  refuseOverwrites(job, found.overwrites);
-  await refuseObstacles(ctx, job, winners, new Set(found.overwrites), blockers);
-  if (blockers.size === 0) return { deletions, ...found };
+  refuseOverwrites(job, [...found.keys()].sort());
+  const [trial] = await allDone(
+    chooseTrialUpload(ctx, place, winners.sets, found),
+    refuseObstacles(ctx, job, winners, found, blockers),
+  );
   // A blocker is deleted before the new files appear. Like an overwritten object, it rules out a rollback.
-  const overwrittenEtags = new Map([...found.overwrittenEtags, ...blockers]);
-  return { deletions, overwrites: [...overwrittenEtags.keys()].sort(), overwrittenEtags };
+  const overwrittenEtags = new Map(blockers);
+  for (const [uri, { etag }] of found) overwrittenEtags.set(uri, etag);
+  const others = [...overwrittenEtags.keys()].filter((uri) => uri !== trial).sort();
+  return { deletions, overwrites: trial === undefined ? others : [trial, ...others], overwrittenEtags };
 }
 
 /** Aborts the job because of a permanent error. If another call has already decided, that decision applies. */
@@ -152,42 +151,4 @@ function refuseSeveralFiles({ record }: Job, { files }: Winners): void {
     'TOO_MANY_FILES',
     `the job wrote ${files} files, but options.single_file (in Spark commitbridge.file-name) allows only one. In Spark, call coalesce(1) or repartition(1) before the write, and do not use partitionBy`,
   );
-}
-
-/** Rejects forbidden overwrites, including those outside the conflict scope and those of hidden files. */
-function refuseOverwrites({ record, destination }: Job, overwrites: readonly string[]): void {
-  const isNamed = (uri: string): boolean => isDataFile(destination.key, parseUri(uri, 'uri').key);
-  const named = record.options.publishManifest === true ? overwrites.find(isNamed) : undefined;
-  if (named !== undefined) {
-    throw new CommitterError(
-      'DESTINATION_EXISTS',
-      `${named} already exists, and overwriting it would show new rows to readers of the old manifest. With options.publish_manifest every job must use unique file names (in Hadoop commitbridge.unique-filenames)`,
-    );
-  }
-  const [first] = overwrites;
-  if (first === undefined || !forbidsOverwrites(record.options)) return;
-  if (record.options.conflictMode === 'append') {
-    throw new CommitterError(
-      'DESTINATION_EXISTS',
-      `${first} already exists, and appending a file with that name would replace its data. Choose another name (in Spark commitbridge.file-name), delete the file, or overwrite the whole directory`,
-    );
-  }
-  throw new CommitterError(
-    'DESTINATION_EXISTS',
-    `${first} already exists, and the job would overwrite it. Delete it, or set options.conflict_mode (in Hadoop commitbridge.conflict-mode) to append or replace`,
-  );
-}
-
-async function findOverwrites(
-  ctx: AppContext,
-  outputs: OutputKeys,
-): Promise<Pick<Plan, 'overwrites' | 'overwrittenEtags'>> {
-  const overwrittenEtags = new Map<string, string>();
-  for (const { store, scheme, bucket, keys } of outputs.buckets) {
-    const existing = store.capabilities.seekableListing
-      ? await existingKeys(store, bucket, keys)
-      : await existingKeysWithoutSeeking(store, bucket, keys, ctx.options.completeConcurrency);
-    for (const [key, etag] of existing) overwrittenEtags.set(uriOf({ scheme, bucket, key }), etag);
-  }
-  return { overwrites: [...overwrittenEtags.keys()].sort(), overwrittenEtags };
 }

@@ -1,99 +1,142 @@
+import { pushAll } from '../../core/push-all.js';
 import { compareUtf8 } from '../../core/utf8.js';
-import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError, type ListedObject, type ObjectStore } from '../../ports/object-store.js';
+import type { AppOptions } from '../context.js';
+import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
 import type { SortedKeys } from './sorted-keys.js';
 
+export type Existing = Pick<ListedObject, 'etag' | 'lastModifiedMs'>;
+
+type Concurrency = Pick<AppOptions, 'completeConcurrency' | 'recordConcurrency'>;
+
 /** One page of a listing. */
 interface Page {
-  /** Maps each listed key to its ETag. */
-  readonly keys: ReadonlyMap<string, string>;
-  /** The page's last key, or `undefined` if this is the last page. */
+  readonly objects: ReadonlyMap<string, Existing>;
+  /** The page omits no existing key up to this one. It is `undefined` on the last page. */
   readonly upTo: string | undefined;
 }
 
+/** How many keys are decompressed and looked up at once. */
+const batchSize = 16_384;
+/** Into how many concurrent searches the keys beyond a page are split. */
+const fanOut = 16;
+/** On S3, one listing has the price of about this many HEAD requests. */
+const headsPerListing = 12;
+
 /**
- * Returns the ETags of those `keys` that already exist.
+ * Returns the objects at those `keys` that already exist.
  *
- * It merges the listing with the sorted keys. Each page answers all keys up to its last entry, and the next page starts
- * just before the first unanswered key. So it never needs more pages than there are keys, however many other objects
- * the destination holds.
+ * One page of a listing usually answers all keys. The keys beyond that page are split into ranges, which are searched
+ * concurrently in the same way. The cost therefore follows the number of keys, however large the destination is.
  */
 export async function existingKeys(
   store: ObjectStore,
   bucket: string,
-  keys: Pick<SortedKeys, 'blocks' | 'commonPrefix' | 'size'>,
-): Promise<ReadonlyMap<string, string>> {
-  const existing = new Map<string, string>();
-  let page: Page | undefined;
-  let left = keys.size;
+  keys: Pick<SortedKeys, 'blocks' | 'commonPrefix'>,
+  concurrency: Concurrency,
+): Promise<ReadonlyMap<string, Existing>> {
+  const search = new Search(store, bucket, keys.commonPrefix, concurrency);
+  let batch: string[] = [];
   for await (const block of keys.blocks()) {
-    for (const key of block) {
-      while (page === undefined || (page.upTo !== undefined && compareUtf8(key, page.upTo) > 0)) {
-        page =
-          left === 1
-            ? await headAsPage(store, bucket, key)
-            : await listFrom(store, bucket, keys, key, page?.upTo);
-      }
-      const etag = page.keys.get(key);
-      if (etag !== undefined) existing.set(key, etag);
-      left--;
-    }
+    pushAll(batch, block);
+    if (batch.length < batchSize) continue;
+    await search.add(batch);
+    batch = [];
   }
-  return existing;
+  await search.add(batch);
+  return search.found;
 }
 
-/** Like {@link existingKeys} for a store whose listings cannot seek. Lists one page, then uses HEAD for the rest. */
-export async function existingKeysWithoutSeeking(
-  store: ObjectStore,
-  bucket: string,
-  keys: Pick<SortedKeys, 'blocks' | 'commonPrefix'>,
-  concurrency: number,
-): Promise<ReadonlyMap<string, string>> {
-  const page = await store.list(bucket, keys.commonPrefix, {}).catch((error: unknown) => {
-    // The common prefix may be impossible to list, for example if it is above the roots that contain the keys.
-    if (!isStoreError(error, 'no-such-bucket', 'access-denied', 'invalid')) throw error;
-    return undefined;
-  });
-  const isAll = page !== undefined && page.next === undefined;
-  const listed = new Map(page?.objects.map((object) => [object.key, object]));
-  const existing = new Map<string, string>();
-  for await (const block of keys.blocks()) {
-    await eachLimit(block, concurrency, async (key) => {
-      const found = listed.get(key) ?? (isAll ? undefined : await store.head({ bucket, key }));
-      if (found !== undefined) existing.set(key, found.etag);
+class Search {
+  readonly found = new Map<string, Existing>();
+  readonly #heads: Limit;
+  readonly #listings: Limit;
+  #firstPage: Page | undefined;
+
+  constructor(
+    private readonly store: ObjectStore,
+    private readonly bucket: string,
+    private readonly prefix: string,
+    private readonly concurrency: Concurrency,
+  ) {
+    this.#heads = new Limit(concurrency.completeConcurrency);
+    this.#listings = new Limit(concurrency.recordConcurrency);
+  }
+
+  /** @param keys sorted, and after those of earlier calls. */
+  async add(keys: readonly string[]): Promise<void> {
+    const [first] = keys;
+    if (first === undefined) return;
+    if (!this.store.capabilities.seekableListing)
+      return this.#headEach(this.#unanswered(keys, (this.#firstPage ??= await this.#listUnordered())));
+    if (keys.length === 1) return this.#headEach(keys);
+    const rest = this.#unanswered(keys, (this.#firstPage ??= await this.#listFrom(first)));
+    // A later batch that begins beyond the first page does not know yet how many keys a page answers.
+    return rest.length === keys.length
+      ? this.#searchRange(rest)
+      : this.#split(rest, keys.length - rest.length);
+  }
+
+  async #searchRange(keys: readonly string[]): Promise<void> {
+    const [first] = keys;
+    if (first === undefined || keys.length <= headsPerListing) return this.#headEach(keys);
+    const rest = await this.#listings.run(async () => this.#unanswered(keys, await this.#listFrom(first)));
+    return this.#split(rest, keys.length - rest.length);
+  }
+
+  /** @param perPage how many keys the last page answered. Shorter ranges would list the same objects twice. */
+  #split(keys: readonly string[], perPage: number): Promise<void> {
+    const step = Math.max(1, perPage);
+    const length = step * Math.ceil(keys.length / step / fanOut);
+    const ranges: string[][] = [];
+    for (let start = 0; start < keys.length; start += length) ranges.push(keys.slice(start, start + length));
+    return eachLimit(ranges, fanOut, (range) => this.#searchRange(range));
+  }
+
+  /** Notes the keys that the page lists, and returns those about which it says nothing. */
+  #unanswered(keys: readonly string[], { objects, upTo }: Page): string[] {
+    for (const key of keys) this.#note(key, objects.get(key));
+    return upTo === undefined ? [] : keys.filter((key) => compareUtf8(key, upTo) > 0 && !objects.has(key));
+  }
+
+  #headEach(keys: readonly string[]): Promise<void> {
+    const { store, bucket } = this;
+    return eachLimit(keys, this.concurrency.completeConcurrency, async (key) => {
+      this.#note(key, await this.#heads.run(() => store.head({ bucket, key })));
     });
   }
-  return existing;
+
+  #note(key: string, object: Existing | undefined): void {
+    if (object !== undefined)
+      this.found.set(key, { etag: object.etag, lastModifiedMs: object.lastModifiedMs });
+  }
+
+  async #listFrom(key: string): Promise<Page> {
+    const { store, bucket, prefix } = this;
+    // `startAfter` excludes the key that it is given, so start shortly before the key.
+    const startAfter = Array.from(key).slice(0, -1).join('');
+    const options = startAfter === '' ? {} : { startAfter };
+    let page = await store.list(bucket, prefix, options);
+    // An empty page need not be the last one.
+    while (page.objects.length === 0 && page.next !== undefined)
+      page = await store.list(bucket, prefix, { ...options, continuation: page.next });
+    return pageOf(page.objects, page.next === undefined ? undefined : page.objects.at(-1)?.key);
+  }
+
+  /** Without byte order, a page rules a key out only if it is the whole listing. */
+  async #listUnordered(): Promise<Page> {
+    try {
+      const { objects, next } = await this.store.list(this.bucket, this.prefix, {});
+      return pageOf(objects, next === undefined ? undefined : '');
+    } catch (error) {
+      // The common prefix may be impossible to list, for example if it is above the roots that contain the keys.
+      if (!isStoreError(error, 'no-such-bucket', 'access-denied', 'invalid')) throw error;
+      return pageOf([], '');
+    }
+  }
 }
 
-/** Checks the last key with a HEAD instead of listing another page. */
-async function headAsPage(store: ObjectStore, bucket: string, key: string): Promise<Page> {
-  const found = await store.head({ bucket, key });
-  return { keys: new Map(found === undefined ? [] : [[key, found.etag]]), upTo: undefined };
-}
-
-async function listFrom(
-  store: ObjectStore,
-  bucket: string,
-  { commonPrefix }: Pick<SortedKeys, 'commonPrefix'>,
-  key: string,
-  listedUpTo = '',
-): Promise<Page> {
-  const before = justBefore(key);
-  const startAfter = compareUtf8(before, listedUpTo) > 0 ? before : listedUpTo;
-  const options = startAfter === '' ? {} : { startAfter };
-  let page = await store.list(bucket, commonPrefix, options);
-  // An empty page need not be the last one.
-  while (page.objects.length === 0 && page.next !== undefined)
-    page = await store.list(bucket, commonPrefix, { ...options, continuation: page.next });
-  const { objects, next } = page;
-  return {
-    keys: new Map(objects.map((object) => [object.key, object.etag])),
-    upTo: next === undefined ? undefined : objects.at(-1)?.key,
-  };
-}
-
-/** Returns a key that sorts shortly before `key`, because `startAfter` excludes the key that it is given. */
-function justBefore(key: string): string {
-  return Array.from(key).slice(0, -1).join('');
+function pageOf(objects: readonly ListedObject[], upTo: string | undefined): Page {
+  return { objects: new Map(objects.map((object) => [object.key, object])), upTo };
 }

@@ -7,19 +7,19 @@ import { eachLimit } from '../support/map-limit.js';
 import type { Conflicts } from './conflicts.js';
 import type { Winners } from './find-winners.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
+import type { Overwritten } from './overwrites.js';
 
 /**
  * Fails the job before any file is visible if a store can tell in advance that it will reject a file. This matters
  * because a job cannot be rolled back once it has begun to overwrite objects.
  *
- * @param replaced the URIs that the job overwrites.
  * @throws CommitterError DESTINATION_EXISTS
  */
 export async function refuseObstacles(
   ctx: AppContext,
   job: Job,
   { keys, sets }: Winners,
-  replaced: ReadonlySet<string>,
+  replaced: Overwritten,
   blockers: Conflicts['blockers'],
 ): Promise<void> {
   const stores = [job.root.store, ...keys.buckets.map(({ store }) => store)];

@@ -10,6 +10,17 @@ export interface FailingJob {
   readonly overwrites: boolean;
 }
 
+export class ForeignObjectError extends CommitterError {
+  /** @param problem the message without its advice, which no longer applies once the job is rolled back. */
+  constructor(
+    readonly problem: string,
+    recovery: string,
+    cause?: StoreError,
+  ) {
+    super('FOREIGN_OBJECT', `${problem}. Then ${recovery}`, { cause });
+  }
+}
+
 /** The Complete succeeded, but the store kept the object of a newer upload. */
 export function newerUploadWon(job: FailingJob, file: PendingFile): CommitterError {
   return foreignObject(
@@ -57,9 +68,9 @@ export function unusableUpload(
   );
 }
 
-function foreignObject(problem: string, job: FailingJob, cause?: StoreError): CommitterError {
+export function foreignObject(problem: string, job: FailingJob, cause?: StoreError): CommitterError {
   const recovery = job.overwrites
     ? `end the job with \`commitbridge jobs abort ${job.token} --force\` and run it again. That command deletes the files that the job has published, and cannot restore the objects that they overwrote`
     : `roll the job back with \`commitbridge jobs abort ${job.token}\` and run it again`;
-  return new CommitterError('FOREIGN_OBJECT', `${problem}. Then ${recovery}`, { cause });
+  return new ForeignObjectError(problem, recovery, cause);
 }

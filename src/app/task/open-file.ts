@@ -2,6 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { signHandle } from '../../core/handle.js';
 import type { PartChecksum } from '../../core/part-checksum.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
+import { datedId, randomIdBytes } from '../../core/upload-order.js';
 import { formatUri } from '../../core/uri.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, randomHex, type AppContext } from '../context.js';
@@ -89,7 +90,7 @@ export async function openFile(
   if (ctx.ledger.hasEnded(job)) refuseUsedToken(job.token, await job.readState());
   await requireAttributesAt(ctx, job, [uri]);
 
-  const commitbridgeId = randomHex(ctx.random, 16);
+  const commitbridgeId = datedId(randomHex(ctx.random, randomIdBytes), ctx.clock.nowMs());
   const uploadId = await store.initiate(uri, {
     attributes: job.record.options.attributes,
     metadata: { [commitbridgeIdName]: commitbridgeId },

@@ -6,6 +6,7 @@ import type { ListPageOptions } from '../../../src/ports/object-store.js';
 import fc from '../../support/fast-check.js';
 
 const bucket = 'b';
+const limits = { completeConcurrency: 256, recordConcurrency: 64 };
 const key = fc.string({
   unit: fc.constantFrom('a', 'b', '/', '0', '9', '-', 'é', '\uffff', '😀', '💣'),
   minLength: 1,
@@ -31,7 +32,9 @@ describe('existingKeys', () => {
       fc.asyncProperty(fc.uniqueArray(key), fc.uniqueArray(key), async (there, wanted) => {
         const store = await storeWith(there);
         const expected = wanted.filter((name) => there.includes(name)).sort();
-        expect([...(await existingKeys(store, bucket, sorted(wanted))).keys()].sort()).toEqual(expected);
+        expect([...(await existingKeys(store, bucket, sorted(wanted), limits)).keys()].sort()).toEqual(
+          expected,
+        );
       }),
       { numRuns: 300 },
     );
@@ -41,7 +44,7 @@ describe('existingKeys', () => {
     const there = Array.from({ length: 2_500 }, (_, i) => `t/part-${String(i).padStart(5, '0')}`);
     const store = await storeWith(there);
     const wanted = ['t/part-00000', 't/part-01999', 't/part-02500', 't/part-99999', 't/zzz'];
-    expect([...(await existingKeys(store, bucket, sorted(wanted))).keys()]).toEqual([
+    expect([...(await existingKeys(store, bucket, sorted(wanted), limits)).keys()]).toEqual([
       't/part-00000',
       't/part-01999',
     ]);
@@ -59,7 +62,7 @@ describe('existingKeys', () => {
       },
     });
     const wanted = Array.from({ length: 50 }, (_, i) => `t/part-${i}`);
-    expect((await existingKeys(counted, bucket, sorted(wanted))).size).toBe(0);
+    expect((await existingKeys(counted, bucket, sorted(wanted), limits)).size).toBe(0);
     expect(requests).toBeLessThanOrEqual(3);
   });
 
@@ -75,6 +78,6 @@ describe('existingKeys', () => {
     const store = new BeginsEmpty({ buckets: [bucket] });
     const there = ['t/a', 't/b', 't/c'];
     for (const name of there) await store.put({ bucket, key: name }, Buffer.from('x'), {});
-    expect([...(await existingKeys(store, bucket, sorted(there))).keys()]).toEqual(there);
+    expect([...(await existingKeys(store, bucket, sorted(there), limits)).keys()]).toEqual(there);
   });
 });
