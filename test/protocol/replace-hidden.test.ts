@@ -40,6 +40,29 @@ async function namesAfter(...args: Parameters<typeof prepare>): Promise<string[]
   return names(job);
 }
 
+describe.each([replace, overwrite])('an overwrite of partitions with %j', (mode) => {
+  const options = { ...mode, conflictScope: 'CONFLICT_SCOPE_PARTITIONS' } as const;
+  const others = ['_audit/run-1.json', 'top', 'year=2025/month=1/old', 'year=2026/month=2/old'];
+
+  it.each([
+    'year=2026/_stats.json',
+    'year=2026/_metadata',
+    'year=2026/README',
+    'year=2025/.keep',
+    '_audit/run-2.json',
+    '_common_metadata',
+  ])('deletes no other partition for the side file %s', async (side) => {
+    const written = ['year=2026/month=3/a', side];
+    const old = [...others, 'year=2026/month=3/old'];
+    expect(await namesAfter(old, written, options)).toEqual([...others, ...written].sort());
+  });
+
+  it('still empties the subdirectories of a partition', async () => {
+    const written = ['day=1/a', 'day=1/new/a'];
+    expect(await namesAfter(['day=1/hour=1/old', 'day=1/sub/old'], written, options)).toEqual(written);
+  });
+});
+
 describe('replace_hidden', () => {
   const hidden = [
     ...['.part-0.crc', '_delta_log/', '_delta_log/00000.json', '_manifest.json'],
@@ -55,7 +78,21 @@ describe('replace_hidden', () => {
   });
 
   it('replace_hidden is off by default: a plain replace keeps hidden files', async () => {
-    expect(await namesAfter([...hidden, 'old'], ['a'], replace)).toEqual([...hidden, 'a'].sort());
+    const kept = [
+      '.part-0.crc',
+      '_delta_log/',
+      '_delta_log/00000.json',
+      '_manifest.json',
+      'a',
+      'p=1_$folder$',
+    ];
+    expect(await namesAfter([...hidden, 'old'], ['a'], replace)).toEqual(kept);
+  });
+
+  it('a plain replace removes the marker of a directory only if nothing remains in it', async () => {
+    const kept = ['', '_logs/', '_logs/_SUCCESS', 'p=1/', 'p=2/', 'p=2/q=1/', 'p=2/q=1/_notes'];
+    const old = [...kept, 'p=1/old', 'p=2/q=1/old', 'p=3/', 'p=3/q=1/', 'p=3/q=1/old'];
+    expect(await namesAfter(old, ['p=1/a'], replace)).toEqual([...kept, 'p=1/a'].sort());
   });
 
   it.each([

@@ -1,17 +1,14 @@
 import { Scope } from '../../core/queue/scope.js';
 import { symlinkManifest } from '../../core/records/manifest.js';
 import { joinKey, parentKey } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { directoriesOf } from './conflicts.js';
 import type { OutputKeys } from './output-keys.js';
 
 /** The directories that receive the job's files, and those in which it deletes or forbids existing files. */
-export async function scopeOf(ctx: AppContext, job: Job, outputs: OutputKeys): Promise<Scope> {
+export async function scopeOf(job: Job, outputs: OutputKeys): Promise<Scope> {
   const { destination, record } = job;
-  const scope = new Scope(
-    record.options.conflictMode === 'append' ? [] : await directoriesOf(ctx, job, outputs),
-  );
+  const scope = new Scope(record.options.conflictMode === 'append' ? [] : await directoriesOf(job, outputs));
   const add = (path: string, isShallow: boolean): void => {
     scope.add({ uri: { ...destination, key: joinKey(destination.key, path) }, isShallow });
   };

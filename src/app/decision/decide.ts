@@ -113,7 +113,7 @@ async function judgeInTurn(
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
   return inTurn(ctx, place, {
-    scope: await scopeOf(ctx, job, winners.keys),
+    scope: await scopeOf(job, winners.keys),
     mayGrow: named.byHand === true,
     read: () => judge(ctx, job, place, winners),
   });

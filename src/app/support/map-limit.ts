@@ -108,6 +108,29 @@ export async function eachInOrder<T, R>(
 }
 
 /**
+ * Yields the results of `work` in item order, and works at most `limit` items ahead of the reader. As with
+ * {@link eachLimit}, no work is still running when the reader stops or sees a failure.
+ */
+export async function* mapAhead<T, R>(
+  items: Iterable<T>,
+  limit: number,
+  work: (item: T) => Promise<R>,
+): AsyncGenerator<R> {
+  const ahead: Promise<R>[] = [];
+  try {
+    for (const item of items) {
+      const result = work(item);
+      // The error is thrown when the reader reaches this item.
+      result.catch(() => undefined);
+      if (ahead.push(result) >= limit) yield* ahead.splice(0, 1);
+    }
+    yield* ahead;
+  } finally {
+    await Promise.allSettled(ahead);
+  }
+}
+
+/**
  * Like `Promise.all`, but waits for both promises to settle before it throws, so that no work is left
  * running.
  */

@@ -3,6 +3,10 @@ import type { JobToken } from '../ids.js';
 
 export const successMarkerName = '_SUCCESS';
 
+export function isSuccessMarker(key: string): boolean {
+  return key.slice(key.lastIndexOf('/') + 1) === successMarkerName;
+}
+
 /**
  * The marker lists at most this many files. Listing all of them has made drivers run out of memory
  * (HADOOP-16570).

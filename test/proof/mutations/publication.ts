@@ -205,7 +205,7 @@ export const publicationMutations: readonly Mutation[] = [
   },
   {
     name: 'an overwrite deletes the work directories of other jobs',
-    edits: [edit('app/decision/conflicts.ts', '!isWorkInProgress(directory, key)', 'true')],
+    edits: [edit('app/decision/list-conflicts.ts', '!isWorkInProgress(directory, key)', 'true')],
     tryFirst: ['replace hidden files'],
   },
   {

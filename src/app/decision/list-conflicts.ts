@@ -1,0 +1,114 @@
+import { isDataObject } from '../../core/data-objects.js';
+import { CommitterError } from '../../core/errors.js';
+import { uriOf } from '../../core/records/attempt-record.js';
+import { DeletionList, type Deletion } from '../../core/records/plan.js';
+import { isSuccessMarker } from '../../core/records/success-marker.js';
+import { formatUri, isWithin, parentKey, type StoreUri } from '../../core/uri.js';
+import { compareUtf8 } from '../../core/utf8.js';
+import { isWorkInProgress } from '../../core/work-in-progress.js';
+import type { ListPageOptions } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import type { Job } from '../records/job.js';
+import { headFile } from '../requests/head-file.js';
+import { listAll } from '../support/list-all.js';
+import { mapAhead } from '../support/map-limit.js';
+import { markerAndManifestsOf } from './marker-and-manifests.js';
+
+export interface Directory {
+  readonly uri: StoreUri;
+  /** Covers only the directory's direct children. */
+  readonly isShallow: boolean;
+  /** Also check for a file with the directory's name, because it would hide the directory from readers. */
+  readonly mayBeFile?: boolean;
+}
+
+/** A page of a listing can take most of a megabyte, so fewer listings than Completes are in flight. */
+const maxListings = 128;
+
+/**
+ * Lists the directories concurrently, and yields what emptying them deletes: data files, the success markers that vouch
+ * for those files, and the markers of emptied directories. The files come in listing order.
+ *
+ * @throws CommitterError DESTINATION_EXISTS in mode `fail` if there are data objects.
+ */
+export async function* listConflicts(
+  ctx: AppContext,
+  job: Job,
+  directories: readonly Directory[],
+  withHidden: boolean,
+): AsyncGenerator<Deletion> {
+  const limit = Math.min(maxListings, ctx.options.completeConcurrency);
+  const list = (directory: Directory): Promise<DeletionList> =>
+    conflictsIn(ctx, job, directory, withHidden && !directory.isShallow);
+  for await (const found of mapAhead(outermost(directories), limit, list)) yield* found;
+}
+
+/** Drops the directories that are inside another one, and sorts the rest in listing order. */
+function outermost(directories: readonly Directory[]): Directory[] {
+  const nameOf = ({ uri }: Directory): string => `${formatUri(uri)}/`;
+  const kept: Directory[] = [];
+  let last: Directory | undefined;
+  for (const directory of directories.toSorted((a, b) => compareUtf8(nameOf(a), nameOf(b)))) {
+    if (last !== undefined && isWithin(last.uri, directory.uri)) continue;
+    kept.push(directory);
+    if (!directory.isShallow) last = directory;
+  }
+  return kept;
+}
+
+async function conflictsIn(
+  ctx: AppContext,
+  job: Job,
+  { uri, isShallow, mayBeFile }: Directory,
+  withHidden: boolean,
+): Promise<DeletionList> {
+  const { scheme, bucket, key: directory } = uri;
+  const store = ctx.roots.storeOf(uri);
+  const mustBeEmpty = job.record.options.conflictMode === 'fail';
+  const found = new DeletionList();
+  const add = (object: Deletion): void => {
+    if (mustBeEmpty) throw holdsData(uri, object);
+    found.add(object);
+  };
+  const file = mayBeFile === true ? await headFile(store, uri) : undefined;
+  if (file !== undefined) add({ ...uri, etag: file.etag, lastModifiedMs: file.lastModifiedMs });
+
+  const rewritten = new Set(markerAndManifestsOf(job).map(formatUri));
+  const isVisible = (key: string): boolean => key === directory || isDataObject(directory, key);
+  const isConflict = (object: Deletion): boolean => {
+    const { key } = object;
+    if (isDataObject(directory, key)) return true;
+    if (mustBeEmpty || rewritten.has(formatUri(object))) return false;
+    return withHidden ? !isWorkInProgress(directory, key) : isSuccessMarker(key) && isVisible(parentKey(key));
+  };
+  const how: ListPageOptions = {
+    ...(isShallow && { delimiter: '/' }),
+    ...(withHidden && { directories: true }),
+  };
+  const directoryMarkers: Deletion[] = [];
+  const occupied = new Set<string>();
+  for await (const { key, etag, lastModifiedMs } of listAll(
+    store,
+    bucket,
+    directory && `${directory}/`,
+    how,
+  )) {
+    const object = { scheme, bucket, key, etag, lastModifiedMs };
+    // A destination may contain the staging root or the roots of other principals. Skip their objects.
+    const mayUse = ctx.roots.mayUse(object, job.record.principal);
+    if (mayUse && isConflict(object)) add(object);
+    else if (mayUse && key.endsWith('/') && isVisible(parentKey(key))) directoryMarkers.push(object);
+    else for (let above = parentKey(key); above !== ''; above = parentKey(above)) occupied.add(above);
+  }
+  if (mustBeEmpty || isShallow) return found;
+  // Some readers take the marker of an empty directory for a file, and then cannot read the table.
+  for (const marker of directoryMarkers) if (!occupied.has(parentKey(marker.key))) found.add(marker);
+  return found;
+}
+
+function holdsData(directory: StoreUri, object: Deletion): CommitterError {
+  return new CommitterError(
+    'DESTINATION_EXISTS',
+    `${formatUri(directory)} holds data already, such as ${uriOf(object)}. Choose an empty destination, or set options.conflict_mode (in Hadoop commitbridge.conflict-mode) to append or replace`,
+  );
+}
