@@ -2,8 +2,10 @@ package main
 
 import (
 	"bufio"
+	"encoding/base64"
 	"encoding/xml"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"net/http"
 	"net/url"
@@ -128,9 +130,17 @@ func (c *call) part() func() {
 		c.drain()
 		return c.failing(http.StatusNotFound, "NoSuchUpload")
 	}
-	n, err := io.Copy(io.Discard, c.body())
+	// The daemon uses CRC-32 only if its probe sees the store reject a wrong one, as S3 does.
+	wanted, crc, to := c.r.Header.Get("X-Amz-Checksum-Crc32"), crc32.NewIEEE(), io.Discard
+	if wanted != "" {
+		to = crc
+	}
+	n, err := io.Copy(to, c.body())
 	if err != nil {
 		return c.failing(http.StatusBadRequest, "IncompleteBody")
+	}
+	if wanted != "" && wanted != base64.StdEncoding.EncodeToString(crc.Sum(nil)) {
+		return c.failing(http.StatusBadRequest, "BadDigest")
 	}
 	number, _ := strconv.Atoi(c.query.Get("partNumber"))
 	u.mu.Lock()

@@ -16,6 +16,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,8 @@ public final class FakeDaemon implements AutoCloseable {
   /** As a daemon of a job with TASK_RECORDS_DRIVER: so many bytes of pendingset a task. */
   public volatile int pendingsetBytes;
   public volatile long expiresInSeconds = 900;
+  /** Unspecified, as from a daemon that does not sign checksums. */
+  public volatile ChecksumAlgorithm partChecksum = ChecksumAlgorithm.CHECKSUM_ALGORITHM_UNSPECIFIED;
 
   public FakeDaemon(FakeStore store) throws IOException {
     this.store = store;
@@ -164,6 +167,19 @@ public final class FakeDaemon implements AutoCloseable {
     out.onCompleted();
   }
 
+  private SignedPart sign(PendingFile file, int part, List<PartChecksum> checksums, int index) {
+    SignedPart.Builder signed = sign(file, part).toBuilder();
+    if (file.getPartChecksumValue() == 0) {
+      return signed.build();
+    }
+    if (index >= checksums.size() || checksums.get(index).getAlgorithm() != file.getPartChecksum()) {
+      return signed.clearUrl().build();
+    }
+    boolean md5 = file.getPartChecksum() == ChecksumAlgorithm.CHECKSUM_ALGORITHM_MD5;
+    return signed.putHeaders(md5 ? "content-md5" : "x-amz-checksum-crc32",
+        Base64.getEncoder().encodeToString(checksums.get(index).getValue().toByteArray())).build();
+  }
+
   private SignedPart sign(PendingFile file, int part) {
     return SignedPart.newBuilder().setPartNumber(part).setSizeBytes(partBytes)
         .setUrl(store.url(file.getUploadId(), part))
@@ -199,11 +215,14 @@ public final class FakeDaemon implements AutoCloseable {
     private OpenFileResponse.Builder open(OpenFileRequest q, String uri) {
       PendingFile file = PendingFile.newBuilder().setUri(uri)
           .setUploadId("u" + uploads.incrementAndGet()).setHandle(ByteString.copyFromUtf8("h"))
+          .setPartChecksumValue(q.getSendsChecksums() ? partChecksum.getNumber() : 0)
+          .setStreamed(q.getDataPlanesList().equals(Arrays.asList(DataPlane.DATA_PLANE_STREAM)))
           .build();
       uploadIds.put(file.getUri(), file.getUploadId());
       OpenFileResponse.Builder response = OpenFileResponse.newBuilder().setFile(file);
       for (int part = 1; part <= q.getPartsToSign(); part++) {
-        response.addSignedParts(sign(file, part));
+        response.addSignedParts(sign(file, part, q.getFirstPartChecksumsList(),
+            part == 1 ? urisOf(q).indexOf(uri) : Integer.MAX_VALUE));
       }
       return response;
     }
@@ -212,9 +231,34 @@ public final class FakeDaemon implements AutoCloseable {
     public void signParts(SignPartsRequest q, StreamObserver<SignPartsResponse> out) {
       SignPartsResponse.Builder response = SignPartsResponse.newBuilder();
       for (int i = 0; i < q.getCount(); i++) {
-        response.addSignedParts(sign(q.getFile(), q.getFirstPartNumber() + i));
+        response.addSignedParts(sign(q.getFile(), q.getFirstPartNumber() + i, q.getChecksumsList(), i));
       }
       answer("SignParts", q, out, response.build());
+    }
+
+    @Override
+    public StreamObserver<UploadPartRequest> uploadPart(StreamObserver<UploadPartResponse> out) {
+      return new StreamObserver<UploadPartRequest>() {
+        private UploadPartHeader header;
+
+        @Override
+        public void onNext(UploadPartRequest message) {
+          if (message.hasHeader()) {
+            header = message.getHeader();
+          } else {
+            calls.add(message);
+          }
+        }
+
+        @Override
+        public void onError(Throwable error) {}
+
+        @Override
+        public void onCompleted() {
+          answer("UploadPart", header, out, UploadPartResponse.newBuilder().setPart(
+              UploadedPart.newBuilder().setPartNumber(header.getPartNumber())).build());
+        }
+      };
     }
 
     @Override
@@ -234,7 +278,7 @@ public final class FakeDaemon implements AutoCloseable {
     public void setupTask(SetupTaskRequest q, StreamObserver<SetupTaskResponse> out) {
       answer("SetupTask", q, out,
           SetupTaskResponse.newBuilder().setToken(q.getJob().getTokens(0))
-              .setMaxInlineBytes(maxInlineBytes)
+              .setMaxInlineBytes(maxInlineBytes).setPartChecksum(partChecksum)
               .setMaxInlineBytesPerAttempt(maxInlineBytesPerAttempt).build());
     }
 

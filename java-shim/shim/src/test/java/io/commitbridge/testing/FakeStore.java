@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.zip.CRC32;
 
 /** A store that takes parts by PUT and answers what the test wants. */
 public final class FakeStore implements AutoCloseable {
@@ -124,6 +126,17 @@ public final class FakeStore implements AutoCloseable {
     }
   }
 
+  private boolean hasRightChecksums(Headers headers, byte[] body) {
+    if (headers.containsKey("x-amz-checksum-crc32")) {
+      CRC32 crc = new CRC32();
+      crc.update(body);
+      byte[] sent = Base64.getDecoder().decode(headers.getFirst("x-amz-checksum-crc32"));
+      return ByteBuffer.wrap(sent).getInt() == (int) crc.getValue();
+    }
+    String sent = headers.getFirst("Content-MD5");
+    return sent == null ? !wantsMd5 : sent.equals(md5(body));
+  }
+
   private void answer(HttpExchange exchange, byte[] body) throws IOException {
     String[] path = exchange.getRequestURI().getPath().split("/");
     Integer status = statuses.poll();
@@ -133,8 +146,7 @@ public final class FakeStore implements AutoCloseable {
     if (status != null && status == 0) {
       return;
     }
-    if (status == null && wantsMd5
-        && !md5(body).equals(exchange.getRequestHeaders().getFirst("Content-MD5"))) {
+    if (status == null && !hasRightChecksums(exchange.getRequestHeaders(), body)) {
       status = 400;
     }
     if (status != null && status != 200) {

@@ -9,8 +9,8 @@ import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.upload.AttemptFiles;
 import io.commitbridge.internal.upload.AttemptRegistry;
+import io.commitbridge.internal.upload.AttemptSetup;
 import io.commitbridge.internal.upload.DestinationFileSystem;
-import io.commitbridge.internal.upload.InlineBudget;
 import io.commitbridge.internal.upload.WorkPath;
 import io.commitbridge.internal.upload.WorkPathContext;
 import io.commitbridge.proto.v1.AbortJobRequest;
@@ -289,9 +289,7 @@ public final class DaemonCommitter implements CommitterCalls {
     if (hadoopWorkPaths != null) {
       hadoopWorkPaths.setupTask(context);
     }
-    AttemptRegistry.begin(work, new InlineBudget(
-        Math.min(settings.inlineLimitBytes, response.getMaxInlineBytes()),
-        response.getMaxInlineBytesPerAttempt()));
+    AttemptRegistry.begin(work, new AttemptSetup(settings, response));
     DestinationFileSystem.install(outputPath.toUri().getScheme(), context.getConfiguration());
   }
 

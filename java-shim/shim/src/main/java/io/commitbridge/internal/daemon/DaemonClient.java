@@ -189,17 +189,19 @@ public final class DaemonClient {
     Iterable<UploadPartRequest> messages = Iterables.concat(
         Collections.singleton(UploadPartRequest.newBuilder().setHeader(header).build()),
         Iterables.transform(data, piece -> UploadPartRequest.newBuilder().setData(piece).build()));
-    // It may wait for its turn at the daemon, and then for the store.
-    long tryMs = settings.rpcTimeoutMs + settings.uploadReadTimeoutMs;
-    long windowMs = settings.uploadRetryTimeoutMs;
-    return call("UploadPart", new Limits(tryMs, windowMs, tryMs + windowMs), (channel, deadlineMs) -> {
-      Future<UploadPartResponse> answer =
-          new MessageStream<UploadPartRequest, UploadPartResponse>(messages).send(
-              stream -> UploadServiceGrpc.newStub(channel)
-                  .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS).uploadPart(stream));
+    Limits limits = Limits.withoutDeadline(settings.uploadRetryTimeoutMs);
+    TransferWatch watch = new TransferWatch(settings, progress);
+    Rpc.Call<UploadPartResponse> call = (channel, noDeadline) -> {
+      MessageStream<UploadPartRequest, UploadPartResponse> stream = new MessageStream<>(messages);
+      Future<UploadPartResponse> answer = stream.send(UploadServiceGrpc.newStub(channel)::uploadPart);
+      watch.follow(channel, stream);
       onTry.accept(answer);
       return answer;
-    }).getPart();
+    };
+    try (Channels.Lease lease = Channels.lease(settings)) {
+      return Rpc.call(lease.channels(), "UploadPart", limits, Progress.unthrottled(watch), call)
+          .getPart();
+    }
   }
 
   public void abortFile(JobRef job, TaskAttemptRef attempt, PendingFile file) throws IOException {

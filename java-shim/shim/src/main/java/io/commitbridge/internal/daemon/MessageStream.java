@@ -15,6 +15,7 @@ final class MessageStream<Q, R> implements ClientResponseObserver<Q, R> {
   private ClientCallStreamObserver<Q> requests;
   private R response;
   private boolean halfClosed;
+  private int sent;
 
   MessageStream(Iterable<Q> messages) {
     this.messages = messages.iterator();
@@ -37,6 +38,18 @@ final class MessageStream<Q, R> implements ClientResponseObserver<Q, R> {
     });
   }
 
+  /** Returns how many messages the transport has taken. */
+  synchronized int sent() {
+    return sent;
+  }
+
+  /** Ends the try with a failure that this side detected. */
+  void fail(RuntimeException cause) {
+    if (result.completeExceptionally(cause)) {
+      cancel();
+    }
+  }
+
   /** By any thread, and a call takes one at a time. */
   private synchronized void cancel() {
     requests.cancel("The caller cancelled the call", null);
@@ -49,10 +62,10 @@ final class MessageStream<Q, R> implements ClientResponseObserver<Q, R> {
     try {
       while (requests.isReady() && messages.hasNext()) {
         requests.onNext(messages.next());
+        sent++;
       }
     } catch (UncheckedIOException e) {
-      result.completeExceptionally(e);
-      cancel();
+      fail(e);
       return;
     }
     if (!messages.hasNext() && !halfClosed) {

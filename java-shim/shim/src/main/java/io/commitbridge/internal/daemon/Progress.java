@@ -12,10 +12,21 @@ public final class Progress {
   public static final Progress NONE = new Progress(null);
 
   private final Progressable target;
+  private final long intervalMs;
   private volatile long last = Retry.nowMs() - INTERVAL_MS;
 
   private Progress(Progressable target) {
+    this(target, INTERVAL_MS);
+  }
+
+  private Progress(Progressable target, long intervalMs) {
     this.target = target;
+    this.intervalMs = intervalMs;
+  }
+
+  /** Passes every tick on, for a target that keeps its own time. */
+  static Progress unthrottled(Progressable target) {
+    return new Progress(target, 0);
   }
 
   public static Progress of(Object context) {
@@ -36,7 +47,7 @@ public final class Progress {
 
   /** Called often; passes one call on every few seconds. */
   public void tick() {
-    if (target != null && Retry.nowMs() - last >= INTERVAL_MS) {
+    if (target != null && Retry.nowMs() - last >= intervalMs) {
       last = Retry.nowMs();
       target.progress();
     }

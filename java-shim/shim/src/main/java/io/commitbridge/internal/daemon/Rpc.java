@@ -34,6 +34,9 @@ final class Rpc {
 
   /** How long a call may go on. */
   static final class Limits {
+    /** Small enough to be added to a time. */
+    private static final long UNLIMITED = Long.MAX_VALUE / 2;
+
     final long tryMs;
     final long windowMs;
     final long totalMs;
@@ -61,6 +64,11 @@ final class Rpc {
       this.totalMs = totalMs;
       this.outcomeMatters = outcomeMatters;
       this.waitsForHosts = waitsForHosts;
+    }
+
+    /** Limits for a transfer, which may take any time. Only its retries are limited. */
+    static Limits withoutDeadline(long windowMs) {
+      return new Limits(UNLIMITED, windowMs, UNLIMITED);
     }
 
     /** The same for a call whose answer is waited for in spite of interrupts. */
@@ -122,8 +130,9 @@ final class Rpc {
             ? channels.endpoint(index) : channels.toString();
       }
       long now = Retry.nowMs();
-      boolean wasAlive =
-          now - tryStart > ALIVE_MS && !failure.isConnectFailure() && !failure.isDeadline();
+      // Without a total limit, slow failures that each restart the window would never end.
+      boolean wasAlive = limits.totalMs != Limits.UNLIMITED
+          && now - tryStart > ALIVE_MS && !failure.isConnectFailure() && !failure.isDeadline();
       if (firstFailure < 0 || wasAlive) {
         firstFailure = now;
         silentSince = wasAlive ? now : tryStart;

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.upload;
 
 import io.commitbridge.internal.daemon.Progress;
+import io.commitbridge.proto.v1.ChecksumAlgorithm;
 import io.commitbridge.proto.v1.ClosedFile;
 import io.commitbridge.proto.v1.PendingFile;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 public final class AttemptFiles {
   /** What its files may use up by travelling inline. */
   final InlineBudget inline;
+  final ChecksumAlgorithm expectedChecksum;
   final AttemptUploads uploads;
   final AttemptDirectories directories = new AttemptDirectories();
   private final WorkPath attempt;
@@ -21,9 +23,10 @@ public final class AttemptFiles {
   private final List<PendingFile> discarded = new ArrayList<>();
   private boolean ended;
 
-  AttemptFiles(WorkPath attempt, InlineBudget inline, AttemptUploads uploads) {
+  AttemptFiles(WorkPath attempt, AttemptSetup setup, AttemptUploads uploads) {
     this.attempt = attempt;
-    this.inline = inline;
+    inline = setup.inline;
+    expectedChecksum = setup.expectedChecksum;
     this.uploads = uploads;
   }
 

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.upload;
 
 import io.commitbridge.internal.settings.Settings;
+import io.commitbridge.proto.v1.SetupTaskResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,12 +27,12 @@ public final class AttemptRegistry {
   };
 
   /** What attempts that were set up may send inline; one that isn't here any more uploads all. */
-  private static final Map<WorkPath, InlineBudget> BUDGETS =
-      new LinkedHashMap<WorkPath, InlineBudget>() {
+  private static final Map<WorkPath, AttemptSetup> SETUPS =
+      new LinkedHashMap<WorkPath, AttemptSetup>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<WorkPath, InlineBudget> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<WorkPath, AttemptSetup> eldest) {
           return size() > REMEMBERED;
         }
       };
@@ -39,14 +40,14 @@ public final class AttemptRegistry {
   private AttemptRegistry() {}
 
   /** For setupTask: an engine that uses an attempt id again may write again. */
-  public static synchronized void begin(WorkPath key, InlineBudget budget) {
+  public static synchronized void begin(WorkPath key, AttemptSetup setup) {
     ENDED.remove(key);
-    BUDGETS.put(key, budget);
+    SETUPS.put(key, setup);
   }
 
   /** Returns whether the attempt was set up, has written, or has ended in this JVM. */
   public static synchronized boolean knows(WorkPath key) {
-    return BUDGETS.containsKey(key) || ATTEMPTS.containsKey(key) || ENDED.containsKey(key);
+    return SETUPS.containsKey(key) || ATTEMPTS.containsKey(key) || ENDED.containsKey(key);
   }
 
   /** The attempt's files, to add one. */
@@ -56,8 +57,9 @@ public final class AttemptRegistry {
       throw new IOException("Cannot write a file, because the task attempt was committed or"
           + " aborted: " + key);
     }
+    AttemptSetup unknown = new AttemptSetup(settings, SetupTaskResponse.getDefaultInstance());
     return ATTEMPTS.computeIfAbsent(key, attempt ->
-        new AttemptFiles(attempt, BUDGETS.getOrDefault(attempt, InlineBudget.NONE),
+        new AttemptFiles(attempt, SETUPS.getOrDefault(attempt, unknown),
             new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism,
                 new SharedOpens(settings.smallFileParallelism), threads)));
   }
@@ -90,7 +92,7 @@ public final class AttemptRegistry {
   /** Takes the attempt out; its writers can't come back. */
   public static synchronized AttemptFiles end(WorkPath key) {
     ENDED.put(key, Boolean.TRUE);
-    BUDGETS.remove(key);
+    SETUPS.remove(key);
     AttemptFiles files = ATTEMPTS.remove(key);
     if (files != null) {
       files.end();

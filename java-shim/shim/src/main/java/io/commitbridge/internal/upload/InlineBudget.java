@@ -5,13 +5,11 @@ package io.commitbridge.internal.upload;
  * and so many bytes in all. It's for files that are few and small, since they stay in memory until
  * the attempt is committed.
  */
-public final class InlineBudget {
-  static final InlineBudget NONE = new InlineBudget(0, 0);
-
+final class InlineBudget {
   private final long maxFileBytes;
   private long left;
 
-  public InlineBudget(long maxFileBytes, long maxAttemptBytes) {
+  InlineBudget(long maxFileBytes, long maxAttemptBytes) {
     this.maxFileBytes = maxFileBytes;
     left = maxAttemptBytes;
   }

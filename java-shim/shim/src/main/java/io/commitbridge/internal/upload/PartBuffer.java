@@ -2,18 +2,12 @@ package io.commitbridge.internal.upload;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.commitbridge.CommitbridgeException;
-import io.commitbridge.ConfKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.Checksum;
@@ -184,21 +178,5 @@ final class PartBuffer {
   long checksum(Checksum checksum) throws IOException {
     writeTo(new CheckedOutputStream(new NullOutputStream(), checksum));
     return checksum.getValue();
-  }
-
-  /** The digest, as the header Content-MD5 has it. */
-  String md5() throws IOException {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("MD5");
-    } catch (NoSuchAlgorithmException e) {
-      throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
-          "Cannot compute a part's Content-MD5 header: this JVM has no MD5, as in FIPS mode. Allow"
-          + " MD5 in java.security, or set " + ConfKeys.DATA_PLANE + "=stream. If the bucket does"
-          + " not use Object Lock, you can instead set the daemon's"
-          + " stores.NAME.capabilities.verifiesPartMd5=false", e);
-    }
-    writeTo(new DigestOutputStream(new NullOutputStream(), digest));
-    return Base64.getEncoder().encodeToString(digest.digest());
   }
 }

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,6 +33,7 @@ final class PartPut {
   /** S3 answers a 400 with them, other servers a 400 or a 403. */
   private static final Set<String> ENDED_CREDENTIALS = new HashSet<>(
       Arrays.asList("ExpiredToken", "InvalidToken", "TokenRefreshRequired"));
+  private static final String STALLED = "Stalled";
   private static final Pattern QUERY = Pattern.compile("\\?\\S*");
 
   static {
@@ -73,7 +76,13 @@ final class PartPut {
           // What S3 calls a connection that stood still.
           || code.equals("RequestTimeout")
           // The bytes were damaged on the way.
-          || code.equals("BadDigest") || code.equals("InvalidDigest");
+          || code.equals("BadDigest") || code.equals("InvalidDigest")
+          || code.equals("XAmzContentChecksumMismatch");
+    }
+
+    /** Whether the connection was open, but nothing seemed to move on it. */
+    boolean isStalled() {
+      return code.equals(STALLED);
     }
 
     /** By the signature or the credentials behind it: another one may do. */
@@ -101,12 +110,14 @@ final class PartPut {
     }
   }
 
-  Answer send(SignedPart part, PartBuffer buffer) throws IOException {
+  Answer send(SignedPart part, PartBuffer buffer, long timeoutMs) throws IOException {
     requireNotStopped();
-    // Outside the try block, which would report a JVM without MD5 as a failure to be retried.
-    String md5 = part.getNeedsContentMd5() ? buffer.md5() : null;
+    // Only a daemon that does not sign checksums asks for this header.
+    String md5 = part.getNeedsContentMd5()
+        ? Base64.getEncoder().encodeToString(PartChecksums.md5(buffer)) : null;
     HttpURLConnection connection = open(part);
     active.add(connection);
+    boolean connected = false;
     try {
       requireNotStopped();
       connection.setRequestMethod("PUT");
@@ -114,7 +125,7 @@ final class PartPut {
       connection.setInstanceFollowRedirects(false);
       connection.setUseCaches(false);
       connection.setConnectTimeout(settings.uploadConnectTimeoutMs);
-      connection.setReadTimeout(settings.uploadReadTimeoutMs);
+      connection.setReadTimeout((int) Math.min(Integer.MAX_VALUE, timeoutMs));
       connection.setFixedLengthStreamingMode(buffer.length());
       for (Map.Entry<String, String> header : part.getHeadersMap().entrySet()) {
         connection.setRequestProperty(header.getKey(), header.getValue());
@@ -123,7 +134,8 @@ final class PartPut {
         connection.setRequestProperty("Content-MD5", md5);
       }
       try (OutputStream out = new TimedOutput(connection.getOutputStream(),
-          settings.uploadReadTimeoutMs, connection::disconnect)) {
+          timeoutMs, connection::disconnect)) {
+        connected = true;
         buffer.writeTo(out);
       }
       Answer answer = read(connection);
@@ -140,7 +152,8 @@ final class PartPut {
         // The local buffer failed, not the store.
         throw e;
       }
-      return new Answer(-1, null, "", e.getClass().getSimpleName() + ": "
+      String code = connected && e instanceof SocketTimeoutException ? STALLED : "";
+      return new Answer(-1, null, code, e.getClass().getSimpleName() + ": "
           + QUERY.matcher(String.valueOf(e.getMessage())).replaceAll(""));
     } finally {
       active.remove(connection);

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class PartUploader {
   private static final Logger LOG = LoggerFactory.getLogger(PartUploader.class);
   private static final int MAX_REFUSED = 3;
+  private static final long MAX_TIMEOUT_FACTOR = 4;
 
   private final Settings settings;
   private final UploadSession session;
@@ -60,12 +61,14 @@ final class PartUploader {
   }
 
   private UploadedPart put(int number, PartBuffer buffer) throws IOException {
-    SignedPart signed = session.part(number);
+    SignedPart signed = session.part(number, buffer);
     long firstFailure = -1;
     int failures = 0;
     int refused = 0;
+    long timeoutMs = settings.uploadReadTimeoutMs;
+    long windowMs = settings.uploadRetryTimeoutMs;
     while (true) {
-      PartPut.Answer answer = put.send(signed, buffer);
+      PartPut.Answer answer = put.send(signed, buffer, timeoutMs);
       if (answer.isStored()) {
         session.done(number);
         if (answer.etag == null) {
@@ -82,13 +85,19 @@ final class PartUploader {
       if (answer.isSignatureRefused() && refused < MAX_REFUSED) {
         refused++;
         pause(refused == 1 ? 0 : Retry.delayMs(refused));
-        signed = session.signAgain(number, signed);
+        signed = session.signAgain(number, buffer, signed);
         continue;
       }
       if (!answer.mayRepeat()) {
         throw failed(number, answer.text, answer.advice());
       }
-      long left = firstFailure + settings.uploadRetryTimeoutMs - now;
+      if (answer.isStalled()) {
+        // Java cannot see bytes leave the buffers of its socket or of a proxy, so a very slow link
+        // looks stalled. The next try waits longer, and the added time does not cost the part a try.
+        windowMs += timeoutMs - settings.uploadReadTimeoutMs;
+        timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_FACTOR * settings.uploadReadTimeoutMs);
+      }
+      long left = firstFailure + windowMs - now;
       if (left <= 0) {
         throw failed(number, answer.text + "; tried " + failures + " times in "
             + (now - firstFailure) / 1000 + " s", ". Check that this host can reach the store. If"
@@ -98,7 +107,7 @@ final class PartUploader {
       pause(Math.min(left, Retry.delayMs(failures)));
       // A store that refuses early cuts the connection, and its 403 is lost: sign anew after that.
       signed = answer.status < 0 && failures > 1
-          ? session.signAgain(number, signed) : session.part(number);
+          ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
     }
   }
 

@@ -4,6 +4,7 @@ import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
+import io.commitbridge.proto.v1.PartChecksum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,22 +43,25 @@ final class SharedOpens {
 
   private static final class Member {
     final OutputFile file;
+    final PartChecksum checksum;
     /** Null where no shared call opened it. */
     final CompletableFuture<OpenFileResponse> opened = new CompletableFuture<>();
 
-    Member(OutputFile file) {
+    Member(OutputFile file, OpenFileRequest.Builder request) {
       this.file = file;
+      checksum = request.getFirstPartChecksumsCount() == 0
+          ? PartChecksum.getDefaultInstance() : request.getFirstPartChecksums(0);
     }
   }
 
   /**
    * As {@link DaemonClient#openFile}, by the file's upload thread.
    *
-   * @param request differs from those of the attempt's other files in its URI only
+   * @param request differs from those of the attempt's other files in its URI and checksum only
    */
   OpenFileResponse open(DaemonClient client, OpenFileRequest.Builder request, OutputFile file)
       throws IOException {
-    Member self = new Member(file);
+    Member self = new Member(file, request);
     List<Member> group = join(self);
     if (group != null) {
       openTogether(client, request.clone(), group);
@@ -128,7 +132,8 @@ final class SharedOpens {
       if (wanted.size() < 2) {
         return;
       }
-      request.setUri(wanted.get(0).file.uri);
+      request.setUri(wanted.get(0).file.uri).clearFirstPartChecksums();
+      wanted.forEach(member -> request.addFirstPartChecksums(member.checksum));
       wanted.stream().skip(1).forEach(member -> request.addMoreUris(member.file.uri));
       OpenFileResponse answer = client.openFilesOnce(request);
       wanted.get(0).opened.complete(answer);

@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
  * looks after all bodies.
  */
 final class TimedOutput extends OutputStream {
-  /**
-   * So little that a slow connection isn't taken for one that stands still. No smaller than what
-   * Java's sockets take at once: it costs no system call.
-   */
-  private static final int SLICE_BYTES = 128 * 1024;
+  /** Progress shows only when a write returns, so a slow connection gets small writes. */
+  private static final int SMALLEST_SLICE = 8 * 1024;
+  /** What Java's sockets take in one system call. */
+  private static final int LARGEST_SLICE = 128 * 1024;
+  /** A write is slow if it takes more than this fraction of the timeout. */
+  private static final int SLOW_DIVISOR = 32;
   private static final ScheduledThreadPoolExecutor TIMER = timer();
 
   private final OutputStream out;
@@ -27,6 +28,8 @@ final class TimedOutput extends OutputStream {
   private long movedMs = Retry.nowMs();
   private ScheduledFuture<?> nextLook;
   private boolean timedOut;
+  private int sliceBytes = SMALLEST_SLICE;
+  private boolean slow;
 
   /**
    * Begins to look after a body.
@@ -64,15 +67,20 @@ final class TimedOutput extends OutputStream {
   @Override
   public void write(byte[] bytes, int offset, int count) throws IOException {
     int end = offset + count;
-    for (int from = offset; from < end; from += SLICE_BYTES) {
+    for (int from = offset; from < end; ) {
+      int size = Math.min(sliceBytes, end - from);
+      long startMs = Retry.nowMs();
       try {
-        out.write(bytes, from, Math.min(SLICE_BYTES, end - from));
+        out.write(bytes, from, size);
       } catch (IOException e) {
         requireInTime();
         throw e;
       }
       // HttpURLConnection tells of a failed write with the next one only.
       requireInTime();
+      from += size;
+      slow |= timeoutMs > 0 && Retry.nowMs() - startMs > timeoutMs / SLOW_DIVISOR;
+      sliceBytes = slow ? SMALLEST_SLICE : Math.min(LARGEST_SLICE, sliceBytes + SMALLEST_SLICE);
     }
   }
 

@@ -6,6 +6,7 @@ import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
+import io.commitbridge.proto.v1.PartChecksum;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.SignPartsRequest;
 import io.commitbridge.proto.v1.SignedPart;
@@ -13,18 +14,21 @@ import io.commitbridge.proto.v1.TaskAttemptRef;
 import io.commitbridge.proto.v1.UploadPartHeader;
 import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the daemon knows of one file: its upload, and URLs that its parts may be sent to. */
+/**
+ * What the daemon knows of one file: its upload, and URLs that its parts may be sent to. One thread
+ * opens it. After that no lock is held, so that parts are checksummed and signed concurrently.
+ */
 final class UploadSession {
   private static final Logger LOG = LoggerFactory.getLogger(UploadSession.class);
-  static final int SIGN_AHEAD = 8;
+  private static final int SIGN_AHEAD = 8;
   private static final int USUAL_MAX_PARTS = 10_000;
   /** A URL that is about to expire isn't worth a try. */
   private static final long EXPIRY_MARGIN_MS = 10_000;
@@ -33,8 +37,8 @@ final class UploadSession {
   private final JobRef job;
   private final TaskAttemptRef attempt;
   private final OutputFile file;
-  private final Map<Integer, SignedPart> signed = new HashMap<>();
-  private PendingFile pending;
+  private final Map<Integer, SignedPart> signed = new ConcurrentHashMap<>();
+  private volatile PendingFile pending;
 
   UploadSession(DaemonClient client, JobRef job, TaskAttemptRef attempt, OutputFile file) {
     this.client = client;
@@ -47,22 +51,32 @@ final class UploadSession {
     return file.uri;
   }
 
-  synchronized boolean isOpen() {
+  boolean isOpen() {
     return pending != null;
   }
 
-  synchronized void open(int partsToSign) throws IOException {
-    take(client.openFile(request(partsToSign)));
+  /** For a file that is still being written. */
+  void open() throws IOException {
+    take(client.openFile(request(SIGN_AHEAD)));
   }
 
-  /** For a small file that is closed. */
-  synchronized void openWithOthers(SharedOpens opens) throws IOException {
-    take(opens.open(client, request(1), file));
+  /** For a file that is closed, and most likely has one part. The checksum may be empty. */
+  void openClosed(PartChecksum ofFile, SharedOpens opens) throws IOException {
+    OpenFileRequest.Builder request = request(1).addFirstPartChecksums(ofFile);
+    take(AttemptUploads.isSmall(file) ? opens.open(client, request, file) : client.openFile(request));
+    if (signsChecksums() && file.length() > sizeOf(1)) {
+      // The URL is signed for the whole file's bytes, so the store would reject the first part.
+      signed.put(1, signed.get(1).toBuilder().clearUrl().build());
+    }
+  }
+
+  private boolean signsChecksums() {
+    return pending.getPartChecksumValue() != 0;
   }
 
   private OpenFileRequest.Builder request(int partsToSign) {
     return OpenFileRequest.newBuilder().setJob(job).setAttempt(attempt).setUri(file.uri)
-        .setPartsToSign(partsToSign);
+        .setPartsToSign(partsToSign).setSendsChecksums(true);
   }
 
   private void take(OpenFileResponse opened) throws IOException {
@@ -75,7 +89,7 @@ final class UploadSession {
   }
 
   /** Whether its parts go through the daemon; once it's open. */
-  synchronized boolean isStreamed() {
+  boolean isStreamed() {
     return pending.getStreamed();
   }
 
@@ -87,28 +101,29 @@ final class UploadSession {
     return stored;
   }
 
-  private synchronized UploadPartHeader header(int number, long size, int crc32) {
+  private UploadPartHeader header(int number, long size, int crc32) {
     return UploadPartHeader.newBuilder().setJob(job).setAttempt(attempt).setFile(pending)
         .setPartNumber(number).setSizeBytes(size).setCrc32(crc32).build();
   }
 
   /** A URL for the part. */
-  synchronized SignedPart part(int number) throws IOException {
+  SignedPart part(int number, PartBuffer bytes) throws IOException {
     SignedPart known = signed.get(number);
-    return known == null || isExpiring(known) ? sign(number) : known;
+    return known == null || known.getUrl().isEmpty() || isExpiring(known)
+        ? sign(number, bytes) : known;
   }
 
   /** Another URL for a part whose URL the store refused. */
-  synchronized SignedPart signAgain(int number, SignedPart refused) throws IOException {
+  SignedPart signAgain(int number, PartBuffer bytes, SignedPart refused) throws IOException {
     SignedPart known = signed.get(number);
     // Another thread may have signed a batch that holds this part.
-    return known == null || known.equals(refused) ? sign(number) : known;
+    return known == null || known.equals(refused) ? sign(number, bytes) : known;
   }
 
   /** Bytes that the part must have, unless it's the last one. */
-  synchronized long sizeOf(int number) throws IOException {
+  long sizeOf(int number) throws IOException {
     SignedPart known = signed.get(number);
-    long size = (known == null ? sign(number) : known).getSizeBytes();
+    long size = (known == null ? sign(signRequest(number)) : known).getSizeBytes();
     if (size <= 0) {
       throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
           "The daemon returned no size for part " + number + " of " + file.uri + ". Use a jar and a"
@@ -117,15 +132,28 @@ final class UploadSession {
     return size;
   }
 
-  synchronized void done(int number) {
+  void done(int number) {
     signed.remove(number);
   }
 
-  private SignedPart sign(int number) throws IOException {
+  /** If the daemon signs checksums, it returns only sizes for the parts that follow. */
+  private SignPartsRequest.Builder signRequest(int number) {
     int count = Math.max(1, Math.min(SIGN_AHEAD, USUAL_MAX_PARTS + 1 - number));
-    keep(client.signParts(SignPartsRequest.newBuilder().setJob(job).setAttempt(attempt)
-        .setFile(pending).setFirstPartNumber(number).setCount(count).build())
-        .getSignedPartsList());
+    return SignPartsRequest.newBuilder().setJob(job).setAttempt(attempt).setFile(pending)
+        .setFirstPartNumber(number).setCount(count);
+  }
+
+  private SignedPart sign(int number, PartBuffer bytes) throws IOException {
+    SignPartsRequest.Builder request = signRequest(number);
+    if (signsChecksums()) {
+      request.addChecksums(PartChecksums.of(pending.getPartChecksum(), bytes));
+    }
+    return sign(request);
+  }
+
+  private SignedPart sign(SignPartsRequest.Builder request) throws IOException {
+    int number = request.getFirstPartNumber();
+    keep(client.signParts(request.build()).getSignedPartsList());
     SignedPart part = signed.get(number);
     if (part == null) {
       throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
@@ -136,7 +164,8 @@ final class UploadSession {
 
   private void keep(List<SignedPart> parts) {
     for (SignedPart part : parts) {
-      signed.put(part.getPartNumber(), part);
+      // A size in the response for an earlier part must not replace the URL that this part just got.
+      signed.merge(part.getPartNumber(), part, (old, next) -> next.getUrl().isEmpty() ? old : next);
     }
   }
 

@@ -2,6 +2,7 @@ package io.commitbridge.internal.upload;
 
 import com.google.common.base.Preconditions;
 import io.commitbridge.internal.daemon.Progress;
+import io.commitbridge.proto.v1.ChecksumAlgorithm;
 import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ final class UploadStream extends OutputStream {
   private final UploadSession session;
   private final PartUploader uploader;
   private final InlineBudget inline;
+  private final ChecksumAlgorithm expectedChecksum;
   private final AttemptUploads uploads;
   private final Progress progress;
   private final BufferSpace space;
@@ -41,6 +43,7 @@ final class UploadStream extends OutputStream {
     this.session = session;
     this.uploader = uploader;
     inline = attempt.inline;
+    expectedChecksum = attempt.expectedChecksum;
     uploads = attempt.uploads;
     this.progress = progress;
     this.space = space;
@@ -141,7 +144,7 @@ final class UploadStream extends OutputStream {
 
   private void sendFullParts() throws IOException {
     if (!session.isOpen()) {
-      session.open(UploadSession.SIGN_AHEAD);
+      session.open();
     }
     while (current.length() > 0) {
       target = session.sizeOf(nextPart);
@@ -158,10 +161,8 @@ final class UploadStream extends OutputStream {
 
   /** What is left after the full parts, which is a part, or a few where the daemon's are small. */
   private List<UploadedPart> sendRest(PartBuffer rest) throws IOException {
-    if (AttemptUploads.isSmall(file)) {
-      session.openWithOthers(uploads.opens);
-    } else if (!session.isOpen()) {
-      session.open(1);
+    if (!session.isOpen()) {
+      session.openClosed(PartChecksums.of(expectedChecksum, rest), uploads.opens);
     }
     if (rest.length() <= session.sizeOf(nextPart)) {
       return Collections.singletonList(send(nextPart, rest));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.proto.v1.ChecksumAlgorithm;
 import io.commitbridge.proto.v1.CommitTaskRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,20 @@ class DamagedPartsTest extends UploadFixture {
   void partIsSentAgainIfS3RejectsItsMd5() throws Exception {
     store.wantsMd5 = true;
     store.code = "BadDigest";
+    assertDamagedPartIsSentAgain();
+  }
+
+  @Test
+  void partIsSentAgainIfS3RejectsItsSignedMd5() throws Exception {
+    daemon.partChecksum = ChecksumAlgorithm.CHECKSUM_ALGORITHM_MD5;
+    store.code = "BadDigest";
+    assertDamagedPartIsSentAgain();
+  }
+
+  @Test
+  void partIsSentAgainIfMinioRejectsItsSignedCrc32() throws Exception {
+    daemon.partChecksum = ChecksumAlgorithm.CHECKSUM_ALGORITHM_CRC32;
+    store.code = "XAmzContentChecksumMismatch";
     assertDamagedPartIsSentAgain();
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
@@ -41,7 +40,6 @@ class PartPutTest {
   @BeforeEach
   void make() throws Exception {
     Configuration conf = new Configuration(false);
-    conf.set(ConfKeys.UPLOAD_READ_TIMEOUT, "1s");
     put = new PartPut(new Settings(conf));
     buffer = new PartBuffer(new BufferSpace(new Settings(conf)));
     buffer.write(new byte[COUNT], 0, COUNT);
@@ -56,7 +54,7 @@ class PartPutTest {
   private PartPut.Answer send(String scheme, int port) {
     SignedPart part = SignedPart.newBuilder().setUrl(scheme + "://127.0.0.1:" + port + "/").build();
     return assertTimeoutPreemptively(
-        Duration.ofSeconds(30), () -> put.send(part, buffer));
+        Duration.ofSeconds(30), () -> put.send(part, buffer, 1_000));
   }
 
   private static void requireTimedOut(PartPut.Answer answer) {
