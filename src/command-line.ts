@@ -1,5 +1,6 @@
 import { exitCodes } from './cli/exit-codes.js';
 import { runCli } from './cli/run.js';
+import { onStopSignal } from './cli/stop-signals.js';
 import { buildApp } from './wiring.js';
 import { version } from './version.js';
 
@@ -22,14 +23,7 @@ export async function main(onListening?: () => void): Promise<void> {
     buildApp,
     version,
     onListening,
-    onStopSignal: (callback) => {
-      process.on('SIGTERM', callback);
-      process.on('SIGINT', callback);
-      return () => {
-        process.off('SIGTERM', callback);
-        process.off('SIGINT', callback);
-      };
-    },
+    onStopSignal: (callback) => onStopSignal(process, callback),
     onHangUp: (callback) => {
       process.on('SIGHUP', callback);
     },

@@ -31,7 +31,7 @@ export async function startEngine(
       },
     ],
   });
-  return connectToEngine(await buildApp({ config, logger, metrics: noMetrics }));
+  return connectToEngine(await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid }));
 }
 
 function ignore(): void {

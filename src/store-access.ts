@@ -1,3 +1,4 @@
+import { urgentRequests } from './adapters/decorators/limited-store.js';
 import type { TransportOptions } from './adapters/http/lean-transport.js';
 import type { OssCredentialsOptions } from './adapters/oss/oss-options.js';
 import type { S3Credentials } from './adapters/s3/s3-options.js';
@@ -18,7 +19,10 @@ export function transportOf(store: StoreConfig, { timeouts }: Config): Transport
   const user = Buffer.from(`${username}:${password?.reveal() ?? ''}`).toString('base64');
   const authorization = username === '' ? undefined : `Basic ${user}`;
   return {
-    ...{ maxSockets: maxConnections, connectTimeoutMs: timeouts.connectMs, caFile },
+    // The limiting decorator admits requests, parts and urgent requests separately. None may wait for another's socket.
+    maxSockets: 2 * maxConnections + urgentRequests,
+    connectTimeoutMs: timeouts.connectMs,
+    caFile,
     ...(url !== undefined && { proxy: { origin: new URL(url).origin, authorization } }),
   };
 }

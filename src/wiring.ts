@@ -6,6 +6,7 @@ import { OutputProbe } from './adapters/probe/output-probe.js';
 import { ProbedStore } from './adapters/probe/probed-store.js';
 import type { StoreProbe } from './adapters/probe/store-probe.js';
 import { SystemClock } from './adapters/system/clock.js';
+import { systemHost } from './adapters/system/host.js';
 import { SystemRandom } from './adapters/system/random.js';
 import { CommitterApp } from './app/app.js';
 import { collectGarbage } from './app/gc/collect-garbage.js';
@@ -45,7 +46,14 @@ const maxInlineBytesPerAttempt = 1024 * 1024;
 const heldBytes = 20 * 1024 * 1024;
 
 /** Builds all components from the configuration. Only this file and the `store-*.ts` files create store adapters. */
-export const buildApp: BuildApp = async ({ config, logger, metrics, tracer, isReadOnly }): Promise<App> => {
+export const buildApp: BuildApp = async ({
+  config,
+  logger,
+  metrics,
+  tracer,
+  isReadOnly,
+  driverPid,
+}): Promise<App> => {
   const clock = new SystemClock();
   const random = new SystemRandom();
   const stores = new Map<string, ObjectStore>();
@@ -78,6 +86,7 @@ export const buildApp: BuildApp = async ({ config, logger, metrics, tracer, isRe
     random,
     logger,
     metrics,
+    host: systemHost(driverPid),
     onJob: tracer && (({ token }) => tracer.add({ 'commitbridge.job.token': token })),
     options: {
       version,

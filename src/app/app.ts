@@ -1,4 +1,5 @@
 import type { Clock, Random } from '../ports/clock.js';
+import type { Host } from '../ports/host.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import { Background } from './support/background.js';
@@ -34,6 +35,7 @@ export interface AppDependencies {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly options: AppOptions;
+  readonly host?: Host | undefined;
   readonly tryOutput?: TryOutput;
   readonly tryAttributes?: TryAttributes;
   /** Called with the job that each RPC resolves to. */
@@ -93,6 +95,7 @@ export class CommitterApp {
       partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),
+      host: dependencies.host,
       tryOutput: dependencies.tryOutput,
       tryAttributes: dependencies.tryAttributes,
     };

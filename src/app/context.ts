@@ -1,10 +1,12 @@
 import { isCommitterError, type CommitterError } from '../core/errors.js';
 import { isoTime } from '../core/iso-time.js';
+import type { Wait } from '../core/queue/wait.js';
 import type { PendingSet } from '../core/records/attempt-record.js';
 import type { Retention } from '../core/records/job-record.js';
 import type { ObjectAttributes } from '../core/records/object-attributes.js';
 import type { StoreUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
+import type { Host } from '../ports/host.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { CallOptions } from '../ports/object-store.js';
@@ -42,6 +44,10 @@ export interface AppContext {
   readonly partBuffers: PartBuffers;
   readonly singleFlight: SingleFlight;
   readonly commits: RunningCommits;
+  /** Without a host, no process is ever proven dead. */
+  readonly host?: Host | undefined;
+  /** Reports what the current call waits for, or that its wait has ended. */
+  readonly onWait?: (wait: Wait | undefined) => void;
   readonly tryOutput: TryOutput | undefined;
   readonly tryAttributes: TryAttributes | undefined;
   /**

@@ -44,6 +44,8 @@ export type BuildApp = (deps: {
   readonly tracer?: Tracer | undefined;
   /** Set by commands that change no job. Their requests do not wait for a probe of the store's capabilities. */
   readonly isReadOnly?: boolean;
+  /** The only process that will commit jobs through this engine. Once it has died, nothing retries its commits. */
+  readonly driverPid?: number | undefined;
 }) => Promise<App>;
 
 /** The operations behind the `jobs` command, across all roots. Each method throws a `CommitterError` on failure. */

@@ -2,6 +2,41 @@ import type { Logger } from '../ports/logger.js';
 import type { CommandDeps } from './command.js';
 import { CommandError, exitCodes } from './exit-codes.js';
 
+/** A wrapper forwards a signal within milliseconds. A person who means a second signal has read the first message. */
+const echoMs = 500;
+
+/**
+ * Calls back once for each SIGTERM or SIGINT, and returns a function that stops listening. A terminal or systemd signals
+ * every process of a group, and a wrapper such as npm also forwards its own copy. That echo is ignored.
+ */
+export function onStopSignal(
+  source: NodeJS.EventEmitter,
+  callback: (signal: NodeJS.Signals) => void,
+): () => void {
+  const listeners = (['SIGTERM', 'SIGINT'] as const).map((name) => {
+    let expectsEcho = false;
+    const listener = (): void => {
+      if (expectsEcho) return;
+      expectsEcho = true;
+      // The callback may stop listening. Without any listener, the echo would kill the process.
+      const absorb = (): void => undefined;
+      source.on(name, absorb);
+      const rearm = (): void => {
+        expectsEcho = false;
+        source.off(name, absorb);
+      };
+      // A busy event loop runs due timers before it delivers the signals that arrived meanwhile.
+      setTimeout(() => setImmediate(rearm), echoMs).unref();
+      callback(name);
+    };
+    source.on(name, listener);
+    return { name, listener };
+  });
+  return () => {
+    for (const { name, listener } of listeners) source.off(name, listener);
+  };
+}
+
 /** Tracks SIGTERM and SIGINT. The first signal starts a graceful shutdown, and the second skips its remaining waits. */
 export class StopSignals {
   readonly first: Promise<void>;

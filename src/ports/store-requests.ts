@@ -34,7 +34,9 @@ export interface CallOptions {
   /** The decorators do not retry an error for which this returns true. */
   readonly isExpected?: (error: unknown) => boolean;
   /** Called by the decorators before each retry. The earlier request may still be in flight at the store. */
-  readonly onRepeat?: () => void;
+  readonly onRepeat?: (failure: Error) => void;
+  /** The request shows that this daemon is alive, so it must not queue behind requests that hang. */
+  readonly isUrgent?: boolean;
 }
 
 export interface InitiateOptions {

@@ -18,6 +18,11 @@ import { countedStatusOf, statusOf } from './status.js';
 /** The components that are notified when a call ends. */
 type CallReports = Pick<AppContext, 'logger' | 'metrics' | 'throttle'>;
 
+export interface Cancellable {
+  readonly cancelled: boolean;
+  once(event: 'cancelled', listener: () => void): unknown;
+}
+
 /** A placeholder for a request that could not be decoded. The handler turns it into an error. */
 class MalformedRequest {
   constructor(readonly cause: unknown) {}
@@ -89,22 +94,34 @@ function countInBytes(bytes: Buffer): number {
 /** Creates a unary handler. The work is not cancelled if the client disconnects, so its effects still take place. */
 export function unary<Request, Response>(
   ctx: CallReports,
-  work: (request: Request, context: CallContext) => Response | Promise<Response>,
+  work: (request: Request, context: CallContext, call: Cancellable) => Response | Promise<Response>,
 ): handleUnaryCall<Request, Response> {
   return (call, callback) => {
-    respond(ctx, call, (context) => work(wellFormed(call.request), context), callback);
+    respond(ctx, call, (context) => work(wellFormed(call.request), context, call), callback);
   };
 }
 
 export function clientStream<Request, Response>(
   ctx: CallReports,
-  work: (messages: AsyncIterable<Request, undefined>, context: CallContext) => Promise<Response>,
+  work: (
+    messages: AsyncIterable<Request, undefined>,
+    context: CallContext,
+    call: Cancellable,
+  ) => Promise<Response>,
 ): handleClientStreamingCall<Request, Response> {
   return (call: ServerReadableStream<Request, Response>, callback) => {
     readOneAhead(call);
     const messages = new Messages(call, wellFormed);
-    respond(ctx, call, (context) => work(messages, context), callback);
+    respond(ctx, call, (context) => work(messages, context, call), callback);
   };
+}
+
+/** Returns a signal that is aborted when the client disconnects or its deadline passes. */
+export function cancellationOf(call: Cancellable): AbortSignal {
+  const controller = new AbortController();
+  if (call.cancelled) controller.abort();
+  else call.once('cancelled', () => controller.abort());
+  return controller.signal;
 }
 
 /** Returns the destination of the call's job, for error messages. */

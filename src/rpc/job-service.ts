@@ -20,7 +20,7 @@ import * as encode from './encode.js';
 import type { CommitJobWithPendingsetsRequest__Output } from './generated/commitbridge/v1/CommitJobWithPendingsetsRequest.js';
 import type { CommitTaskRequest__Output } from './generated/commitbridge/v1/CommitTaskRequest.js';
 import type { JobServiceHandlers } from './generated/commitbridge/v1/JobService.js';
-import { clientStream, unary } from './handler.js';
+import { cancellationOf, clientStream, unary } from './handler.js';
 import type { CallContext } from './server/call-context.js';
 
 export function jobService(ctx: AppContext): JobServiceHandlers {
@@ -61,13 +61,18 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       return {};
     }),
 
-    CommitJob: unary(ctx, ({ job, exactWinners }, { principal }) => {
+    CommitJob: unary(ctx, ({ job, exactWinners }, { principal }, call) => {
       const winners = exactWinners === null ? undefined : decode.takeAttempts(exactWinners);
-      return commitJob(ctx, { job: decode.jobRef(job), exactWinners: winners }, principal);
+      return commitJob(
+        ctx,
+        { job: decode.jobRef(job), exactWinners: winners },
+        principal,
+        cancellationOf(call),
+      );
     }),
 
-    CommitJobWithPendingsets: clientStream(ctx, (messages, context) =>
-      receivePendingsets(ctx, messages, context),
+    CommitJobWithPendingsets: clientStream(ctx, (messages, context, call) =>
+      receivePendingsets(ctx, messages, context, cancellationOf(call)),
     ),
 
     GetCommitStatus: unary(ctx, ({ job }, { principal }) =>
@@ -163,6 +168,7 @@ async function receivePendingsets(
   ctx: AppContext,
   messages: AsyncIterable<CommitJobWithPendingsetsRequest__Output>,
   { principal }: CallContext,
+  cancelled: AbortSignal,
 ): Promise<CommitJobResult> {
   let commit: CommitWithPendingsets | undefined;
   for await (const { header, batch } of messages) {
@@ -194,5 +200,5 @@ async function receivePendingsets(
       'INVALID_FIELD',
       'the CommitJobWithPendingsets stream ended without any message',
     );
-  return commit.commit();
+  return commit.commit(cancelled);
 }

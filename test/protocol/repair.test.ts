@@ -236,7 +236,7 @@ describe('the repair loop', () => {
     const daemon = await start();
     let listings = 0;
     daemon.faults.watch(({ op, key }) => {
-      if (op !== 'list' || !key.endsWith('/.queue/') || ++listings !== 2) return undefined;
+      if (op !== 'list' || !key.includes('/.queue/') || ++listings !== 2) return undefined;
       const intent = table.queued().find((each) => each.includes('.intent.'))!;
       return { hold: 'before', until: memory.put({ bucket, key: intent }, Buffer.from(''), {}) };
     });

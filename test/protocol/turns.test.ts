@@ -174,6 +174,7 @@ describe('a waiting commit', () => {
     expect(b.daemon.logs.map(({ fields }) => fields)).toContainEqual({
       job: b.job.token,
       waits_for: a.job.token,
+      why: expect.stringContaining('came first') as string,
     });
     expect(await first.app.admin.show(b.job.token)).toMatchObject({
       state: 'undecided',

@@ -14,6 +14,9 @@ export interface LimitOptions {
   readonly transfers: number;
 }
 
+/** The separate limit for {@link CallOptions.isUrgent}. A commit has at most two renewals of an intent in flight. */
+export const urgentRequests = 256;
+
 /**
  * Limits the number of requests in flight. Further requests wait in arrival order. Complete requests have their own
  * queue, which alternates with the other queue, so that the thousands of Completes of a job commit do not starve other
@@ -26,6 +29,7 @@ export interface LimitOptions {
 export class LimitedStore extends InterceptedStore {
   private readonly requests: Slots;
   private readonly transfers: Slots;
+  private readonly urgent = new Slots(urgentRequests);
 
   constructor(inner: ObjectStore, options: LimitOptions) {
     super(inner);
@@ -34,7 +38,7 @@ export class LimitedStore extends InterceptedStore {
   }
 
   protected around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
-    const slots = kind === 'part' ? this.transfers : this.requests;
+    const slots = call.isUrgent === true ? this.urgent : kind === 'part' ? this.transfers : this.requests;
     if (call.signal?.aborted === true) return Promise.reject(cancelled(call.signal));
     if (slots.tryToTake()) return inSlot(slots, send(call));
     return slots.waitFor(kind === 'complete', call.signal).then(() => inSlot(slots, send(call)));

@@ -82,7 +82,7 @@ export class RetryingStore extends InterceptedStore {
           await this.wait(waitMs, call, error);
         }
         this.count(request, error);
-        call.onRepeat?.();
+        call.onRepeat?.(error);
       }
     }
   }

@@ -7,10 +7,12 @@ import type { Ticket } from '../../core/records/ticket.js';
 import { isWithin } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
 import { Blockers } from '../queue/blockers.js';
-import { idOf, isStale, readTicket } from '../queue/list-queue.js';
+import { idOf, readTicket } from '../queue/list-queue.js';
+import { isAbandoned } from '../queue/liveness.js';
 import type { Neighbours, Place } from '../queue/place.js';
 import { Poller } from '../queue/poller.js';
 import { overdueSiblings } from '../queue/siblings.js';
+import type { Job } from '../records/job.js';
 import { repairJob } from '../repair/repair-job.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
@@ -39,6 +41,7 @@ export async function inTurn<T>(
   if ([...scope].some(({ uri }) => !isWithin(job.destination, uri))) await place.widen();
   const repairs = new Repairs(ctx, place);
   const neighbours = await repairs.run(await place.neighbours());
+  if (neighbours === undefined) return undefined;
   const rivals = neighbours.others.filter(({ intents }) => mayConflict(place.intents, intents));
   const tickets = await mapLimit(rivals, ctx.options.recordConcurrency, (rival) =>
     readTicket(job.root, rival),
@@ -75,23 +78,41 @@ async function waitForTurn(
   const { job } = place;
   const blockers = new Blockers(ctx, job.root, { ...place.name, ticket });
   const poller = new Poller(ctx);
-  let logged: QueueName | undefined;
+  let hasWaited = false;
   try {
     for (;;) {
-      const blocker = await blockers.first(await repairs.run(await place.listAgain()), place.storeNowMs);
+      const neighbours = await repairs.run(await place.listAgain());
+      if (neighbours === undefined) return false;
+      const blocker = await blockers.first(neighbours, place.storeNowMs);
       if (blocker === undefined) return true;
-      if ((await job.readDecision()) !== undefined) return false;
       repairs.throwIfFailed(blocker);
-      if (blocker.token !== logged?.token)
-        ctx.logger.info('commit waits for another job', { job: job.token, waits_for: blocker.token });
-      logged = blocker;
-      ctx.commits.blockers.set(job.token, blocker.token);
-      await poller.pause();
+      hasWaited = true;
+      ctx.onWait?.(blocker.wait);
+      if (!(await whileUndecided(ctx, job, poller.pause()))) return false;
     }
   } finally {
-    ctx.commits.blockers.delete(job.token);
-    if (logged !== undefined)
-      ctx.metrics.observe('commitbridge_commit_wait_seconds', poller.waitedMs / 1_000);
+    ctx.onWait?.(undefined);
+    if (hasWaited) ctx.metrics.observe('commitbridge_commit_wait_seconds', poller.waitedMs / 1_000);
+  }
+}
+
+/**
+ * Waits for the work. Returns false, perhaps early, if another call has decided the job.
+ *
+ * @throws CommitterError DRAINING if no client waits for the commit any more.
+ */
+async function whileUndecided(
+  { commits: { callers } }: AppContext,
+  job: Job,
+  work: Promise<void>,
+): Promise<boolean> {
+  for (;;) {
+    // Listen first, so that an abort during the read below is not missed.
+    const next = callers.unlessWoken(job.token, work);
+    next.catch(() => undefined);
+    if ((await job.readDecision()) !== undefined) return false;
+    callers.requireOne(job.token);
+    if ((await next) !== 'woken') return true;
   }
 }
 
@@ -104,16 +125,17 @@ class Repairs {
     private readonly place: Place,
   ) {}
 
-  /** Returns a listing that is at least as recent as `neighbours`. */
-  async run(neighbours: Neighbours): Promise<Neighbours> {
+  /** Returns a listing that is at least as recent as `neighbours`, or `undefined` if another call decided the job. */
+  async run(neighbours: Neighbours): Promise<Neighbours | undefined> {
     const { ctx, place } = this;
     const stale = neighbours.others.filter(
       (job) =>
-        isStale(ctx.options.recovery, job, place.storeNowMs) &&
+        isAbandoned(ctx, job, place.storeNowMs) &&
         areasOverlap(place.intents, job.intents) &&
         !this.#failures.has(idOf(job)),
     );
-    await eachLimit(stale, ctx.options.recordConcurrency, async (job) => {
+    if (stale.length === 0) return neighbours;
+    const repaired = eachLimit(stale, ctx.options.recordConcurrency, async (job) => {
       try {
         await repairJob(ctx, place.job.root, job, place.storeNowMs, place.job.record.destination);
       } catch (thrown) {
@@ -122,7 +144,9 @@ class Repairs {
         this.#failures.set(idOf(job), error);
       }
     });
-    return stale.length === 0 ? neighbours : place.listAgain();
+    // The repairs continue if the commit stops waiting for them.
+    ctx.background.start('repair', () => repaired.catch(() => undefined));
+    return (await whileUndecided(ctx, place.job, repaired)) ? place.listAgain() : undefined;
   }
 
   /** A job that cannot be repaired fails only the commits that would otherwise wait for it forever. */

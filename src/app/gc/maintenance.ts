@@ -5,7 +5,8 @@ import { formatUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import { writeOnceOptions, isStoreError } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
-import { isStale, listQueue, type QueuedJob } from '../queue/list-queue.js';
+import { listQueue, type QueuedJob } from '../queue/list-queue.js';
+import { isAbandoned } from '../queue/liveness.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { storeNowMs } from '../records/store-clock.js';
@@ -66,7 +67,7 @@ export class Maintenance {
     const { recovery } = ctx.options;
     // A repair that is running, or has just failed, is not started again.
     const isDue = (job: QueuedJob, nowMs: number): boolean =>
-      isStale(recovery, job, nowMs) && (job.repairMs ?? 0) + recovery.afterMs <= nowMs;
+      isAbandoned(ctx, job, nowMs) && (job.repairMs ?? 0) + recovery.afterMs <= nowMs;
     const estimatedMs = ctx.clock.monotonicMs() + (this.#clockOffsetMs ?? Infinity);
     // Reading the store's clock takes three requests, so the estimate decides whether that is worth it.
     if (!jobs.some((job) => isDue(job, estimatedMs))) return;

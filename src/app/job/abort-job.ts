@@ -170,6 +170,7 @@ async function end(
 ): Promise<AttemptEnd> {
   const { token } = attempt;
   await attempt.createDecision({ decision: 'abort', reason, decidedAt: isoNow(ctx.clock) });
+  ctx.commits.callers.wake(token);
   for (;;) {
     const now = jobStep('abortJob', await attempt.readState());
     switch (now.step) {

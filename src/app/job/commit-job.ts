@@ -6,12 +6,14 @@ import { hasEnded, type JobState } from '../../core/job-state.js';
 import { PackedList } from '../../core/packed-list.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';
+import type { CallSignal } from '../../ports/call-signal.js';
 import { abortLeftovers } from '../cleanup/abort-losers.js';
 import type { AppContext } from '../context.js';
 import { decide } from '../decision/decide.js';
 import { listRecordsEarly, type NamedWinners } from '../decision/find-winners.js';
 import { Publication } from '../publication/publication.js';
 import { Place } from '../queue/place.js';
+import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
@@ -35,11 +37,14 @@ export async function commitJob(
   ctx: AppContext,
   input: CommitJobInput,
   principal: string,
+  cancelled?: CallSignal,
 ): Promise<CommitJobResult> {
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
   const digest = exact === undefined ? '' : sha256Hex(Buffer.concat([...exact.blocks()]));
-  return ctx.singleFlight.run(`commit ${job.name} ${digest}`, () => commitSetUpJob(ctx, job, { exact }));
+  return ctx.commits.callers.attend(job.token, cancelled, () =>
+    ctx.singleFlight.run(`commit ${job.name} ${digest}`, () => commitSetUpJob(ctx, job, { exact })),
+  );
 }
 
 /** Packs the attempts, because a large job has very many and they stay in memory until the commit ends. */
@@ -61,7 +66,9 @@ export async function commitSetUpJob(
     ctx.metrics.observe('commitbridge_job_commit_duration_seconds', seconds, { result });
   };
   const { files, bytes, tasks } = await reportResult(tell, () =>
-    ctx.commits.during(job.token, () => commit(ctx, job, named)),
+    ctx.commits.during(job.token, () =>
+      reportingWaits(ctx, job.token, (reporting) => commit(reporting, job, named)),
+    ),
   );
   ctx.logger.info('job committed', {
     job: job.token,

@@ -8,5 +8,5 @@ export async function getCommitStatus(
   principal: string,
 ): Promise<{ readonly waitsFor: string }> {
   const { token } = await ctx.jobs.find(ref, principal);
-  return { waitsFor: ctx.commits.blockers.get(token) ?? '' };
+  return { waitsFor: ctx.commits.waits.get(token)?.job ?? '' };
 }

@@ -5,6 +5,7 @@ import type { TaskAttempt, TaskName } from '../../core/ids.js';
 import { decodeAttemptRecord } from '../../core/records/attempt-record.js';
 import { decodeClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { refuseTwoOfOneTask } from '../../core/winners.js';
+import type { CallSignal } from '../../ports/call-signal.js';
 import { commitSetUpJob, type CommitJobResult } from './commit-job.js';
 import type { AppContext } from '../context.js';
 import type { DriverPendingset } from '../records/claims.js';
@@ -92,15 +93,17 @@ export class CommitWithPendingsets {
     return { attempt: claimed.attempt, record: name, claimed };
   }
 
-  commit(): Promise<CommitJobResult> {
+  commit(cancelled?: CallSignal): Promise<CommitJobResult> {
     const { ctx, job } = this;
     const handedOver = this.#handedOver;
     if (handedOver.length !== this.count) this.#refuseCount();
     // Sort by task, so that a retry writes identical claims.
     handedOver.sort((a, b) => (a.attempt.task < b.attempt.task ? -1 : 1));
     const digests = handedOver.map(({ record }) => sha256Hex(record)).join('');
-    return ctx.singleFlight.run(`commit ${job.name} ${sha256Hex(digests)}`, () =>
-      commitSetUpJob(ctx, job, { handedOver }),
+    return ctx.commits.callers.attend(job.token, cancelled, () =>
+      ctx.singleFlight.run(`commit ${job.name} ${sha256Hex(digests)}`, () =>
+        commitSetUpJob(ctx, job, { handedOver }),
+      ),
     );
   }
 

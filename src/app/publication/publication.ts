@@ -10,6 +10,7 @@ import { parentKey } from '../../core/uri.js';
 import { abortLosers } from '../cleanup/abort-losers.js';
 import { removeProcessed, type Processed } from '../cleanup/processed-records.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
+import { hasEnded } from '../queue/liveness.js';
 import type { Place } from '../queue/place.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
@@ -80,7 +81,8 @@ export class Publication {
     private readonly place: Place,
     known: Known = { decidedHere: false },
   ) {
-    this.#deciding = job.decidedBy;
+    ({ ctx: this.ctx, job: this.job } = place.watch(ctx, job));
+    this.#deciding = this.job.decidedBy;
     this.#known = known;
   }
 
@@ -104,6 +106,7 @@ export class Publication {
             // Free the plan and the pendingsets, because the rollback reads them again.
             this.#known = { decidedHere: false };
             this.#sent = undefined;
+            await this.place.fallQuiet();
             await finishRollback(this.ctx, this.#deciding, now.decision);
             throw jobRefusal(this.job.token, now);
           case 'JOB_ABORTED':
@@ -125,7 +128,7 @@ export class Publication {
   /** Runs steps 1 and 2, and returns the resulting state. */
   async #publish(decision: CommitDecision): Promise<JobState> {
     const { ctx, place } = this;
-    place.hold();
+    await place.hold();
     try {
       const planned = await this.#read(decision, 'publishing');
       if (planned === undefined) return await this.#deciding.readState();
@@ -139,6 +142,10 @@ export class Publication {
       const made = await makeVisible(ctx, this.#deciding, planned, circumstances);
       if (made.result === 'foreign') return await this.#rollBackOnConflict(decision, made.uri);
       if (made.result === 'stopped') return await this.#deciding.readState();
+      if (this.#isOrphaned(decision)) {
+        await beginRollback(ctx, this.#deciding, 'its driver died during the commit');
+        return await this.#deciding.readState();
+      }
 
       const marker = this.#endsSoon(planned) ? await this.#prepareEnd(decision, planned) : undefined;
       const outcome = { outcome: 'published', at: isoNow(ctx.clock) } as const;
@@ -162,7 +169,7 @@ export class Publication {
   /** Runs steps 3 to 5, and returns the resulting state. */
   async #finish(decision: CommitDecision): Promise<JobState> {
     const { ctx, job, place } = this;
-    place.hold();
+    await place.hold();
     const planned = await this.#read(decision, 'published');
     if (planned === undefined) return this.#deciding.readState();
     const { plan, sets } = planned;
@@ -229,6 +236,13 @@ export class Publication {
     return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);
   }
 
+  /** A private daemon outlives its driver. The job counts as failed and will be rerun, so it must not add its rows. */
+  #isOrphaned({ overwrites, deletions }: CommitDecision): boolean {
+    return (
+      this.#known.decidedHere && overwrites + deletions === 0 && hasEnded(this.ctx, this.ctx.host?.driver)
+    );
+  }
+
   /** True unless this job attempt adopted the commit of an earlier one. */
   get #isOwn(): boolean {
     return this.#deciding.number === this.job.number;
@@ -245,6 +259,7 @@ export class Publication {
   async #rollBackOnConflict(decision: CommitDecision, uri: string): Promise<JobState> {
     const reason = `another writer created ${uri} while the job was being published`;
     if (!(await beginRollback(this.ctx, this.#deciding, reason))) return this.#deciding.readState();
+    await this.place.fallQuiet();
     await finishRollback(this.ctx, this.#deciding, decision);
     throw new CommitterError('DESTINATION_EXISTS', `job ${this.job.token} was rolled back: ${reason}`);
   }

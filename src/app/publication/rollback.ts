@@ -5,6 +5,7 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError, type ObjectHead, type ObjectStore } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
 import { inTime, isoNow, type AppContext } from '../context.js';
+import { outwaitRequests } from '../queue/late-requests.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -66,7 +67,7 @@ export async function finishRollback(
   }
   // Another daemon may have read the outcome just before the rollback began and may still send these files. Wait until
   // its requests have arrived or their signatures have expired, and then delete what they created.
-  if (inlineFiles + lateUploads > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);
+  if (inlineFiles + lateUploads > 0) await outwaitRequests(ctx, deciding);
   if (!keepsFiles) {
     await removeOutputs(ctx, winners, limit, (file, fate) =>
       observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),

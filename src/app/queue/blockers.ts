@@ -1,14 +1,20 @@
 import { isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { compareTurns, mayConflict, mustWaitFor } from '../../core/queue/order.js';
+import type { Wait } from '../../core/queue/wait.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 import { idOf, readTicket, type QueuedJob } from './list-queue.js';
+import { waitFor } from './liveness.js';
 import type { Neighbours } from './place.js';
-import { readPresence } from './presence.js';
-import { overdueSiblings } from './siblings.js';
+import { presentUntilMs } from './presence.js';
+import { overdueBlocker, overdueSiblings } from './siblings.js';
+
+export interface Blocker extends QueueName {
+  readonly wait: Wait;
+}
 
 /** The jobs that one job has to wait for. */
 export class Blockers {
@@ -26,28 +32,26 @@ export class Blockers {
   ) {}
 
   /** Returns the blocker that commits first, or `undefined` if it is this job's turn. */
-  async first(neighbours: Neighbours, nowMs: number): Promise<QueueName | undefined> {
+  async first(neighbours: Neighbours, nowMs: number): Promise<Blocker | undefined> {
     const { ctx, root } = this;
     const { own, others } = neighbours;
     const isRival = (job: QueuedJob): boolean =>
       this.#tickets?.has(idOf(job)) ?? mayConflict(own.intents, job.intents);
     const rivals = await mapLimit(others.filter(isRival), ctx.options.recordConcurrency, async (job) => ({
-      token: job.token,
-      jobAttempt: job.jobAttempt,
+      ...job,
       ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(root, job)),
     }));
     const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTurns);
     const tickets = new Map(ahead.map((rival) => [idOf(rival), rival.ticket]));
     this.#tickets = tickets;
-    for (const { token, jobAttempt } of ahead) {
-      const presence = await readPresence(ctx, root, { token, jobAttempt }, nowMs);
-      if (presence !== 'over') return { token, jobAttempt };
-      tickets.delete(idOf({ token, jobAttempt }));
+    for (const rival of ahead) {
+      const remainingMs = (await presentUntilMs(ctx, root, rival, nowMs)) - nowMs;
+      if (remainingMs === Infinity) return { ...rival, wait: waitFor(ctx, rival, nowMs) };
+      if (remainingMs > 0) return { ...rival, wait: { job: rival.token, reason: 'requests', remainingMs } };
+      tickets.delete(idOf(rival));
     }
-    for (const { token, jobAttempt } of overdueSiblings(ctx, neighbours, nowMs))
-      if ((await readPresence(ctx, root, { token, jobAttempt }, nowMs)) === 'active')
-        return { token, jobAttempt };
-    return undefined;
+    const overdue = await overdueBlocker(ctx, root, overdueSiblings(ctx, neighbours, nowMs), nowMs);
+    return overdue && { ...overdue, wait: waitFor(ctx, overdue, nowMs) };
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Caller } from '../../core/queue/caller.js';
 import {
   parseGcLeaseKey,
   parseQueueKey,
@@ -5,6 +6,7 @@ import {
   ticketKey,
   type GcLease,
   type Intent,
+  type QueueEntry,
   type QueueName,
 } from '../../core/queue/layout.js';
 import { decodeTicket, type Ticket } from '../../core/records/ticket.js';
@@ -14,9 +16,17 @@ import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 
+/** The entries of one call or repair. */
+export interface QueuedCall extends Caller {
+  readonly keys: readonly string[];
+  readonly renewedMs: number;
+  readonly closingMs: number | undefined;
+}
+
 /** What a listing of the commit queue shows of one job attempt. Dates come from the store's clock. */
 export interface QueuedJob extends QueueName {
   readonly intents: readonly Intent[];
+  readonly calls: readonly QueuedCall[];
   readonly hasTicket: boolean;
   /** When a daemon last announced that it is about to write the job's success marker. */
   readonly closingMs: number | undefined;
@@ -35,6 +45,7 @@ export interface Queue {
 
 interface Gathered extends QueueName {
   readonly intents: Intent[];
+  calls: QueuedCall[];
   hasTicket: boolean;
   closingMs: number | undefined;
   renewedMs: number;
@@ -42,10 +53,20 @@ interface Gathered extends QueueName {
   readonly entries: Map<string, number>;
 }
 
-export async function listQueue({ store, staging }: Root, call?: CallOptions): Promise<Queue> {
+export function listQueue(root: Root, call?: CallOptions): Promise<Queue> {
+  return listBelow(root, queuePrefix(root.staging.key), call);
+}
+
+/** Lists the entries of one job attempt. Returns `undefined` if it has none. */
+export async function listEntries(root: Root, name: QueueName): Promise<QueuedJob | undefined> {
+  const { jobs } = await listBelow(root, `${queuePrefix(root.staging.key)}${name.token}/`);
+  return jobs.find((job) => idOf(job) === idOf(name));
+}
+
+async function listBelow({ store, staging }: Root, prefix: string, call?: CallOptions): Promise<Queue> {
   const jobs = new Map<string, Gathered>();
   const gcLeases: GcLease[] = [];
-  const objects = listAll(store, staging.bucket, queuePrefix(staging.key), { etagsOptional: true }, call);
+  const objects = listAll(store, staging.bucket, prefix, { etagsOptional: true }, call);
   for await (const { key, lastModifiedMs } of objects) {
     const lease = parseGcLeaseKey(staging.key, key);
     if (lease !== undefined) gcLeases.push(lease);
@@ -54,7 +75,9 @@ export async function listQueue({ store, staging }: Root, call?: CallOptions): P
     const job = jobs.get(idOf(entry)) ?? emptyJob(entry);
     jobs.set(idOf(entry), job);
     job.entries.set(key, lastModifiedMs);
-    if (entry.isOfRepair) job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
+    if (entry.kind !== 'ticket') addToCall(job, entry, key, lastModifiedMs);
+    if (entry.kind !== 'ticket' && entry.caller.isRepair)
+      job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
     else job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
     if (entry.kind === 'intent') job.intents.push(entry);
     else if (entry.kind === 'ticket') job.hasTicket = true;
@@ -63,12 +86,30 @@ export async function listQueue({ store, staging }: Root, call?: CallOptions): P
   return { jobs: [...jobs.values()], gcLeases };
 }
 
+function addToCall(
+  job: Gathered,
+  { kind, caller }: Exclude<QueueEntry, { kind: 'ticket' }>,
+  key: string,
+  dateMs: number,
+): void {
+  const known = job.calls.find(({ id }) => id === caller.id);
+  const call: QueuedCall = {
+    ...caller,
+    isQuiet: caller.isQuiet || known?.isQuiet === true,
+    keys: [...(known?.keys ?? []), key],
+    renewedMs: Math.max(known?.renewedMs ?? 0, dateMs),
+    closingMs: kind === 'closing' ? dateMs : known?.closingMs,
+  };
+  job.calls = [...job.calls.filter((each) => each !== known), call];
+}
+
 function emptyJob({ token, jobAttempt }: QueueName): Gathered {
   const entries = new Map<string, number>();
   return {
     token,
     jobAttempt,
     intents: [],
+    calls: [],
     hasTicket: false,
     closingMs: undefined,
     renewedMs: 0,

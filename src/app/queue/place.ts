@@ -1,23 +1,36 @@
 import { CommitterError } from '../../core/errors.js';
+import { anyRepair, callerId, leaseMs, quietCaller } from '../../core/queue/caller.js';
 import {
   closingKey,
   everywhere,
   intentFor,
   intentKey,
-  repairCaller,
   ticketKey,
   type Intent,
   type QueueName,
 } from '../../core/queue/layout.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
+import { isStoreError, type CallOptions } from '../../ports/object-store.js';
 import { randomHex, type AppContext } from '../context.js';
-import type { Job } from '../records/job.js';
+import { Job } from '../records/job.js';
 import { RecordStore } from '../records/record-store.js';
-import { stagingName } from '../records/roots.js';
+import { Roots, stagingName } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
-import { idOf, listQueue, type QueuedJob } from './list-queue.js';
+import { sendingCalls } from './late-requests.js';
+import { Lease } from './lease.js';
+import { idOf, listEntries, listQueue, type QueuedJob } from './list-queue.js';
+import { shutDown } from './poller.js';
 import { Renewal } from './renewal.js';
+import { SentRequests } from './sent-requests.js';
+
+/** A renewal that hangs must not keep its connection from the next ones. */
+const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };
+
+/** Other jobs only wait longer if such a request fails. */
+function ignoreStoreError(error: unknown): void {
+  if (!isStoreError(error)) throw error;
+}
 
 /** The queue as one call sees it. */
 export interface Neighbours {
@@ -29,17 +42,28 @@ export interface Neighbours {
  * One call's presence in the commit queue: an intent that it announces, renews and finally deletes.
  *
  * Each call has an intent of its own, so a late DELETE cannot remove the intent of a retry. An intent that outlives its job
- * therefore belongs to a call that died or stalled, and that call's requests may still be in flight.
+ * therefore belongs to a call that died or stalled, and that call's requests may still be in flight. A call that must
+ * leave its intent behind says so if it has no such request ({@link fallQuiet}).
  */
 export class Place {
   readonly name: QueueName;
+  readonly job: Job;
+  readonly #caller: string;
+  readonly #intent: Intent;
   /** This call's intents, by object key. */
   readonly #intents = new Map<string, Intent>();
   readonly #renewal: Renewal;
+  readonly #lease: Lease;
+  readonly #requests: SentRequests;
+  #renewing: Promise<void> | undefined;
   #announced: Promise<unknown>;
   #neighbours: Promise<Neighbours> | undefined;
   #closingKey: string | undefined;
+  #quietKey: string | undefined;
+  /** The last listing showed no entry of another call of this job. */
+  #isAlone = false;
   #isHeld = false;
+  #publishes = false;
   #isJobDone = false;
   #hasLeft = false;
   /** A lower bound for the store's clock minus this daemon's monotonic clock. */
@@ -47,22 +71,36 @@ export class Place {
 
   private constructor(
     private readonly ctx: AppContext,
-    readonly job: Job,
-    private readonly caller: string,
+    job: Job,
+    private readonly isRepair: boolean,
   ) {
+    this.#requests = new SentRequests(ctx, () => this.#holdLease());
+    this.#lease = new Lease(ctx.clock);
+    this.job = new Job(this.#requests.watch(job.root), job.record);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
-    this.#announced = this.#announce(intentFor(job.destination, isExclusive(job.record)));
-    this.#renewal = new Renewal(ctx, () =>
-      Promise.all([...this.#intents.keys()].map((key) => this.#put(key))),
-    );
+    this.#caller = callerId(randomHex(ctx.random, 8), {
+      isRepair,
+      daemon: ctx.host?.daemon,
+      driver: ctx.host?.driver,
+    });
+    this.#intent = intentFor(job.destination, isExclusive(job.record));
+    this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
+    this.#renewal = new Renewal(ctx, () => this.#renew(renewing));
   }
 
   /** Runs a call for a job. `work` begins while the announcement is still in flight. */
   static async during<T>(ctx: AppContext, job: Job, work: (place: Place) => Promise<T>): Promise<T> {
-    const place = new Place(ctx, job, randomHex(ctx.random, 8));
+    const place = new Place(ctx, job, false);
+    // The daemon does not wait for its calls when it closes, so a queued call cannot count on reaching its end.
+    const onClosing = (): void => {
+      if (place.#isHeld && !place.#publishes)
+        ctx.background.start('pause in the commit queue', () => place.fallQuiet());
+    };
+    ctx.background.closing.addEventListener('abort', onClosing);
     try {
       return await work(place);
     } finally {
+      ctx.background.closing.removeEventListener('abort', onClosing);
       ctx.background.start('leave the commit queue', () => place.#leave());
     }
   }
@@ -72,13 +110,13 @@ export class Place {
    * which tells the repair loops of all daemons to wait before the next attempt.
    */
   static async duringRepair<T>(ctx: AppContext, job: Job, work: (place: Place) => Promise<T>): Promise<T> {
-    const place = new Place(ctx, job, repairCaller);
-    place.#hasLeft = true;
+    const place = new Place(ctx, job, true);
     try {
       await place.#announced;
       return await work(place);
     } finally {
-      await place.#renewal.stop();
+      await place.#stop();
+      if (place.#isHeld && !place.#requests.mayLand) await place.#delete(place.#keys).catch(ignoreStoreError);
     }
   }
 
@@ -105,29 +143,47 @@ export class Place {
 
   /** Announces that the commit reaches outside the job's destination. */
   async widen(): Promise<void> {
-    const intent = intentFor(this.job.destination, isExclusive(this.job.record));
     await this.#announced;
-    this.#announced = this.#announce({ ...intent, area: everywhere });
+    this.#announced = this.#announce({ ...this.#intent, area: everywhere });
     await this.listAgain();
   }
 
-  /** From here on other jobs rely on the intent, so it stays until the job has ended, even if this call fails. */
-  hold(): void {
-    this.#isHeld = true;
+  /** Returns the context and the job through which this call must send all its requests to the destination. */
+  watch(ctx: AppContext, { root, record }: Job): { readonly ctx: AppContext; readonly job: Job } {
+    const roots = new Roots(ctx.roots.all.map((each) => this.#requests.watch(each)));
+    return { ctx: { ...ctx, roots }, job: new Job(this.#requests.watch(root), record) };
+  }
+
+  /** Call this before changing the destination. The intent then stays until the job has ended, even if this call fails. */
+  async hold(): Promise<void> {
+    if (this.#quietKey !== undefined) throw shutDown();
+    if (this.isRepair && !this.#isHeld) this.#announced = this.#announce(this.#intent);
+    this.#isHeld = this.#publishes = true;
+    await this.#announced;
+  }
+
+  /**
+   * Call this when the call will publish nothing more. If all its requests were answered, it tells other calls not to wait
+   * for them. That is a second entry, because a listing could miss an entry that is replaced by one of another name.
+   */
+  async fallQuiet(): Promise<void> {
+    if (this.#requests.mayLand || this.#quietKey !== undefined || (this.isRepair && !this.#isHeld)) return;
+    this.#quietKey = this.#keyOf(this.#intent, quietCaller(this.#caller));
+    await this.#put(this.#quietKey).catch(ignoreStoreError);
   }
 
   /** Stores the job's ticket and returns it. If an earlier call has already stored one, returns that ticket instead. */
   async storeTicket(ticket: Ticket): Promise<Ticket> {
-    this.hold();
+    this.#isHeld = true;
     const { store, staging } = this.job.root;
     const records = new RecordStore(store, staging.bucket);
-    const key = ticketKey(staging.key, this.name);
+    const key = this.#ticketKey;
     return (await records.createOnce(key, ticket, encodeTicket, decodeTicket)).value;
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
   async announceClosing(): Promise<void> {
-    this.#closingKey = closingKey(this.job.root.staging.key, this.name, this.caller);
+    this.#closingKey = closingKey(this.job.root.staging.key, this.name, this.#caller);
     await this.#put(this.#closingKey);
   }
 
@@ -136,20 +192,30 @@ export class Place {
     this.#isJobDone = true;
   }
 
-  /** Leaves the queue after the job is done. Returns the keys that the caller must delete. */
+  /** Leaves the queue after the job is done, if that needs no listing. Returns the keys that the caller must delete. */
   async vacate(): Promise<string[]> {
-    if (this.#hasLeft) return [];
+    if (this.#hasLeft || this.isRepair || !this.#isAlone) return [];
     await this.#stop();
-    return this.#keys(true);
+    return [...this.#keys, this.#ticketKey];
   }
 
   async #leave(): Promise<void> {
     if (this.#hasLeft) return;
     await this.#stop();
     const hasEnded = this.#isJobDone || (this.#isHeld && (await this.#wasCancelled()));
-    if (this.#isHeld && !hasEnded) return;
-    const { store, staging } = this.job.root;
-    await deleteAll(store, staging.bucket, this.#keys(hasEnded), 1);
+    if (this.#isHeld && !hasEnded) return this.fallQuiet();
+    if (hasEnded && this.#isAlone) return this.#delete([...this.#keys, this.#ticketKey]);
+    await this.#delete(this.#keys);
+    if (hasEnded) await this.#removeOtherCalls();
+  }
+
+  /** While a request of another call may land, the ticket stays, so that commits to other partitions need not wait. */
+  async #removeOtherCalls(): Promise<void> {
+    const { root } = this.job;
+    const left = await listEntries(root, this.name);
+    if (left === undefined || sendingCalls(this.ctx, root, left).length > 0) return;
+    const keys = left.calls.flatMap((call) => (call.isRepair ? [] : call.keys));
+    await this.#delete([...keys, this.#ticketKey]);
   }
 
   async #wasCancelled(): Promise<boolean> {
@@ -162,25 +228,48 @@ export class Place {
     await Promise.allSettled([this.#announced, this.#renewal.stop()]);
   }
 
-  #keys(withTicket: boolean): string[] {
-    return [
-      ...this.#intents.keys(),
-      ...(this.#closingKey === undefined ? [] : [this.#closingKey]),
-      ...(withTicket ? [ticketKey(this.job.root.staging.key, this.name)] : []),
-    ];
+  /** The entries that belong to this call alone. */
+  get #keys(): string[] {
+    const keys = [...this.#intents.keys(), this.#closingKey, this.#quietKey];
+    return keys.filter((key) => key !== undefined).filter((key) => !key.endsWith(anyRepair));
   }
 
-  #announce(intent: Intent): Promise<unknown> {
-    const key = intentKey(this.job.root.staging.key, this.name, intent, this.caller);
+  get #ticketKey(): string {
+    return ticketKey(this.job.root.staging.key, this.name);
+  }
+
+  #keyOf(intent: Intent, caller: string): string {
+    return intentKey(this.job.root.staging.key, this.name, intent, caller);
+  }
+
+  #announce(intent: Intent, caller: string = this.#caller): Promise<unknown> {
+    const key = this.#keyOf(intent, caller);
     this.#intents.set(key, intent);
-    const announced = this.#put(key);
+    const announced = this.#lease.renew(() => this.#put(key));
     announced.catch(() => undefined);
     return announced;
   }
 
-  #put(key: string): Promise<unknown> {
+  #renew(call: CallOptions): Promise<void> {
+    return this.#lease.renew(() => Promise.all([...this.#intents.keys()].map((key) => this.#put(key, call))));
+  }
+
+  /** A call that wakes from a stall must show that it is alive before it sends a request that it has just signed. */
+  async #holdLease(): Promise<void> {
+    if (this.#hasLeft) return;
+    // A renewal that is already in flight may have begun too long before the signing. The next one begins after it.
+    for (let tries = 0; tries < 2 && !this.#lease.isHeld; tries++)
+      await (this.#renewing ??= this.#renew({ isUrgent: true }).finally(() => (this.#renewing = undefined)));
+  }
+
+  #put(key: string, call?: CallOptions): Promise<unknown> {
     const { store, staging } = this.job.root;
-    return store.put({ bucket: staging.bucket, key }, queueEntryBody, {});
+    return store.put({ bucket: staging.bucket, key }, queueEntryBody, {}, call);
+  }
+
+  async #delete(keys: readonly string[]): Promise<void> {
+    const { store, staging } = this.job.root;
+    await deleteAll(store, staging.bucket, keys, 1);
   }
 
   async #list(): Promise<Neighbours> {
@@ -196,6 +285,7 @@ export class Place {
       );
     }
     this.#clockOffsetMs = Math.max(this.#clockOffsetMs, Math.max(...dates) - this.ctx.clock.monotonicMs());
+    this.#isAlone = own.calls.length === 1;
     return { own, others: jobs.filter((job) => job !== own) };
   }
 }

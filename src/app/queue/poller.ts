@@ -25,13 +25,11 @@ export class Poller {
 export async function pause(ctx: Pick<AppContext, 'clock' | 'background'>, ms: number): Promise<void> {
   try {
     await ctx.clock.sleep(ms, ctx.background.closing);
-  } catch (cause) {
-    throw new CommitterError(
-      'DRAINING',
-      'the daemon shut down while the commit was waiting. Retry the commit',
-      {
-        cause,
-      },
-    );
+  } catch {
+    throw shutDown();
   }
+}
+
+export function shutDown(): CommitterError {
+  return new CommitterError('DRAINING', 'the daemon shut down while the call was waiting. Retry the call');
 }

@@ -1,13 +1,16 @@
 import { isCommitterError } from '../../core/errors.js';
+import { jobRefusal } from '../../core/job-rules.js';
 import { conflicts, mayConflict } from '../../core/queue/order.js';
 import type { AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
+import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
-import { idOf, isStale, readTicket, type QueuedJob } from './list-queue.js';
+import { sendingCalls } from './late-requests.js';
+import { idOf, readTicket, type QueuedJob } from './list-queue.js';
+import { livenessOf } from './liveness.js';
 import type { Neighbours, Place } from './place.js';
 import { Poller } from './poller.js';
 import { readPresence } from './presence.js';
-import { renewalDueMs } from './renewal.js';
 
 /**
  * Siblings are jobs with the same destination. They share a success marker, which must not exist while one of them is
@@ -21,28 +24,58 @@ function siblingsOf({ own, others }: Neighbours): QueuedJob[] {
   return others.filter(({ intents }) => intents.some(({ destination }) => destinations.has(destination)));
 }
 
-/**
- * The siblings that have missed their renewals but are not stale yet. A commit waits until they resume or are repaired,
- * because it may be their rerun. It would otherwise double their rows and leave the marker to a dead job.
- */
-export function overdueSiblings({ options }: AppContext, neighbours: Neighbours, nowMs: number): QueuedJob[] {
-  const { recovery } = options;
-  const isOverdue = (job: QueuedJob): boolean =>
-    job.renewedMs + renewalDueMs(recovery) < nowMs && !isStale(recovery, job, nowMs);
-  return recovery.enabled ? siblingsOf(neighbours).filter(isOverdue) : [];
+/** The siblings whose commits have stopped, but are not due for repair yet. */
+export function overdueSiblings(ctx: AppContext, neighbours: Neighbours, nowMs: number): QueuedJob[] {
+  if (!ctx.options.recovery.enabled) return [];
+  return siblingsOf(neighbours).filter((job) => livenessOf(ctx, job, nowMs) === 'overdue');
 }
 
-/** Returns once no sibling can write the marker without having seen this job. That takes a few round trips at most. */
+/**
+ * Finds an overdue job that may be partly published. A commit waits until that job resumes or is repaired, because it may
+ * be the job's rerun and would double its rows. An undecided job has published nothing, and only its driver can resume it.
+ */
+export async function overdueBlocker(
+  ctx: AppContext,
+  root: Root,
+  jobs: readonly QueuedJob[],
+  nowMs: number,
+): Promise<QueuedJob | undefined> {
+  const blocks = await mapLimit(
+    jobs,
+    ctx.options.recordConcurrency,
+    async (job) =>
+      livenessOf(ctx, job, nowMs) === 'overdue' &&
+      (await new JobAttempt(root, job.token, job.jobAttempt).readDecision()) !== undefined &&
+      (await readPresence(ctx, root, job, nowMs)) === 'active',
+  );
+  return jobs.find((_, index) => blocks[index]);
+}
+
+/** A living sibling writes its marker within a few round trips, which is not worth a report. */
+const usualClosingMs = 1_000;
+
+/** Returns once no sibling can write the marker without having seen this job. */
 export async function outwaitClosingSiblings(ctx: AppContext, place: Place): Promise<void> {
   // The marker was signed before `closing` was announced. If the sibling's daemon has died, the signature expires.
-  const isClosing = ({ closingMs }: QueuedJob): boolean =>
-    closingMs !== undefined && place.storeNowMs < closingMs + ctx.options.requestBoundMs;
+  const remainingMs = (job: QueuedJob): number =>
+    Math.max(...sendingCalls(ctx, place.job.root, job).flatMap(({ closingMs }) => closingMs ?? [])) +
+    ctx.options.requestBoundMs -
+    place.storeNowMs;
+  const isClosing = (job: QueuedJob): boolean => job.closingMs !== undefined && remainingMs(job) > 0;
   let closing = siblingsOf(await place.neighbours()).filter(isClosing);
-  for (const poller = new Poller(ctx); closing.length > 0;) {
+  for (const poller = new Poller(ctx); closing[0] !== undefined;) {
+    if (poller.waitedMs > usualClosingMs) {
+      ctx.onWait?.({ job: closing[0].token, reason: 'requests', remainingMs: remainingMs(closing[0]) });
+      // An AbortJob may be waiting for this call to stop.
+      const now = await place.job.decidedBy.readState();
+      if (now.state === 'aborted' || now.state === 'rolling-back' || now.state === 'rolled-back')
+        throw jobRefusal(place.job.token, now);
+    }
     await poller.pause();
     const awaited = new Set(closing.map(idOf));
     closing = (await place.listAgain()).others.filter((job) => awaited.has(idOf(job)) && isClosing(job));
   }
+  ctx.onWait?.(undefined);
 }
 
 /** True if a sibling is publishing or may begin to. That sibling has yet to decide about the marker, and will write it. */

@@ -3,11 +3,10 @@ import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/abort-losers.js';
 import type { AppContext } from '../context.js';
-import { idOf, listQueue, type QueuedJob } from '../queue/list-queue.js';
+import type { QueuedJob } from '../queue/list-queue.js';
+import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
 import { Place } from '../queue/place.js';
-import { pause } from '../queue/poller.js';
 import { readPresence } from '../queue/presence.js';
-import { renewalDueMs } from '../queue/renewal.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
@@ -72,12 +71,13 @@ async function repairServed(
     const { state } = await attempt.readState();
     if (state === 'done' || state === 'aborted') abortLeftovers(ctx, attempt);
     await removeEntries(ctx, root, stale);
-  } else if (job !== undefined && (await mustEnd(ctx, root, stale, nowMs))) await endStaleJob(ctx, job);
+  } else if (job !== undefined && (await mustEnd(ctx, root, stale, nowMs)))
+    await endStaleJob(ctx, job, livenessOf(ctx, stale, nowMs));
 }
 
 async function mustEnd(ctx: AppContext, root: Root, stale: QueuedJob, nowMs: number): Promise<boolean> {
   if (!ctx.options.recovery.enabled) return false;
-  return (await readPresence(ctx, root, stale, nowMs)) === 'active' && staysSilent(ctx, root, stale);
+  return (await readPresence(ctx, root, stale, nowMs)) === 'active' && staysSilent(ctx, root, stale, nowMs);
 }
 
 /** Daemons with different roots may share a staging root. A daemon cannot see the files of a job outside its own roots. */
@@ -110,18 +110,12 @@ export async function removeEntries(
   await deleteAll(store, staging.bucket, job.entries.keys(), ctx.options.recordConcurrency);
 }
 
-/** After an outage of the store every job looks stale, so a daemon that is alive gets time to renew. */
-async function staysSilent(ctx: AppContext, root: Root, stale: QueuedJob): Promise<boolean> {
-  // An earlier repair has waited already, and the job has been silent since.
-  if ((stale.repairMs ?? 0) > stale.renewedMs) return true;
-  await pause(ctx, renewalDueMs(ctx.options.recovery));
-  const { jobs } = await listQueue(root);
-  return jobs.some((job) => idOf(job) === idOf(stale) && job.renewedMs <= stale.renewedMs);
-}
-
-async function endStaleJob(ctx: AppContext, job: Job): Promise<void> {
+async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promise<void> {
   const fields = { job: job.token, job_attempt: job.number, destination: job.record.destination };
-  const reason = `no daemon worked on its commit for ${ctx.options.recovery.afterMs / 1_000} s (recovery.after)`;
+  const reason =
+    liveness === 'dead'
+      ? 'its process died during the commit'
+      : `no daemon worked on its commit for ${ctx.options.recovery.afterMs / 1_000} s (recovery.after)`;
   const ending = await Place.duringRepair(ctx, job, async () =>
     endAbandoned(ctx, await readDecidingState(job), {
       reason,

@@ -1,13 +1,16 @@
 import type { JobToken } from '../../core/ids.js';
+import type { Wait } from '../../core/queue/wait.js';
 import type { Clock } from '../../ports/clock.js';
+import { Callers } from './callers.js';
 
 /**
  * Tracks the jobs that this daemon is committing, for status displays. The job's records do not show this.
  */
 export class RunningCommits {
   readonly #running = new Set<{ readonly token: JobToken; readonly sinceMs: number }>();
-  /** For each commit that is waiting in the queue, the job that it waits for. */
-  readonly blockers = new Map<JobToken, JobToken>();
+  /** What each waiting job waits for. */
+  readonly waits = new Map<JobToken, Wait>();
+  readonly callers = new Callers();
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 

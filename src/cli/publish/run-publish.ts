@@ -111,7 +111,9 @@ async function withConnection(
   try {
     const isReadOnly = parsed.values['dry-run'] === true;
     await useAndClose(
-      connectToEngine(await deps.buildApp({ config, logger, metrics: noMetrics, isReadOnly })),
+      connectToEngine(
+        await deps.buildApp({ config, logger, metrics: noMetrics, isReadOnly, driverPid: process.pid }),
+      ),
     );
   } finally {
     await logger.close();

@@ -1,6 +1,7 @@
 import { sha256Hex } from '../canonical-json.js';
 import { isToken, type JobToken } from '../ids.js';
 import { formatUri, joinKey, type StoreUri } from '../uri.js';
+import { parseCaller, type Caller } from './caller.js';
 
 /**
  * The commit queue's objects in a staging root. No token begins with a dot, so older releases ignore them.
@@ -31,11 +32,11 @@ export interface Intent {
   readonly area: string;
 }
 
-/** The `<caller>` part of the key for queue entries that a repair writes. */
-export const repairCaller = 'repair';
-
-export type QueueEntry = QueueName & { readonly isOfRepair: boolean } & (
-    ({ readonly kind: 'intent' } & Intent) | { readonly kind: 'closing' } | { readonly kind: 'ticket' }
+export type QueueEntry = QueueName &
+  (
+    | ({ readonly kind: 'intent'; readonly caller: Caller } & Intent)
+    | { readonly kind: 'closing'; readonly caller: Caller }
+    | { readonly kind: 'ticket' }
   );
 
 /** The area of a commit with files outside its destination. It overlaps every other area. */
@@ -72,17 +73,18 @@ function keyOf(stagingKey: string, { token, jobAttempt }: QueueName, rest: strin
 }
 
 const entryPattern =
-  /^([^/]+)\/([0-9]{1,7})\.(?:(ticket)|closing\.\w+|intent\.(exclusive|shared)\.(\w+)\.(\w*)\.\w+)$/;
+  /^([^/]+)\/([0-9]{1,7})\.(?:ticket|(?:closing|intent\.(exclusive|shared)\.(\w+)\.(\w*))\.(\w+))$/;
 
 /** Returns `undefined` for any other key, such as a server's temporary file. */
 export function parseQueueKey(stagingKey: string, key: string): QueueEntry | undefined {
-  const [, token = '', number, ticket, mode, destination = '', area = ''] =
+  const [, token = '', number, mode, destination = '', area = '', writer] =
     entryPattern.exec(key.slice(queuePrefix(stagingKey).length)) ?? [];
   if (!isToken(token)) return undefined;
-  const name = { token, jobAttempt: Number(number), isOfRepair: key.endsWith(`.${repairCaller}`) };
-  if (mode !== undefined)
-    return { ...name, kind: 'intent', isExclusive: mode === 'exclusive', destination, area };
-  return { ...name, kind: ticket === undefined ? 'closing' : 'ticket' };
+  const name = { token, jobAttempt: Number(number) };
+  if (writer === undefined) return { ...name, kind: 'ticket' };
+  const caller = parseCaller(writer);
+  if (mode === undefined) return { ...name, kind: 'closing', caller };
+  return { ...name, kind: 'intent', caller, isExclusive: mode === 'exclusive', destination, area };
 }
 
 /**

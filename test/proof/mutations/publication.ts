@@ -297,7 +297,7 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/rollback.ts',
-        'if (inlineFiles + lateUploads > 0) await ctx.clock.sleep(ctx.options.requestBoundMs);',
+        'if (inlineFiles + lateUploads > 0) await outwaitRequests(ctx, deciding);',
         '',
       ),
     ],

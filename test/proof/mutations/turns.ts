@@ -51,7 +51,7 @@ export const turnMutations: readonly Mutation[] = [
       edit(
         takeTurn,
         'repairs.run(await place.listAgain())',
-        'repairs.run(await (logged ? place.listAgain() : place.neighbours()))',
+        'repairs.run(await (hasWaited ? place.listAgain() : place.neighbours()))',
       ),
     ],
     tryFirst: ['turns, a third overwrite comes late'],
@@ -70,8 +70,7 @@ export const turnMutations: readonly Mutation[] = [
   {
     name: 'queue: a failed call withdraws its intent and ticket',
     edits: [
-      edit(place, 'if (this.#isHeld && !hasEnded) return;', ''),
-      edit(place, 'this.#keys(hasEnded)', 'this.#keys(true)'),
+      edit(place, 'return this.fallQuiet();', 'return this.#delete([...this.#keys, this.#ticketKey]);'),
     ],
     tryFirst: ['turns, two overwrites'],
   },
@@ -80,15 +79,15 @@ export const turnMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/queue/presence.ts',
-        "case 'rolled-back':\n      return 'over';",
-        "case 'rolled-back':\n      return 'draining';",
+        "case 'rolled-back':\n      return -Infinity;",
+        "case 'rolled-back':\n      return nowMs + 1;",
       ),
     ],
     tryFirst: ['turns, two overwrites'],
   },
   {
     name: 'queue: the requests of a dead daemon are not waited for',
-    edits: [edit('app/queue/presence.ts', "? 'draining' : 'over'", "? 'over' : 'over'")],
+    edits: [edit('app/queue/presence.ts', 'nowMs < expiredMs', 'false')],
     tryFirst: ['turns, an overwrite after inline PUTs'],
   },
   {
@@ -128,7 +127,13 @@ export const turnMutations: readonly Mutation[] = [
   },
   {
     name: 'repair: a stale job is never ended',
-    edits: [edit('app/repair/repair-job.ts', 'await endStaleJob(ctx, job);', 'return;')],
+    edits: [
+      edit(
+        'app/repair/repair-job.ts',
+        'await endStaleJob(ctx, job, livenessOf(ctx, stale, nowMs));',
+        'return;',
+      ),
+    ],
     tryFirst: ['turns, two appends'],
   },
   {

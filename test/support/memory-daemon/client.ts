@@ -23,6 +23,7 @@ export type CommitTaskStream = ClientStream<wire.CommitTaskRequest, wire.CommitT
 
 /** A gRPC client for the daemon, with one method per RPC. Errors are thrown as {@link RpcError}. */
 export class DaemonClient {
+  readonly #running = new Set<{ cancel(): void }>();
   readonly #client: Client;
   readonly #metadata = new Metadata();
 
@@ -176,6 +177,11 @@ export class DaemonClient {
     this.#client.close();
   }
 
+  /** Cancels the unary calls in flight, as the death of a client does. */
+  cancelCalls(): void {
+    for (const call of this.#running) call.cancel();
+  }
+
   #unary<Request, Response>(service: string, name: string): (request: Request) => Promise<Response> {
     const { path, requestSerialize, responseDeserialize } = methodOf(service, name);
     return (request) => this.#send(path, requestSerialize, responseDeserialize, request) as Promise<Response>;
@@ -188,17 +194,19 @@ export class DaemonClient {
     request: Request,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
+      const call = this.#client.makeUnaryRequest(
         path,
         serialize,
         deserialize,
         request,
         this.#metadata,
         (error, response) => {
+          this.#running.delete(call);
           if (error === null) resolve(response);
           else reject(RpcError.of(error));
         },
       );
+      this.#running.add(call);
     });
   }
 }

@@ -58,7 +58,7 @@ it('completeFile waits for the object to appear if an earlier CompleteMultipartU
   const resumed = setUp(4, succeed);
   expect([await resumed.run(true), resumed.headCalls.count]).toEqual(['published', 4]);
   const sentTwice = setUp(3, (call) => {
-    call?.onRepeat?.();
+    call?.onRepeat?.(new Error('no response'));
     return succeed();
   });
   expect([await sentTwice.run(false), sentTwice.headCalls.count]).toEqual(['published', 3]);

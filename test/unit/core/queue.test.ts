@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JobToken } from '../../../src/core/ids.js';
+import { callerId, quietCaller } from '../../../src/core/queue/caller.js';
 import { intentFor, intentKey, parseQueueKey, ticketKey } from '../../../src/core/queue/layout.js';
 import { mayConflict } from '../../../src/core/queue/order.js';
 import { Scope, type ScopeDirectory } from '../../../src/core/queue/scope.js';
@@ -52,8 +53,17 @@ describe('the name of an intent', () => {
 
   it('the name of a commit queue entry parses back unchanged, and fits in a file name even for a very deep destination', () => {
     const intent = intentFor(uriOf(Array(500).fill('d').join('/')), true);
-    const key = intentKey('s', name, intent, '0123456789abcdef');
-    expect(parseQueueKey('s', key)).toEqual({ ...name, kind: 'intent', isOfRepair: false, ...intent });
+    const longest = 'p'.repeat(32);
+    const who = { isRepair: false, daemon: longest, driver: longest };
+    const id = callerId('0123456789abcdef', who);
+    const caller = quietCaller(id);
+    const key = intentKey('s', name, intent, caller);
+    expect(parseQueueKey('s', key)).toEqual({
+      ...name,
+      kind: 'intent',
+      caller: { ...who, id, keepsLease: true, isQuiet: true },
+      ...intent,
+    });
     expect(key.split('/').at(-1)!.length).toBeLessThan(200);
   });
 

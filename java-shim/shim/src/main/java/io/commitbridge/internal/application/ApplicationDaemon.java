@@ -49,7 +49,7 @@ public final class ApplicationDaemon {
   private static final String WITH_ITS_DRIVER = String.join("\n",
       "folder=$1; shift",
       "exec 3<&0",
-      "\"$@\" </dev/null 3<&- &",
+      "_COMMITBRIDGE_DRIVER_PID=$PPID \"$@\" </dev/null 3<&- &",
       "daemon=$!",
       "(read -r _ <&3; kill -TERM $daemon) 2>/dev/null &",
       "wait $daemon",

@@ -1,0 +1,32 @@
+import type { JobToken } from '../../core/ids.js';
+import { describeWait, type Wait } from '../../core/queue/wait.js';
+import type { AppContext } from '../context.js';
+
+/** Runs a call of a job with a context whose waits appear in the log and in GetCommitStatus. */
+export async function reportingWaits<T>(
+  ctx: AppContext,
+  token: JobToken,
+  work: (ctx: AppContext) => Promise<T>,
+): Promise<T> {
+  const { waits } = ctx.commits;
+  let current: Wait | undefined;
+  let hasReturned = false;
+  const onWait = (wait: Wait | undefined): void => {
+    if (hasReturned || (wait?.job === current?.job && wait?.reason === current?.reason)) return;
+    if (wait !== undefined) {
+      waits.set(token, wait);
+      const message = wait.job === token ? 'rollback waits for requests' : 'commit waits for another job';
+      ctx.logger.info(message, { job: token, waits_for: wait.job, why: describeWait(wait) });
+    } else if (waits.get(token) === current) {
+      waits.delete(token);
+    }
+    current = wait;
+  };
+  try {
+    return await work({ ...ctx, onWait });
+  } finally {
+    onWait(undefined);
+    // A repair that the call began may continue in the background.
+    hasReturned = true;
+  }
+}
