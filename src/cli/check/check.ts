@@ -6,6 +6,7 @@ import { checkDaemon } from './check-daemon.js';
 import { checkJobs } from './check-jobs.js';
 import { checkRoot, type Side } from './check-root.js';
 import { subjectOf, type Finding, type Outcome } from './findings.js';
+import { sdkTrial } from './sdk-trial.js';
 import type { Command, CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { type CliIo, printJson, printLine, printNotice } from '../io.js';
@@ -42,7 +43,7 @@ export const checkCommand: Command = {
       );
     }
     const findings =
-      typeof endpoint === 'string' ? [await checkDaemon(endpoint)] : await checkRoots(parsed, deps);
+      typeof endpoint === 'string' ? [await checkDaemon(endpoint)] : await checkAll(parsed, deps);
     for (const finding of findings) printFinding(deps.io, finding, isJson);
     return exitCodeOf(findings);
   },
@@ -53,8 +54,24 @@ export const checkCommand: Command = {
  */
 const attempts = 3;
 
-async function checkRoots(parsed: ParsedCommand, deps: CommandDeps): Promise<Finding[]> {
+async function checkAll(parsed: ParsedCommand, deps: CommandDeps): Promise<Finding[]> {
   const { config } = loadCommandConfig(parsed, deps);
+  const findings = await checkRoots(config, config.roots, deps);
+  const passes = (found: readonly Finding[], root: RootConfig): boolean =>
+    exitCodeOf(found.filter(({ subject }) => subject === subjectOf(root))) === exitCodes.ok;
+  for (const root of config.roots.filter((each) => !passes(findings, each))) {
+    const trial = sdkTrial(config, root);
+    if (trial !== undefined && passes(await checkRoots(trial.config, [root], deps), root))
+      findings.push(trial.advice);
+  }
+  return findings;
+}
+
+async function checkRoots(
+  config: Config,
+  roots: readonly RootConfig[],
+  deps: CommandDeps,
+): Promise<Finding[]> {
   const logger = openQuietLogger(config, deps.io);
   const retry = { ...config.retry, attempts: Math.min(config.retry.attempts, attempts) };
   const parts = { config: { ...config, retry }, logger, metrics: new PrometheusMetrics(logger) };
@@ -71,7 +88,7 @@ async function checkRoots(parsed: ParsedCommand, deps: CommandDeps): Promise<Fin
   };
   try {
     const findings = checkConfig(config, app.clock.nowMs());
-    for (const root of [...config.roots].sort((a, b) => a.index - b.index)) {
+    for (const root of [...roots].sort((a, b) => a.index - b.index)) {
       const found =
         root.stagingStore === undefined
           ? await checkSide(root, 'both')
