@@ -86,6 +86,7 @@ export default defineConfig({
         // pip's Spark is 450 MB, and Delta Lake and Iceberg take minutes.
         isAll ? [] : ['test/e2e/spark-matrix/{servers,table-formats}.test.ts'],
       ),
+      project('platform', ['test/platform/**/*.test.ts']),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),
       project(

@@ -3,6 +3,7 @@ import { benchSpark } from '../../bench/lib/bench-spark.js';
 import { installOssClients } from '../../test/oss/clients/install.js';
 import { versions as hadoopVersions } from '../../test/e2e/mapreduce/versions.js';
 import { buildEngineJobs } from '../../test/e2e/engines/engine-jars.js';
+import { installPlatformTools } from '../../test/platform/tools.js';
 import { installAzurite } from '../../test/support/azure/azurite.js';
 import { buildFormatProgram, formatPrograms } from '../../test/support/hadoop/format-programs.js';
 import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
@@ -52,6 +53,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     for (const install of [installGarage, installSeaweedFs, installCeph, installSwift, installOzone])
       await install();
   },
+  'platform-tools': installPlatformTools,
   promtool: installPromtool,
   spark: installSparkJars,
   'oss-clients': installOssClients,

@@ -17,6 +17,7 @@ export const preparations = {
   versitygw: { tools: ['go'], make: () => fetchPrograms(['versitygw']) },
   minio: { tools: ['go'], make: () => fetchPrograms(['minio']) },
   promtool: { tools: ['go'], make: () => fetchPrograms(['promtool']) },
+  'platform-tools': { tools: [], make: () => fetchPrograms(['platform-tools']) },
   chromium: { tools: [], make: installChromium },
   // Only one Maven process runs at a time, so the preparations for the longest suites come first.
   s3proxy: { tools: ['java', 'maven'], make: () => fetchPrograms(['s3proxy']) },

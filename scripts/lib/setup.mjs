@@ -106,6 +106,7 @@ const fetched = {
   'oss-clients': 'Getting clients of Aliyun OSS (pip, go build, Maven)',
   'python-package': 'Getting what the Python package is built and tested with (pip)',
   'python-build': 'Getting the tools that build the Python package (pip)',
+  'platform-tools': 'Getting grpcurl, Helm, etcd and kube-apiserver (micromamba)',
   pyspark: 'Getting PySpark (pip; about 450 MB)',
   aliyun: 'Getting hadoop-aliyun (Maven)',
   'azure-connector': 'Getting hadoop-azure (Maven)',

@@ -181,6 +181,11 @@ export const suites = {
     [...everything, 'release'],
     { options: ['--maxWorkers=1'], takes: { clusters: 1 }, onlyWithAll: true },
   ),
+  platform: vitest('platform', 'grpcurl, and the Helm chart and the manifests on a real kube-apiserver', [
+    'daemon',
+    'versitygw',
+    'platform-tools',
+  ]),
   page: vitest('page', 'the status page in Chromium', ['chromium']),
   observer: vitest('observer', 'the proxy and reader that other tests use, on real servers', servers),
   proof: {

@@ -7,7 +7,6 @@ import { RecentErrors } from '../observability/recent-errors.js';
 import { startTracing, type Tracing } from '../observability/tracing.js';
 import type { PageServer } from '../page/page-server.js';
 import type { Logger } from '../ports/logger.js';
-import { packageDefinition } from '../rpc/proto.js';
 import { bindError } from '../rpc/server/bind.js';
 import { type RunningServer, startServer } from '../rpc/server/server.js';
 import { StartError } from '../rpc/server/start-error.js';
@@ -161,7 +160,7 @@ async function listen(
   if (config.insecure) logger.warn('insecure is set: calls from other machines are not encrypted');
   return asCommandError(() =>
     startServer({
-      ...{ config, logger, metrics, packageDefinition },
+      ...{ config, logger, metrics },
       ...{ services: app.services, statusOf: app.statusOf, clock: app.clock, random: app.random },
     }),
   );

@@ -19,7 +19,7 @@ const loaderOptions = {
   oneofs: true,
 } as const;
 
-/** All definitions in `proto/commitbridge/v1`, for the server and for reflection. */
+/** All definitions in `proto/commitbridge/v1`. */
 export const packageDefinition: PackageDefinition = loadSync(
   [
     'commitbridge/v1/job_service.proto',

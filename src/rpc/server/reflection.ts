@@ -7,6 +7,7 @@ import type {
 } from '@grpc/grpc-js';
 import type { PackageDefinition } from '@grpc/proto-loader';
 import { ReflectionService } from '@grpc/reflection';
+import { descriptors } from '../generated/descriptors.js';
 
 type Method = MethodDefinition<unknown, unknown>;
 
@@ -21,12 +22,12 @@ const name = 'ServerReflectionInfo';
  * Registers the reflection service but builds it on first use. It is rarely needed, and building it would slow down
  * startup.
  */
-export function addReflection(server: Server, definition: PackageDefinition): void {
+export function addReflection(server: Server): void {
   let made: ReadonlyMap<string, Reflection> | undefined;
   for (const version of ['v1', 'v1alpha']) {
     const path = `/grpc.reflection.${version}.ServerReflection/${name}`;
     const reflection = (): Reflection => {
-      made ??= makeReflection(definition);
+      made ??= makeReflection();
       const found = made.get(path);
       if (found === undefined) throw new Error(`@grpc/reflection has no ${path}`);
       return found;
@@ -46,7 +47,7 @@ export function addReflection(server: Server, definition: PackageDefinition): vo
 }
 
 /** Builds the reflection methods, keyed by their gRPC path. */
-function makeReflection(definition: PackageDefinition): ReadonlyMap<string, Reflection> {
+function makeReflection(): ReadonlyMap<string, Reflection> {
   const made = new Map<string, Reflection>();
   const collector: Pick<Server, 'addService'> = {
     addService(service: ServiceDefinition, implementation: UntypedServiceImplementation) {
@@ -55,18 +56,15 @@ function makeReflection(definition: PackageDefinition): ReadonlyMap<string, Refl
         made.set(method.path, { method, handle: implementation[name] as Reflection['handle'] });
     },
   };
-  new ReflectionService(oneTypeOf(definition)).addToServer(collector);
+  new ReflectionService(compiledDefinition()).addToServer(collector);
   return made;
 }
 
 /**
- * Keeps only one type of the package. Every type carries the descriptors of all files, and the service would decode
- * them once per type.
+ * Wraps the descriptors that buf compiled. Those of proto-loader lack imports and rename fields, so other gRPC tools
+ * reject them. ReflectionService reads only this one field of a definition.
  */
-function oneTypeOf(definition: PackageDefinition): PackageDefinition {
-  return Object.fromEntries(
-    Object.entries(definition)
-      .filter(([, type]) => 'fileDescriptorProtos' in type)
-      .slice(0, 1),
-  );
+function compiledDefinition(): PackageDefinition {
+  const fileDescriptorProtos = descriptors.map((text) => Buffer.from(text, 'base64'));
+  return { files: { format: 'Protocol Buffer 3 EnumDescriptorProto', type: {}, fileDescriptorProtos } };
 }

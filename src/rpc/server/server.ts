@@ -6,7 +6,6 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { PackageDefinition } from '@grpc/proto-loader';
 import { HealthImplementation } from 'grpc-health-check';
 import { formatListen, isLoopback } from '../../config/addresses.js';
 import type { Config, ListenAddress } from '../../config/config.js';
@@ -38,8 +37,6 @@ export interface ServerDeps {
   readonly config: Pick<Config, 'listen' | 'tls' | 'auth' | 'limits' | 'drain' | 'reflection'> &
     Partial<Pick<Config, 'page'>>;
   readonly services: readonly GrpcService[];
-  /** The definitions that the reflection service exposes. */
-  readonly packageDefinition: PackageDefinition;
   readonly statusOf: (error: CommitterError) => RefusalStatus;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -177,7 +174,7 @@ function addServices(server: Server, deps: ServerDeps): HealthImplementation {
   const health = new HealthImplementation();
   for (const name of healthNames(deps.services)) health.setStatus(name, 'SERVING');
   health.addToServer(server);
-  if (deps.config.reflection) addReflection(server, deps.packageDefinition);
+  if (deps.config.reflection) addReflection(server);
   return health;
 }
 

@@ -1,5 +1,4 @@
 import { loadConfig } from '../../../src/config/load.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
 import { startServer } from '../../../src/rpc/server/server.js';
 import { buildApp } from '../../../src/wiring.js';
 import { silent, unmeasured } from '../silent.js';
@@ -14,7 +13,7 @@ export async function startServed(
   const { config } = loadConfig({ env: { COMMITBRIDGE_LISTEN: '127.0.0.1:0', ...env } });
   const deps = { config, logger: silent, metrics: unmeasured };
   const app = await buildApp(deps);
-  const server = await startServer({ ...deps, ...app, packageDefinition });
+  const server = await startServer({ ...deps, ...app });
   return {
     address: server.addresses[0]!,
     async stop() {

@@ -15,7 +15,6 @@ import type { Clock } from '../../../src/ports/clock.js';
 import type { LogFields, Logger } from '../../../src/ports/logger.js';
 import type { Metrics } from '../../../src/ports/metrics.js';
 import type { ObjectStore, StoreCapabilities } from '../../../src/ports/object-store.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
 import { type Identity, startServer } from '../../../src/rpc/server/server.js';
 import { createServices } from '../../../src/rpc/services.js';
 import { statusOf } from '../../../src/rpc/status.js';
@@ -206,7 +205,6 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
       reflection: false,
     },
     services: createServices(app.context),
-    packageDefinition,
     statusOf,
     logger,
     metrics,
