@@ -24,7 +24,7 @@ interface Run {
 
 const rclone = join(await installCondaPackage('rclone', '1.73.3', 'bench:publish'), 'rclone');
 const home = mkdtempSync(join(tmpdir(), 'commitbridge-bench-publish-'));
-const server = await startVersityGw();
+const server = await startVersityGw({ aws: false });
 const reader = new StoreReader(server, bucket);
 const env = {
   PATH: process.env['PATH'],

@@ -1,3 +1,4 @@
+import { ownBehaviour } from '../support/aws-rules/index.js';
 import { startS3Proxy } from '../support/servers/s3proxy.js';
 import type { KnownGaps } from './conformance-target.js';
 import { objectStoreSuite } from './object-store.suite.js';
@@ -32,4 +33,6 @@ const knownGaps: KnownGaps = {
     'keys are paths of a file system: 500 over 255 bytes between slashes',
 };
 
-objectStoreSuite(s3Target({ name: 's3 adapter on s3proxy', knownGaps, launch: () => startS3Proxy() }));
+objectStoreSuite(
+  s3Target({ name: 's3 adapter on s3proxy', knownGaps, launch: () => startS3Proxy({ aws: ownBehaviour }) }),
+);

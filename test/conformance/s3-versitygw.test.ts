@@ -1,3 +1,4 @@
+import { ownBehaviour } from '../support/aws-rules/index.js';
 import { startVersityGw } from '../support/servers/versitygw.js';
 import type { KnownGaps } from './conformance-target.js';
 import { objectStoreSuite } from './object-store.suite.js';
@@ -26,5 +27,7 @@ const capabilities = { conditionalDeleteMany: false };
 
 for (const client of ['fast', 'sdk'] as const) {
   const name = `s3 adapter on versitygw, client ${client}`;
-  objectStoreSuite(s3Target({ name, client, capabilities, knownGaps, launch: () => startVersityGw() }));
+  objectStoreSuite(
+    s3Target({ name, client, capabilities, knownGaps, launch: () => startVersityGw({ aws: ownBehaviour }) }),
+  );
 }

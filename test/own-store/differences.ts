@@ -15,6 +15,11 @@ const onEveryStore: readonly Difference[] = [
     /^abort: in a race with a Complete, (no object appears|a result of aborted)/,
     'a rollback checks again for late objects',
   ],
+  [
+    /^abort: returns (aborted the first time|absent after the Complete)/,
+    'no job relies on the result of an abort',
+  ],
+  [/^delete: leaves open uploads/, 'a commit checks for uploads that a delete has invalidated'],
   [/^complete: at least one of several concurrent/, 'the daemon resolves a failed Complete by a HEAD'],
   [
     /^complete: (parts listed out of order|a part listed twice|a part that is too small)/,
@@ -32,10 +37,7 @@ const onEveryStore: readonly Difference[] = [
   ],
 ];
 
-const onAzure: readonly Difference[] = [
-  [/^key: back\\slash/, 'a job cannot use such a name on Azure'],
-  [/^delete: leaves open uploads/, 'a commit checks that the blocks still exist before it replaces a file'],
-];
+const onAzure: readonly Difference[] = [[/^key: back\\slash/, 'a job cannot use such a name on Azure']];
 
 const withoutSeeking: Difference = [
   /^list: keys ascend/,

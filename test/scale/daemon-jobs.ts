@@ -21,7 +21,7 @@ const bucket = 'scale';
  * no /proc.
  */
 export async function runDaemonJobs(jobs: number): Promise<string | undefined> {
-  const server = await startVersityGw();
+  const server = await startVersityGw({ aws: false });
   try {
     return await runOn(server, jobs);
   } finally {

@@ -119,7 +119,8 @@ export class History {
     const isLate = ended === undefined && upload.isOutranked && isOn(this.settings, 'start-order');
     const answer = await (isLate ? this.#completeLate(call, upload) : send());
     if (!succeeded(answer) || textOf(answer).includes('<Error>')) return answer;
-    upload.ended = { request, answer };
+    // The headers are not kept, because a client sets its clock by the Date header.
+    upload.ended = { request, answer: { body: textOf(answer) } };
     const uploads = this.#uploadsOf(call);
     outrank(uploads.slice(0, uploads.indexOf(upload)));
     return answer;

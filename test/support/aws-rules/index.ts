@@ -8,8 +8,15 @@
  * - "owner/name#n" is a GitHub thread.
  */
 export { History } from './history.js';
-export { authorize, permissionsFor, prefixPolicy, toDelete, toList, type Statement } from './policy.js';
+export {
+  authorize,
+  authorizeMiss,
+  permissionsFor,
+  prefixPolicy,
+  toDelete,
+  type Statement,
+} from './policy.js';
 export { checkRequest, checksumAlgorithmOf, signatureField } from './request-rules.js';
 export { awsRefusal, batchOf, callOf, Refusal, refusal, textOf } from './s3-call.js';
 export type { KnownCall, S3Answer, S3Call } from './s3-call.js';
-export { isOn, isVersioned, type AwsRule, type AwsSettings } from './settings.js';
+export { isOn, isVersioned, ownBehaviour, type AwsRule, type AwsSettings } from './settings.js';

@@ -64,7 +64,15 @@ export function permissionsFor(call: KnownCall): Permission[] {
   }
 }
 
-export function toList(bucket: string, prefix: string): Permission {
+/** A missing key is a 404 only with ListBucket, judged with the key as the prefix: aws/aws-sdk-java#974. */
+export function authorizeMiss(
+  policy: readonly Statement[] | undefined,
+  { bucket, key, query }: KnownCall,
+): void {
+  if (key !== '' && !query.has('uploadId')) authorize(policy, [toList(bucket, key)]);
+}
+
+function toList(bucket: string, prefix: string): Permission {
   return { ...permission('ListBucket', bucket, ''), prefix };
 }
 

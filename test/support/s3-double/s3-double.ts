@@ -7,16 +7,17 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
 import {
   authorize,
+  authorizeMiss,
   awsRefusal,
   callOf,
   checkRequest,
   History,
   isOn,
   isVersioned,
+  ownBehaviour,
   permissionsFor,
   signatureField,
   textOf,
-  toList,
   type AwsSettings,
   type KnownCall,
   type S3Answer,
@@ -109,8 +110,7 @@ export class S3Double implements S3Access {
 
   /** Adds quirks, as a server upgrade could while a daemon is running. */
   adopt(names: readonly Quirk[]): void {
-    // Servers with quirks are not AWS, and forget an upload when it ends.
-    if (names.length > 0) this.options.off = [...(this.options.off ?? []), 'ended-uploads'];
+    if (names.length > 0) this.options.off = [...(this.options.off ?? []), ...ownBehaviour.off];
     for (const name of names) this.respond = quirks[name](this.respond);
   }
 
@@ -145,8 +145,7 @@ export class S3Double implements S3Access {
     checkMd5(call);
     const checksum = isOn(options, 'verified-crc') && call.kind !== 'complete' ? checkChecksum(call) : {};
     const reply = await this.respond(this.heeds.reduce((heeded, heed) => heed(heeded), call));
-    // A missing key is a 404 only with ListBucket, judged with the key as the prefix: aws/aws-sdk-java#974.
-    if (codeOf(reply) === 'NoSuchKey') authorize(options.policy, [toList(call.bucket, call.key)]);
+    if (reply.status === 404) authorizeMiss(options.policy, call);
     await options.after?.(call);
     return { ...reply, headers: { ...checksum, ...reply.headers } };
   }
@@ -169,10 +168,20 @@ export class S3Double implements S3Access {
       ...reply.headers,
       ...(hasVersion && { 'x-amz-version-id': randomBytes(24).toString('base64url') }),
     };
-    if (kind !== 'complete') return { ...reply, headers };
-    // A blank line after the declaration, and plain quotes: understudy R12, step 7.
-    return { headers, body: textOf(reply).replace('\n', '\n\n').replaceAll('&quot;', '"') };
+    const isRewritten = typeof reply.body === 'string' && isOn(this.options, 'response-forms');
+    return { ...reply, headers, ...(isRewritten && { body: inAwsForm(call, textOf(reply)) }) };
   }
+}
+
+function inAwsForm({ kind, query }: KnownCall, xml: string): string {
+  // A blank line after the declaration, and plain quotes: understudy R12, step 7.
+  if (kind === 'complete') return xml.replace('\n', '\n\n').replaceAll('&quot;', '"');
+  // Listings have whole seconds, and encode a space as a plus sign.
+  const dated = xml.replace(/\.\d{3}(?=Z<\/(LastModified|Initiated)>)/g, '.000');
+  if (!query.has('encoding-type')) return dated;
+  return dated.replace(/<(Key|Prefix|NextKeyMarker)>[^<]*/g, (name) =>
+    name.replaceAll('%2F', '/').replaceAll('%20', '+'),
+  );
 }
 
 function logged(call: KnownCall, reply: S3Answer): LoggedCall {

@@ -6,14 +6,15 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateBucketCommand, ListBucketsCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { ownBehaviour, type AwsSettings } from '../aws-rules/index.js';
 import type { ManagedChild } from './child-process.js';
 import { patienceMs } from '../patience.js';
+import { StrictProxy } from './strict-proxy.js';
 
-/** A real S3 server in a separate process, on 127.0.0.1. */
+/** A real S3 server in a separate process, on 127.0.0.1. Its endpoint is that of a {@link StrictProxy}. */
 export interface S3Server {
   readonly name: string;
   readonly endpoint: string;
-  readonly port: number;
   readonly region: string;
   readonly accessKey: string;
   readonly secretKey: string;
@@ -34,8 +35,8 @@ export interface S3Server {
 export interface S3ServerOptions {
   /** An existing directory for the data; without it a temporary one is made. */
   dir?: string;
-  /** The default is a free port. */
-  port?: number;
+  /** The rules of AWS to apply in front of the server. Benchmarks pass `false`, which leaves the proxy out. */
+  aws?: AwsSettings | false;
   /** For a server that accepts only certain forms of keys. */
   keys?: Pick<S3Server, 'accessKey' | 'secretKey'>;
   /** Rejects while the server is starting. By default it lists the buckets. */
@@ -79,12 +80,16 @@ export async function startServer(
     isReady: options.isReady ?? ((client: S3Client) => client.send(new ListBucketsCommand({}))),
   };
   // Retry, because another process may take a free port before the server binds it.
-  const attempts = options.port === undefined ? 3 : 1;
+  const attempts = 3;
   for (let attempt = 1; ; attempt++) {
-    const settings = { ...fixed, port: options.port ?? (await freePort()) };
+    const settings = { ...fixed, port: await freePort() };
     try {
       const child = await launchAndWait(name, settings, launch);
-      return new RunningServer(name, settings, child, launch, ownDir);
+      const proxy = await startProxy(settings, options.aws ?? ownBehaviour).catch((error: unknown) => {
+        child.kill();
+        throw error;
+      });
+      return new RunningServer(name, settings, child, launch, ownDir, proxy);
     } catch (error) {
       if (attempt < attempts && /in use/i.test(String(error))) continue;
       if (ownDir) await rm(dir, { recursive: true, force: true });
@@ -93,9 +98,19 @@ export async function startServer(
   }
 }
 
+async function startProxy(
+  settings: S3ServerSettings,
+  aws: AwsSettings | false,
+): Promise<StrictProxy | undefined> {
+  if (aws === false) return undefined;
+  const endpoint = `http://127.0.0.1:${settings.port}`;
+  const proxy = new StrictProxy(await freePort(), endpoint, s3Client({ ...settings, endpoint }), aws);
+  await proxy.listen();
+  return proxy;
+}
+
 class RunningServer implements S3Server {
   readonly endpoint: string;
-  readonly port: number;
   readonly region: string;
   readonly accessKey: string;
   readonly secretKey: string;
@@ -107,9 +122,9 @@ class RunningServer implements S3Server {
     private child: ManagedChild,
     private readonly launch: (settings: S3ServerSettings) => Promise<ManagedChild>,
     private readonly ownDir: boolean,
+    private readonly proxy: StrictProxy | undefined,
   ) {
-    this.endpoint = `http://127.0.0.1:${settings.port}`;
-    this.port = settings.port;
+    this.endpoint = `http://127.0.0.1:${proxy?.port ?? settings.port}`;
     this.region = settings.region;
     this.accessKey = settings.accessKey;
     this.secretKey = settings.secretKey;
@@ -125,16 +140,19 @@ class RunningServer implements S3Server {
   }
 
   kill(): void {
+    this.proxy?.close();
     this.child.kill();
   }
 
   async restart(): Promise<void> {
-    this.child.kill();
+    this.kill();
     await this.child.exited;
     this.child = await launchAndWait(this.name, this.settings, this.launch);
+    await this.proxy?.listen();
   }
 
   async stop(): Promise<void> {
+    this.proxy?.close();
     if (!this.ownDir) return this.child.stop();
     this.child.kill(); // no clean shutdown is needed, because the data is deleted next
     await this.child.exited;

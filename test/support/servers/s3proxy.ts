@@ -35,7 +35,7 @@ export async function installS3Proxy(): Promise<string> {
 export async function startS3Proxy(options: S3ProxyOptions = {}): Promise<S3Server> {
   const jars = await installS3Proxy();
   const provider = options.provider ?? 'filesystem-nio2';
-  return startServer('s3proxy', options, async (settings) => {
+  return startServer('s3proxy', { aws: {}, ...options }, async (settings) => {
     const objects = join(settings.dir, 'objects');
     await mkdir(objects, { recursive: true });
     const properties = join(settings.dir, 's3proxy.properties');

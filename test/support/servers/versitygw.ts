@@ -22,7 +22,7 @@ export async function installVersityGw(): Promise<string> {
 /** Starts versitygw on a POSIX directory; building it the first time needs Go. */
 export async function startVersityGw(options: S3ServerOptions = {}): Promise<S3Server> {
   const binary = await installVersityGw();
-  return startServer('versitygw', options, async (settings) => {
+  return startServer('versitygw', { aws: {}, ...options }, async (settings) => {
     // Store metadata in a sidecar directory, because the temporary file system may lack extended attributes.
     const objects = join(settings.dir, 'objects');
     const sidecar = join(settings.dir, 'metadata');
