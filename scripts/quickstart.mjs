@@ -13,8 +13,9 @@ import {
 
 const usage = `Usage: npm run quickstart [-- OPTION …]
 
-  --store NAME   the object store to write to: s3proxy (default), a real S3 server from Maven,
-                 or oss, a fake Aliyun OSS server in this process
+  --store NAME   the object store to write to: s3proxy (default), a real S3 server from Maven behind a
+                 proxy that is as strict as AWS, or oss, a fake Aliyun OSS server in this process
+  --object-lock  apply AWS's rules for a bucket with versioning and Object Lock
   -h, --help     show this help
 
 Progress goes to stderr. The last line of stdout is the result as JSON. The exit code is 0 only if all checks pass.`;
@@ -23,7 +24,7 @@ const programs = { s3proxy: ['s3proxy', 'spark', 'jobs'], oss: ['spark', 'aliyun
 const stores = Object.keys(programs);
 
 const started = Date.now();
-const { store } = parseArguments(process.argv.slice(2));
+const { store, objectLock } = parseArguments(process.argv.slice(2));
 stopOnSignals();
 process.stderr.write(
   'Commitbridge quickstart: needs Node.js, a JDK, Maven, and npm and Maven registries to download from.\n',
@@ -42,6 +43,7 @@ try {
     store,
     '--started',
     String(started),
+    ...(objectLock ? ['--object-lock'] : []),
   ];
   process.exitCode = await passThrough(process.execPath, demo, { cwd: root, env: quietSdk });
 } catch (error) {
@@ -52,6 +54,7 @@ try {
 function parseArguments(args) {
   let chosen = stores[0];
   for (let i = 0; i < args.length; i++) {
+    if (args[i] === '--object-lock') continue;
     const [name, inline] = args[i].split(/=(.*)/s);
     if (name === '-h' || name === '--help') {
       process.stdout.write(`${usage}\n`);
@@ -65,7 +68,9 @@ function parseArguments(args) {
       );
     }
   }
-  return { store: chosen };
+  const objectLock = args.includes('--object-lock');
+  if (objectLock && chosen === 'oss') refuse('--object-lock applies only to --store s3proxy.');
+  return { store: chosen, objectLock };
 }
 
 function refuse(message) {

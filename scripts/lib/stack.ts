@@ -15,8 +15,8 @@ export const stagingPrefix = '.commitbridge/jobs/';
 /** Matches the keys that background cleanup deletes: task records, ledger segments, closed-file records and claims. */
 const removedAtTheEnd = /\/(tasks|opened|files|claims)\//;
 
-/** The object store of a stack: a real S3 server or a fake OSS server. */
-export type StackStore = 's3proxy' | 'oss';
+/** The object store of a stack: a real S3 server, the same with Object Lock, or a fake OSS server. */
+export type StackStore = 's3proxy' | 'locked-s3proxy' | 'oss';
 
 /** For tests that count a job's requests: the daemon neither polls the commit queue nor runs gc. */
 export const withoutUpkeep = { recovery: { enabled: false }, cleanup: { interval: '0s' } };
@@ -42,7 +42,8 @@ export class Stack {
   ): Promise<Stack> {
     const undo: (() => Promise<void>)[] = [];
     try {
-      const server = store === 'oss' ? await startOssDouble(bucket) : await startS3Proxy();
+      const aws = { objectLock: store === 'locked-s3proxy' };
+      const server = store === 'oss' ? await startOssDouble(bucket) : await startS3Proxy({ aws });
       undo.push(() => server.stop());
       const observer = await Observer.start({ endpoint: server.endpoint, who: stagingOrData });
       undo.push(() => observer.stop());

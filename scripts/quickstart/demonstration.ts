@@ -49,7 +49,11 @@ export async function demonstrate(
   stopped: AbortSignal,
 ): Promise<Result> {
   say('');
-  const server = { s3proxy: 's3proxy (a real S3 server)', oss: 'a fake Aliyun OSS server' }[store];
+  const server = {
+    s3proxy: 's3proxy (a real S3 server) with the stricter rules of AWS',
+    'locked-s3proxy': 's3proxy (a real S3 server) with the rules of AWS for versioning and Object Lock',
+    oss: 'a fake Aliyun OSS server',
+  }[store];
   say(`Starting ${server}, a proxy that counts its requests, and the Commitbridge daemon …`);
   const stack = await Stack.start(bucket, store);
   try {

@@ -2,7 +2,13 @@
 import { parseArgs } from 'node:util';
 import { demonstrate, type Result } from './demonstration.js';
 
-const { values } = parseArgs({ options: { store: { type: 'string' }, started: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    store: { type: 'string' },
+    started: { type: 'string' },
+    'object-lock': { type: 'boolean', default: false },
+  },
+});
 const started = Number(values.started ?? Date.now());
 const stopped = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -10,7 +16,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 }
 
 try {
-  const result = await demonstrate(values.store === 'oss' ? 'oss' : 's3proxy', say, stopped.signal);
+  const s3 = values['object-lock'] ? 'locked-s3proxy' : 's3proxy';
+  const result = await demonstrate(values.store === 'oss' ? 'oss' : s3, say, stopped.signal);
   const seconds = Math.round((Date.now() - started) / 100) / 10;
   const failures = failedChecks(result);
   say('');

@@ -45,7 +45,7 @@ describe('request counts of the same job on S3 (s3proxy) and on the fake OSS ser
     name: string,
     options: wire.JobOptions,
     inline: boolean,
-  ): Promise<Record<StackStore, Counts>> {
+  ): Promise<Record<'s3proxy' | 'oss', Counts>> {
     const counts: Partial<Record<StackStore, Counts>> = {};
     const destination = `table-${++runs}`;
     for (const [store, { stack, client }] of stacks) {
@@ -64,7 +64,7 @@ describe('request counts of the same job on S3 (s3proxy) and on the fake OSS ser
       for (const { kind } of ledger) staging[kind] = (staging[kind] ?? 0) - 1;
       counts[store] = { data, staging };
     }
-    const { s3proxy, oss } = counts as Record<StackStore, Counts>;
+    const { s3proxy, oss } = counts as Record<'s3proxy' | 'oss', Counts>;
     const table = countTable({
       [`${name}, data, S3`]: s3proxy.data,
       [`${name}, data, OSS`]: oss.data,

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import type { AwsSettings } from '../../support/aws-rules/index.js';
 import { DaemonProcess } from '../../support/daemon/index.js';
 import {
   Gateway,
@@ -37,6 +38,7 @@ export interface StageOptions {
   version: string;
   /** Whether to start a YARN cluster. By default, jobs run in the client's JVM. */
   cluster?: boolean;
+  aws?: AwsSettings;
   conf?: Readonly<Record<string, string>>;
 }
 
@@ -60,10 +62,10 @@ export class Stage {
     private readonly yarn: HadoopCluster | undefined,
   ) {}
 
-  static async start({ version, cluster = false, conf = {} }: StageOptions): Promise<Stage> {
+  static async start({ version, cluster = false, aws = {}, conf = {} }: StageOptions): Promise<Stage> {
     const undo: (() => Promise<void>)[] = [];
     try {
-      const server = await startS3Proxy();
+      const server = await startS3Proxy({ aws });
       undo.push(() => server.stop());
       const observer = await Observer.start({ endpoint: server.endpoint });
       undo.push(() => observer.stop());

@@ -10,6 +10,12 @@ describe('npm run quickstart', () => {
     expectEveryPromise(await startQuickstart().ended);
   });
 
+  it('the quickstart passes its checks on a bucket with versioning and Object Lock', async () => {
+    const ended = await startQuickstart(['--object-lock']).ended;
+    expectEveryPromise(ended);
+    expect(ended.stderr).toContain('versioning and Object Lock');
+  });
+
   it('the quickstart stops its child processes and removes its temporary files on SIGINT', async () => {
     const temporary = await mkdtemp(join(tmpdir(), 'commitbridge-quickstart-test-'));
     const { child, ended, stderr } = startQuickstart([], { TMPDIR: temporary });
@@ -29,6 +35,7 @@ describe('npm run quickstart', () => {
   it.each([
     [['--shop', 'x'], 'There is no option --shop.'],
     [['--store', 'floppy'], "--store takes s3proxy or oss, not 'floppy'."],
+    [['--store=oss', '--object-lock'], '--object-lock applies only to --store s3proxy.'],
     [['--store'], '--store takes s3proxy or oss, not nothing.'],
   ])('the quickstart rejects the arguments %j with an error message', async (args, message) => {
     const { code, stdout, stderr } = await startQuickstart(args).ended;
