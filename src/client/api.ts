@@ -54,6 +54,8 @@ export interface TaskOptions {
 }
 
 export interface JobOptions extends TaskOptions {
+  /** Where job state is kept, if there is no daemon. By default the nearest staging root above the destination. */
+  readonly staging?: string | undefined;
   /**
    * What the commit does with existing data. `append` (the default) keeps it, except for files with the same names.
    * `replace` deletes it. `fail` rejects the job.
@@ -113,6 +115,7 @@ export interface Task {
   readonly name: string;
   readonly daemon?: Daemon | undefined;
   readonly store?: Readonly<Record<string, unknown>> | undefined;
+  readonly staging?: string | undefined;
 }
 
 /** Plain data that names a committed task attempt. Send it back to the job as JSON, unchanged. */

@@ -18,7 +18,7 @@ export interface JobRequest {
   /** The start of the job's token, which tells operators what started the job. */
   readonly client: string;
   /** How other processes reach the job. */
-  readonly access?: Pick<Task, 'daemon' | 'store'>;
+  readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
 }
 
 /** A job that was not decided publishes nothing, so its abort is not worth a long wait. */

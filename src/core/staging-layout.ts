@@ -1,5 +1,19 @@
 import { isToken, type JobToken, type TaskName } from './ids.js';
-import { joinKey } from './uri.js';
+import { joinKey, type StoreUri } from './uri.js';
+
+/** The name under which writers look for a staging root in each directory above their destination. */
+export const defaultStagingKey = '.commitbridge/jobs';
+
+/** Follows advice that names `roots[].staging`, for users who have no such key. */
+export const stagingOptions =
+  'Without a configuration file, use --staging, the option staging of a job, or commitbridge.daemon.staging';
+
+export function defaultStagingIn(directory: StoreUri): StoreUri {
+  return { ...directory, key: joinKey(directory.key, defaultStagingKey) };
+}
+
+/** An empty object that lets writers find a staging root in a bucket while it holds no job. Nothing reads it. */
+export const stagingMarkerName = '.staging-root';
 
 /**
  * The name prefix of probes: small objects that a process writes to the staging root to test the store, and

@@ -36,10 +36,10 @@ export async function abortJob(
   principal: string,
 ): Promise<{ published: boolean }> {
   const address = ctx.jobs.address(input.job, principal);
-  const token = await chooseToken(ctx, input.job, address, principal);
+  const { root, token } = await chooseToken(ctx, input.job, address, principal);
   const number = input.scope === 'earlier' ? address.jobAttempt - 1 : address.jobAttempt;
   if (number < 0) return { published: false };
-  const last = new JobAttempt(address.root, token, number);
+  const last = new JobAttempt(root, token, number);
   const reason = input.reason === '' ? 'abortJob was called' : input.reason;
   const published = await ctx.singleFlight.run(`abort ${last.name} ${principal}`, async () => {
     const standIn = standInFor(ctx, last, principal);
@@ -61,22 +61,22 @@ async function chooseToken(
   ref: JobRef,
   address: JobAddress,
   principal: string,
-): Promise<JobToken> {
+): Promise<Pick<JobAttempt, 'root' | 'token'>> {
   const { root, tokens, jobAttempt } = address;
   try {
-    return (await ctx.jobs.find(ref, principal)).token;
+    return await ctx.jobs.find(ref, principal);
   } catch (error) {
     if (!isCommitterError(error, 'JOB_NOT_FOUND')) throw error;
   }
   const earlier = await tokenOfDestination(ctx, address, principal);
-  if (earlier !== undefined) return earlier;
+  if (earlier !== undefined) return { root, token: earlier };
   if (jobAttempt > 0) {
     for (const token of tokens) {
       const prefix = tokenPrefix(root.staging.key, token);
-      if ((await listPrefixes(root.store, root.staging.bucket, prefix)).length > 0) return token;
+      if ((await listPrefixes(root.store, root.staging.bucket, prefix)).length > 0) return { root, token };
     }
   }
-  return tokens[0] as JobToken;
+  return { root, token: tokens[0] as JobToken };
 }
 
 /**

@@ -2,6 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { parseSetupId } from '../../core/ids.js';
 import { setupFingerprint, type JobOptions, type JobRecord } from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
+import { stagingOptions } from '../../core/staging-layout.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf } from '../../core/uri.js';
 import { isStoreError, type ObjectHead } from '../../ports/object-store.js';
 import { inTime, isoNow, protocolVersion, type AppContext } from '../context.js';
@@ -158,13 +159,13 @@ function refuseUnfitStaging(root: Root): void {
   if (!root.store.capabilities.overwrite) {
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy prevents overwrites. Set roots[].staging to a bucket without a retention policy`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy prevents overwrites. Set roots[].staging to a bucket without a retention policy. ${stagingOptions}`,
     );
   }
   if (!root.store.capabilities.conditionalPut) {
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set roots[].staging to a store that does`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set roots[].staging to a store that does. ${stagingOptions}`,
     );
   }
 }

@@ -9,6 +9,7 @@ import {
   type QueueEntry,
   type QueueName,
 } from '../../core/queue/layout.js';
+import { intentSpeller, respelledScope } from '../../core/queue/spellings.js';
 import { decodeTicket, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import type { RecoveryOptions } from '../context.js';
@@ -63,8 +64,9 @@ export async function listEntries(root: Root, name: QueueName): Promise<QueuedJo
   return jobs.find((job) => idOf(job) === idOf(name));
 }
 
-async function listBelow({ store, staging }: Root, prefix: string, call?: CallOptions): Promise<Queue> {
+async function listBelow({ uri, store, staging }: Root, prefix: string, call?: CallOptions): Promise<Queue> {
   const jobs = new Map<string, Gathered>();
+  const spell = intentSpeller(uri);
   const gcLeases: GcLease[] = [];
   const objects = listAll(store, staging.bucket, prefix, { etagsOptional: true }, call);
   for await (const { key, lastModifiedMs } of objects) {
@@ -79,7 +81,7 @@ async function listBelow({ store, staging }: Root, prefix: string, call?: CallOp
     if (entry.kind !== 'ticket' && entry.caller.isRepair)
       job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
     else job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
-    if (entry.kind === 'intent') job.intents.push(entry);
+    if (entry.kind === 'intent') job.intents.push(...spell(entry));
     else if (entry.kind === 'ticket') job.hasTicket = true;
     else job.closingMs = Math.max(job.closingMs ?? 0, lastModifiedMs);
   }
@@ -128,8 +130,9 @@ export function idOf({ token, jobAttempt }: QueueName): string {
 }
 
 /** Returns `undefined` if the job had no ticket when it was listed, or has left the queue since. */
-export async function readTicket({ store, staging }: Root, job: QueuedJob): Promise<Ticket | undefined> {
+export async function readTicket({ uri, store, staging }: Root, job: QueuedJob): Promise<Ticket | undefined> {
   if (!job.hasTicket) return undefined;
   const records = new RecordStore(store, staging.bucket);
-  return (await records.read(ticketKey(staging.key, job), decodeTicket))?.value;
+  const ticket = (await records.read(ticketKey(staging.key, job), decodeTicket))?.value;
+  return ticket && { ...ticket, scope: respelledScope(uri, ticket.scope) };
 }

@@ -10,7 +10,7 @@ import { listPrefixes } from '../support/list-all.js';
 import { SingleFlight } from '../support/single-flight.js';
 import { JobAttempt } from './job-attempt.js';
 import { Job } from './job.js';
-import type { Root, Roots } from './roots.js';
+import { formerRoots, type Root, type Roots } from './roots.js';
 
 /** A job as a client identifies it in a request, before validation. */
 export interface JobRef {
@@ -126,7 +126,7 @@ export class JobDirectory {
   async #lookUp(address: JobAddress): Promise<Job> {
     let ended: Job | undefined;
     for (const [index, token] of address.tokens.entries()) {
-      const job = await Job.read(new JobAttempt(address.root, token, address.jobAttempt));
+      const job = await readJob(address, token);
       if (job?.record.destination !== formatUri(address.destination)) continue;
       const isLast = index === address.tokens.length - 1;
       if ((isLast && ended === undefined) || !hasEnded(await job.readState())) {
@@ -167,6 +167,15 @@ export class JobDirectory {
     this.#bytes -= this.#jobs.get(name)?.bytes ?? 0;
     this.#jobs.delete(name);
   }
+}
+
+/** A job that was running when its root got another staging root continues in the former one. */
+async function readJob({ root, jobAttempt }: JobAddress, token: JobToken): Promise<Job | undefined> {
+  const readIn = (each: Root): Promise<Job | undefined> => Job.read(new JobAttempt(each, token, jobAttempt));
+  return (
+    (await readIn(root)) ??
+    (await Promise.all(formerRoots(root).map(readIn))).find((job) => job !== undefined)
+  );
 }
 
 interface CacheEntry {

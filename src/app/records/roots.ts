@@ -15,6 +15,8 @@ export interface Root {
    * to both.
    */
   readonly staging: { readonly scheme?: string; readonly bucket: string; readonly key: string };
+  /** Earlier staging roots on the output's store. Their jobs are found and ended, but new jobs do not use them. */
+  readonly formerStagings?: readonly Root['staging'][] | undefined;
   /** The principals that may use this root. If the list is empty, every authenticated caller may. */
   readonly principals: readonly string[];
   /**
@@ -41,12 +43,19 @@ export function stagedName({ storeName, stagingStoreName, staging }: Root, key: 
   return `${stagingStoreName ?? storeName} ${staging.bucket}/${key}`;
 }
 
+/** The root as it was with each of its former staging roots. */
+export function formerRoots({ formerStagings = [], stagingStoreName, ...root }: Root): Root[] {
+  return formerStagings.map(({ bucket, key }) => ({ ...root, staging: { bucket, key } }));
+}
+
 /** Finds the root of a URI. If roots are nested, the longest matching prefix wins. */
 export class Roots {
   readonly #roots: readonly Root[];
+  readonly #withFormer: readonly Root[];
 
   constructor(roots: readonly Root[]) {
     this.#roots = [...roots].sort((a, b) => b.uri.key.length - a.uri.key.length);
+    this.#withFormer = [...roots, ...roots.flatMap(formerRoots)];
   }
 
   get all(): readonly Root[] {
@@ -71,7 +80,7 @@ export class Roots {
 
   /** True if the URI is inside any staging root. Those locations hold job state and never output. */
   isStaging(uri: StoreUri): boolean {
-    return this.#roots.some(
+    return this.#withFormer.some(
       ({ uri: { scheme }, staging }) =>
         // A root's store routes requests by bucket and key alone, so the staging prefix is reserved under
         // both schemes.
