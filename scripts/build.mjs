@@ -17,8 +17,9 @@ const { outputFiles, metafile } = await bundle({
   sourcemap: true,
   sourcesContent: false,
   // The bundled CommonJS packages call `require`, some through eval, and ES modules do not define it.
+  // `import.meta` is empty if a program bundles the library as CommonJS.
   banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url); const distFileUrl = import.meta.url;",
+    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url ?? process.execPath); const distFileUrl = import.meta.url;",
   },
 });
 // The daemon once more as one CommonJS file, because Node 20 cannot cache the code of ES modules (src/code-cache.ts).

@@ -8,6 +8,7 @@ export type Reason =
   | 'INCOMPLETE_FILE'
   | 'MISSING_RECEIPT'
   | 'ALREADY_ENDED'
+  | 'STALLED'
   | 'OUTCOME_UNKNOWN';
 
 export class CommitbridgeError extends Error {

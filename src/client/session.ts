@@ -4,6 +4,7 @@ import type { Connection, Limits } from './connection.js';
 import { failure } from './errors.js';
 import { PartBuffers } from './part-buffers.js';
 import { retry } from './retry.js';
+import { watchForStall } from './stall.js';
 
 /** If nothing answers the first calls, the address is probably wrong and a long wait would not help. */
 const firstPatienceMs = 5_000;
@@ -16,7 +17,9 @@ export class Session {
   #hasEnded = false;
 
   readonly job: JobRef;
-  readonly #onCancel = (): void => this.fail(this.cancel?.reason);
+  readonly #cancelled = new AbortController();
+  readonly #onCancel = (): void => this.#stop(this.cancel?.reason);
+  readonly #stopWatching = watchForStall((error) => this.#stop(error));
 
   private constructor(
     readonly connection: Connection,
@@ -48,6 +51,12 @@ export class Session {
 
   close(): void {
     this.cancel?.removeEventListener('abort', this.#onCancel);
+    this.#stopWatching();
+  }
+
+  #stop(reason: unknown): void {
+    this.fail(reason);
+    this.#cancelled.abort(reason);
   }
 
   /** Aborted by the first failure, which is its reason. */
@@ -84,17 +93,17 @@ export class Session {
 
   /** Runs the program's work, and takes no output afterwards. If the session is cancelled, the work is not awaited. */
   async run(work: () => unknown): Promise<void> {
-    const { cancel } = this;
+    const cancel = this.#cancelled.signal;
     let onCancel = (): void => undefined;
     try {
       await new Promise((resolve, reject) => {
-        onCancel = () => reject(cancel?.reason as Error);
-        cancel?.addEventListener('abort', onCancel);
-        cancel?.throwIfAborted();
+        onCancel = () => reject(cancel.reason as Error);
+        cancel.addEventListener('abort', onCancel);
+        cancel.throwIfAborted();
         Promise.resolve(work()).then(resolve, reject);
       });
     } finally {
-      cancel?.removeEventListener('abort', onCancel);
+      cancel.removeEventListener('abort', onCancel);
       this.#hasEnded = true;
     }
   }

@@ -9,8 +9,11 @@ export interface Clock {
   nowMs(): number;
   /** Milliseconds since an arbitrary start. The value never decreases. */
   monotonicMs(): number;
-  /** Resolves after `ms`. If the signal is aborted first, rejects with the signal's reason. */
-  sleep(ms: number, signal?: CallSignal): Promise<void>;
+  /**
+   * Resolves after `ms`. If the signal is aborted first, rejects with the signal's reason. With `unref`, the
+   * timer does not keep the process alive.
+   */
+  sleep(ms: number, signal?: CallSignal, mode?: 'unref'): Promise<void>;
   /**
    * Calls `run` after `ms`, or in the next event loop turn if `ms` is 0. Returns a function that cancels the
    * timer. Prefer this to {@link sleep} for timers that are usually cancelled.

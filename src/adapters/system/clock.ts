@@ -14,7 +14,7 @@ export class SystemClock implements Clock {
     return performance.now();
   }
 
-  async sleep(ms: number, signal?: CallSignal): Promise<void> {
+  async sleep(ms: number, signal?: CallSignal, mode?: 'unref'): Promise<void> {
     signal?.throwIfAborted();
     await new Promise<void>((resolve) => {
       const end = (): void => {
@@ -22,19 +22,20 @@ export class SystemClock implements Clock {
         signal?.removeEventListener('abort', end);
         resolve();
       };
-      const cancelTimer = this.after(ms, end);
+      const cancelTimer = this.after(ms, end, mode);
       signal?.addEventListener('abort', end, { once: true });
     });
     signal?.throwIfAborted();
   }
 
-  after(ms: number, run: () => void): () => void {
+  after(ms: number, run: () => void, mode?: 'unref'): () => void {
     if (ms === 0) {
       // Use setImmediate, because setTimeout waits at least one millisecond.
       const turn = setImmediate(run);
       return () => clearImmediate(turn);
     }
     const timer = setTimeout(run, ms);
+    if (mode === 'unref') timer.unref();
     return () => clearTimeout(timer);
   }
 }

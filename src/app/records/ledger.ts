@@ -161,7 +161,8 @@ export class Ledger {
   async #run(): Promise<void> {
     while (this.#jobs.size > 0 && !this.#stop.signal.aborted) {
       try {
-        await this.clock.sleep(this.intervalMs, this.#stop.signal);
+        // The library detects a job that can never finish by the event loop becoming empty.
+        await this.clock.sleep(this.intervalMs, this.#stop.signal, 'unref');
       } catch {
         return;
       }
