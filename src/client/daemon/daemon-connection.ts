@@ -1,5 +1,6 @@
 import { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { SystemClock } from '../../adapters/system/clock.js';
+import { caBundlesOf } from '../../config/ca-variables.js';
 import type { Daemon } from '../api.js';
 import type { Connection, Limits, Totals } from '../connection.js';
 import { failure } from '../errors.js';
@@ -14,7 +15,7 @@ const jobTimeoutMs = 3_600_000;
 /** Calls a running daemon over gRPC. */
 export function connectToDaemon(daemon: Daemon): Connection {
   const channels = new Channels(daemon);
-  const http = new LeanTransport({}, new SystemClock());
+  const http = new LeanTransport({ caBundles: caBundlesOf('s3', process.env) }, new SystemClock());
   return {
     limits: (destination) => limitsOf(channels, destination),
     async setupJob(job, setup) {

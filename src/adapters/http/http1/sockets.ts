@@ -1,6 +1,7 @@
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Authorities } from './authorities.js';
+import { contextOfBundles } from './ca-bundles.js';
 import { ProxyTunnel, type Proxy } from './proxy-tunnel.js';
 
 export interface SocketOptions {
@@ -8,6 +9,8 @@ export interface SocketOptions {
   readonly lookup?: LookupFunction | undefined;
   /** A PEM file of certificate authorities to trust in addition to the public ones. */
   readonly caFile?: string | undefined;
+  /** The PEM files that the environment names. They are ignored if `caFile` is set. */
+  readonly caBundles?: readonly string[] | undefined;
   readonly proxy?: Proxy | undefined;
 }
 
@@ -36,7 +39,7 @@ export class Sockets {
     // Plain HTTP needs no tunnel, because the proxy reads and forwards each request.
     if (!this.isTls) return this.connect(proxy === undefined ? this.target : new URL(proxy.origin));
     const { host, port } = addressOf(this.target);
-    const secureContext = this.authorities?.context();
+    const secureContext = this.authorities?.context() ?? contextOfBundles(this.options.caBundles ?? []);
     const socket = connectTls({
       ...(proxy === undefined ? { host, port, ...this.lookup() } : { socket: this.tunnel(proxy) }),
       ALPNProtocols: ['http/1.1'],
