@@ -77,4 +77,8 @@ export interface LifecycleRule {
   readonly daysAfterInitiation?: number;
   /** The store deletes objects after this many days. It is 0 if the rule gives a fixed date instead. */
   readonly expirationDays?: number;
+  /** In a versioned bucket, the store deletes all noncurrent versions after some time. */
+  readonly removesOldVersions?: true;
+  /** The store deletes a delete marker once it has no versions behind it. */
+  readonly removesDeleteMarkers?: true;
 }

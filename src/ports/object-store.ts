@@ -86,7 +86,8 @@ export interface ObjectStore {
   ): Promise<PutResult>;
 
   /**
-   * Aborts an upload. Returns `absent` if the upload was already completed or aborted, or never existed.
+   * Aborts an upload. `absent` means that the upload was already completed or aborted, or never existed.
+   * `aborted` does not prove the opposite, because AWS also responds with 204 for an upload that ended recently.
    *
    * If a Complete of the upload is in flight, servers may return either result, and the object may still
    * appear shortly afterwards. A caller that needs certainty must check the key again once no Complete can be

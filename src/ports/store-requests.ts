@@ -144,6 +144,8 @@ export interface PreparedRequest {
 
 export interface PutResult {
   readonly etag: string;
+  /** Set if the response to the PUT of an object shows that an S3 bucket keeps versions. */
+  readonly isVersioned?: true;
 }
 
 export interface DeleteOptions {

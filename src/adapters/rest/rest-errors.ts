@@ -110,7 +110,7 @@ export function failureOf(
       ? unexplainedHead
       : isFromOtherServer
         ? otherServerAdvice
-        : adviceOn(code);
+        : adviceOn(code, elementOf(text, 'Endpoint'));
   // On Cloud Storage, ExpiredToken means that a signed URL has expired. It never refers to the credentials.
   const isLate = code === 'ExpiredToken' && isGoogle;
   const kind = isLate ? 'access-denied' : (kindOfCode(code) ?? kindOfStatus(status));
@@ -194,7 +194,10 @@ const otherServerAdvice =
   ', but the response is not a store error (check stores.NAME.endpoint, and whether it needs https://)';
 
 /** Returns advice that names the setting to change, because the store's own message cannot name it. */
-function adviceOn(code: string | undefined): string {
+function adviceOn(code: string | undefined, endpoint: string | undefined): string {
+  // This is how OSS reports that the bucket is in another region.
+  if (code === 'AccessDenied' && endpoint !== undefined)
+    return ` (the bucket's endpoint is ${endpoint}: change stores.NAME.region, or the endpoint that you set)`;
   if (code?.startsWith('KMS.') === true) return ' (see stores.NAME.encryption)';
   switch (code) {
     case 'InvalidStorageClass':
@@ -208,6 +211,12 @@ function adviceOn(code: string | undefined): string {
     // Almost all OSS endpoints reject path-style requests with this code.
     case 'SecondLevelDomainForbidden':
       return ' (set stores.NAME.pathStyle to false: this endpoint accepts only virtual-hosted requests)';
+    // OSS accounts that were opened after March 2025 cannot use the public endpoints in mainland China.
+    case 'PublicEndpointForbidden':
+      return (
+        " (inside Aliyun's network, use the endpoint oss-REGION-internal.aliyuncs.com; elsewhere, bind a domain to the bucket, " +
+        'use it as the endpoint, and set stores.NAME.cname to true, or the store option `cname` in Python and Node)'
+      );
     case 'PermanentRedirect':
     case 'TemporaryRedirect':
     case 'AuthorizationHeaderMalformed':

@@ -119,15 +119,24 @@ export async function lifecycleOf(ask: Ask, bucket: string): Promise<readonly Li
       // Ignore expiration rules that filter by tag, because job state has no tags.
       const isForTagged = places.some((place) => children(place, 'Tag').length > 0);
       const expirationDays = isForTagged ? undefined : daysOf(rule, ['Expiration']);
-      if (textOf(rule, 'Status') !== 'Enabled') return [];
-      if (daysAfterInitiation === undefined && expirationDays === undefined) return [];
-      return [
-        {
-          prefix,
-          ...(daysAfterInitiation !== undefined && { daysAfterInitiation }),
-          ...(expirationDays !== undefined && { expirationDays }),
-        },
-      ];
+      const isForAll = !isForTagged && !places.some((place) => 'ObjectSizeGreaterThan' in place);
+      const removesOldVersions =
+        isForAll &&
+        children(rule, 'NoncurrentVersionExpiration').some(
+          (action) => !('NewerNoncurrentVersions' in action),
+        );
+      const removesDeleteMarkers = children(rule, 'Expiration').some(
+        (action) => optionalText(action, 'ExpiredObjectDeleteMarker') === 'true',
+      );
+      const actions = {
+        ...(daysAfterInitiation !== undefined && { daysAfterInitiation }),
+        ...(expirationDays !== undefined && { expirationDays }),
+        ...(removesOldVersions && { removesOldVersions }),
+        ...(removesDeleteMarkers && { removesDeleteMarkers }),
+      };
+      return textOf(rule, 'Status') === 'Enabled' && Object.keys(actions).length > 0
+        ? [{ prefix, ...actions }]
+        : [];
     });
   } catch (error) {
     if (isStoreError(error) && /^NoSuchLifecycle(Configuration)?$/.test(error.details.code ?? '')) return [];

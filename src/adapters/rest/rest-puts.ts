@@ -7,7 +7,7 @@ import {
   type PutResult,
   type UploadRef,
 } from '../../ports/object-store.js';
-import type { HttpAnswer } from '../http/lean-transport.js';
+import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import type { Dialect } from './dialect.js';
 import { etagOf } from './rest-answers.js';
 import type { Headers, RestRequest } from './rest-connection.js';
@@ -43,5 +43,8 @@ export async function putResult(
   const why = oneShot === true ? dialect.ignoredCondition?.(answer) : undefined;
   if (why !== undefined) throw new StoreError('unsupported', `bucket ${bucket} ${why}`);
   // A directory of Ozone has no ETag.
-  return { etag: isDirectory === true ? '' : etagOf(answer, dialect) };
+  const etag = isDirectory === true ? '' : etagOf(answer, dialect);
+  // Some servers send the version ID `null` without versioning.
+  const version = headerOf(answer, 'x-amz-version-id') ?? 'null';
+  return version === 'null' ? { etag } : { etag, isVersioned: true };
 }

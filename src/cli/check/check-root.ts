@@ -15,6 +15,7 @@ import { explain, ok, subjectOf, type Finding, type Outcome } from './findings.j
 import { checkJobOutput } from './job-output.js';
 import { checkLeftovers } from './leftovers.js';
 import { checkAbortRules, checkExpirationRules } from './lifecycle-rules.js';
+import { checkOldVersions } from './old-versions.js';
 import { conditionRaces } from './simultaneous-conditions.js';
 import { placeOfStaging, unfitStaging } from './staging-roots.js';
 import { checkUpload, withUploadIn } from './trial-upload.js';
@@ -127,6 +128,11 @@ class RootProbe {
       ['listing of uploads', holdsFiles, () => this.capability('listUploadsByPrefix')],
       ['lifecycle rule', holdsFiles, () => checkAbortRules(root, store)],
       ['expiration rule', holdsState, () => checkExpirationRules(root, store)],
+      [
+        'old versions',
+        holdsState && root.staging.scheme === 's3',
+        () => this.withStagingObject((object) => checkOldVersions(root, store, object)),
+      ],
       ['place of staging', side === 'both', () => Promise.resolve(placeOfStaging(root))],
       ['clean-up', true, () => checkLeftovers(root, store)],
     ];

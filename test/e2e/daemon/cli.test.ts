@@ -173,6 +173,7 @@ describe('check', () => {
       'listing of uploads ok',
       'lifecycle rule skipped',
       'expiration rule skipped',
+      'old versions ok',
       'place of staging ok',
       'clean-up ok',
       'jobs ok',

@@ -22,7 +22,6 @@ import {
   type KnownCall,
   type S3Answer,
 } from '../aws-rules/index.js';
-import { xmlDocument } from '../oss-double/xml.js';
 import type { S3Access } from '../servers/index.js';
 import { AwsObjects } from './aws-objects.js';
 import { answer } from './calls.js';
@@ -35,8 +34,6 @@ export interface S3DoubleOptions extends AwsSettings {
   readonly buckets: readonly string[];
   readonly oddities?: readonly Oddity[];
   readonly quirks?: readonly Quirk[];
-  /** The `<Rule>` elements of the buckets' lifecycle configuration. */
-  lifecycle?: string;
   /** Awaited before a request has its effect. It may hold the request, or throw a `Refusal`. */
   before?: ((call: KnownCall) => unknown) | undefined;
   /** Like `before`, but awaited between the effect and the response. */
@@ -65,6 +62,7 @@ export class S3Double implements S3Access {
   readonly keys = new Map<string, KnownKey>([[this.accessKey, { secretKey: this.secretKey }]]);
   /** The requests that were answered, in that order. */
   readonly log: LoggedCall[] = [];
+  private readonly lifecycles = new Map<string, Buffer>();
   private respond: Respond;
   private heeds: readonly ((call: KnownCall) => KnownCall)[] = [];
 
@@ -124,7 +122,7 @@ export class S3Double implements S3Access {
     const sent = await buffer(incoming).catch(() => undefined);
     if (sent === undefined) return;
     const call = callOf(incoming, sent);
-    const reply = await this.reply(call, incoming.url?.split('?')[0] ?? '').catch(awsRefusal);
+    const reply = await this.reply(call, pathOf(incoming)).catch(awsRefusal);
     this.log.push(logged(call, reply));
     const { status = 200, headers: given = {}, body = '' } = reply;
     response.writeHead(status, {
@@ -152,14 +150,12 @@ export class S3Double implements S3Access {
 
   private async perform(call: KnownCall): Promise<S3Answer> {
     const { kind, query } = call;
-    const { lifecycle } = this.options;
     const versioned = isVersioned(this.options);
-    if (query.has('lifecycle') && lifecycle !== undefined)
-      return { body: `<LifecycleConfiguration>${lifecycle}</LifecycleConfiguration>` };
-    if (query.has('versioning'))
-      return {
-        body: xmlDocument('VersioningConfiguration', [['Status', versioned ? 'Enabled' : undefined]]),
-      };
+    if (query.has('lifecycle')) {
+      const body = this.lifecycles.get(call.bucket);
+      if (call.method === 'PUT') this.lifecycles.set(call.bucket, call.body);
+      else if (body !== undefined) return { body };
+    }
     // A PUT takes a moment, so that simultaneous conditional PUTs can conflict.
     if (kind === 'put') await nextTurn();
     const reply = await answer(this.memory, call, this.objects);
@@ -171,6 +167,11 @@ export class S3Double implements S3Access {
     const isRewritten = typeof reply.body === 'string' && isOn(this.options, 'response-forms');
     return { ...reply, headers, ...(isRewritten && { body: inAwsForm(call, textOf(reply)) }) };
   }
+}
+
+/** A client that uses the server as its proxy sends the whole URL. */
+function pathOf({ url = '' }: IncomingMessage): string {
+  return url.replace(/^http:\/\/[^/]*|\?.*/g, '');
 }
 
 function inAwsForm({ kind, query }: KnownCall, xml: string): string {
