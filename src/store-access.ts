@@ -14,7 +14,7 @@ import type {
 /** Converts a store's configured connection settings and credentials to the options of the adapters. */
 
 export function transportOf(store: StoreConfig, { timeouts }: Config): TransportOptions {
-  const { maxConnections, caFile, proxy } = store;
+  const { maxConnections, caFile, caBundles, proxy } = store;
   const { url, username = '', password } = proxy ?? {};
   const user = Buffer.from(`${username}:${password?.reveal() ?? ''}`).toString('base64');
   const authorization = username === '' ? undefined : `Basic ${user}`;
@@ -23,6 +23,7 @@ export function transportOf(store: StoreConfig, { timeouts }: Config): Transport
     maxSockets: 2 * maxConnections + urgentRequests,
     connectTimeoutMs: timeouts.connectMs,
     caFile,
+    caBundles,
     ...(url !== undefined && { proxy: { origin: new URL(url).origin, authorization } }),
   };
 }

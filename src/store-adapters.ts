@@ -45,7 +45,7 @@ export async function buildAdapter(store: StoreConfig, config: Config, deps: Dep
 async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
   const { S3ObjectStore } = await import('./adapters/s3/s3-object-store.js');
   const options = {
-    pathStyle: store.pathStyle,
+    pathStyle: store.pathStyle ?? store.endpoint !== undefined,
     credentials: revealed(store.credentials),
     ...(store.role !== undefined && { role: assumed(store.role) }),
     ...transportOf(store, config),

@@ -29,6 +29,7 @@ import { createServices } from './rpc/services.js';
 import { countedStatusOf } from './rpc/status.js';
 import { traced } from './rpc/traced-service.js';
 import { buildAdapter } from './store-adapters.js';
+import { withSharedSettings } from './store-defaults.js';
 import { buildProbe } from './store-probes.js';
 import { version } from './version.js';
 
@@ -58,7 +59,8 @@ export const buildApp: BuildApp = async ({
   const random = new SystemRandom();
   const stores = new Map<string, ObjectStore>();
   const probes = new Map<string, StoreProbe>();
-  for (const [name, store] of config.stores) {
+  for (const [name, configured] of config.stores) {
+    const store = await withSharedSettings(configured);
     const built = await buildStore(store, config, { clock, random, logger, metrics, tracer });
     if (isReadOnly === true) {
       stores.set(name, built);

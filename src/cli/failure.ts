@@ -1,3 +1,4 @@
+import { ConfigError } from '../config/config.js';
 import { WinstonLogger } from '../observability/winston-logger.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
 import { type CliIo, printNotice } from './io.js';
@@ -7,7 +8,9 @@ import { type CliIo, printNotice } from './io.js';
  * plain text.
  */
 export async function reportFailure(error: unknown, io: CliIo, isLog: boolean): Promise<ExitCode> {
-  const expected = error instanceof CommandError ? error : undefined;
+  // The settings that a store takes from an AWS profile are validated only when the app is built.
+  const failure = error instanceof ConfigError ? new CommandError(exitCodes.usage, error.message) : error;
+  const expected = failure instanceof CommandError ? failure : undefined;
   const exitCode = expected?.exitCode ?? exitCodes.failed;
   if (isLog && !io.isTerminal) {
     const logger = WinstonLogger.create({ level: 'error', stream: io.stderr });

@@ -65,6 +65,8 @@ export interface CommonStoreConfig {
   readonly endpoint: string | undefined;
   readonly maxConnections: number;
   readonly caFile: string | undefined;
+  /** The CA files that the environment names. They apply if `caFile` is not set. */
+  readonly caBundles: readonly string[];
   readonly proxy: ProxyConfig | undefined;
   readonly storageClass: string | undefined;
   readonly requesterPays: boolean;
@@ -90,7 +92,7 @@ export interface S3StoreConfig extends CommonStoreConfig {
   readonly client: StoreClient;
   /** `undefined` if neither the configuration nor the environment sets a region. */
   readonly region: string | undefined;
-  readonly pathStyle: boolean;
+  readonly pathStyle: boolean | undefined;
   readonly credentials: CredentialsConfig;
   /** The IAM role to assume, using `credentials`. */
   readonly role: RoleConfig | undefined;

@@ -91,7 +91,14 @@ export function ossCredentialsOf(
         `remove ${path}.sts.roleArn, or give the key of a RAM user without a token.`,
     );
   }
-  return { kind: 'sts', ...role, source };
+  return { kind: 'sts', ...role, endpoint: role.endpoint ?? stsEndpointOf(env), source };
+}
+
+/** As in Aliyun's SDKs, the VPC endpoint is used only together with a region. */
+function stsEndpointOf(env: Environment): string | undefined {
+  const { ALIBABA_CLOUD_STS_REGION: region, ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED: isVpc } = env;
+  if (isEmpty(region)) return undefined;
+  return `https://${isVpc?.toLowerCase() === 'true' ? 'sts-vpc' : 'sts'}.${region}.aliyuncs.com`;
 }
 
 /**
@@ -105,7 +112,7 @@ function keylessInEnvironment(
   const { ALIBABA_CLOUD_ROLE_ARN: roleArn, ALIBABA_CLOUD_OIDC_PROVIDER_ARN: providerArn } = env;
   const { ALIBABA_CLOUD_OIDC_TOKEN_FILE: tokenFile, ALIBABA_CLOUD_ECS_METADATA: name } = env;
   if (!isEmpty(roleArn) && !isEmpty(providerArn) && !isEmpty(tokenFile)) {
-    const { sessionName, durationMs, endpoint } = sts;
+    const { sessionName, durationMs, endpoint = stsEndpointOf(env) } = sts;
     const role = { roleArn, sessionName, durationMs, endpoint, externalId: undefined };
     return { kind: 'oidc', ...role, providerArn, tokenFile };
   }

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { ossHostOf } from '../core/bucket-name.js';
 import { azureStoreOf } from './azure-store.js';
+import { caBundlesOf } from './ca-variables.js';
 import type {
   CapabilityOverrides,
   CommonStoreConfig,
@@ -42,15 +43,16 @@ export function storeOf(
         : `${path}.endpoint must be an http or https URL without a path, not "${store.endpoint}".`,
     );
   }
-  if (store.type === 'azure') return azureStoreOf(commonOf(name, store, problems), store, uris, problems);
+  if (store.type === 'azure')
+    return azureStoreOf(commonOf(name, store, env, problems), store, uris, problems);
   if (store.type === 'file') {
     refuseOtherKeys(path, store, ['fsync'], problems);
-    return { ...commonOf(name, store, problems), type: 'file', fsync: store.fsync ?? true };
+    return { ...commonOf(name, store, env, problems), type: 'file', fsync: store.fsync ?? true };
   }
   if (store.fsync !== undefined) problems.push(`${path}.fsync applies only to stores of type file.`);
   if (store.credentials.accountKey !== undefined)
     problems.push(`${path}.credentials.accountKey applies only to stores of type azure.`);
-  if (store.type === 'gcs') return gcsStoreOf(name, store, problems);
+  if (store.type === 'gcs') return gcsStoreOf(name, store, env, problems);
   if (store.userProject !== undefined)
     problems.push(`${path}.userProject applies only to stores of type gcs.`);
   if (store.client === 'sdk' && !canUseSdk(store))
@@ -58,7 +60,7 @@ export function storeOf(
       `${path}.client cannot be sdk if ${path}.proxy is used with an http endpoint: use https, or remove one of the two keys.`,
     );
   return store.type === 'oss'
-    ? ossStoreOf(name, withEndpointOf(uris, name, store, problems), env, problems)
+    ? ossStoreOf(name, withEndpointOf(uris, name, store, env, problems), env, problems)
     : s3StoreOf(name, store, store.type, env, problems);
 }
 
@@ -70,12 +72,13 @@ export function canUseSdk(store: {
   return store.proxy?.url === undefined || !/^http:/i.test(store.endpoint ?? '');
 }
 
-function commonOf(name: string, store: StoreValues, problems: string[]): CommonStoreConfig {
+function commonOf(name: string, store: StoreValues, env: Environment, problems: string[]): CommonStoreConfig {
   return {
     name,
     endpoint: store.endpoint,
     maxConnections: store.maxConnections,
     caFile: store.caFile,
+    caBundles: caBundlesOf(store.type, env),
     proxy: proxyOf(`stores.${name}.proxy`, store.proxy, problems),
     storageClass: store.storageClass,
     requesterPays: store.requesterPays,
@@ -104,11 +107,11 @@ function s3StoreOf(
       `${path}.credentials.instanceRole applies only to stores of type oss. On AWS, the instance role is found automatically.`,
     );
   return {
-    ...commonOf(name, store, problems),
+    ...commonOf(name, store, env, problems),
     type,
     client: store.client ?? 'fast',
     region: store.region ?? regionVariables.map((name) => env[name]?.trim()).find((region) => region),
-    pathStyle: store.pathStyle ?? store.endpoint !== undefined,
+    pathStyle: store.pathStyle,
     credentials: credentialsOf(`${path}.credentials`, store.credentials, problems),
     role: roleOf(store.credentials),
     acl: store.acl,
@@ -116,7 +119,7 @@ function s3StoreOf(
   };
 }
 
-function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsStoreConfig {
+function gcsStoreOf(name: string, store: StoreValues, env: Environment, problems: string[]): GcsStoreConfig {
   const path = `stores.${name}`;
   const { credentials, encryption, userProject } = store;
   const refuse = <T>(section: string, values: T, keys: readonly (keyof T & string)[]): void => {
@@ -131,7 +134,7 @@ function gcsStoreOf(name: string, store: StoreValues, problems: string[]): GcsSt
   if (store.requesterPays && userProject === undefined)
     problems.push(`${path}.requesterPays needs ${path}.userProject, the project that pays.`);
   return {
-    ...commonOf(name, store, problems),
+    ...commonOf(name, store, env, problems),
     type: 'gcs',
     credentials: credentialsOf(`${path}.credentials`, credentials, problems),
     encryption: { kmsKeyId: encryption.kmsKeyId },
@@ -143,7 +146,9 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
   const path = `stores.${name}`;
   if (store.acl !== undefined) problems.push(`${path}.acl applies only to stores of type s3.`);
   if (store.region === undefined)
-    problems.push(`${path}.region is missing: OSS needs a region, such as cn-hangzhou.`);
+    problems.push(
+      `${path}.region is missing: OSS needs a region, such as cn-hangzhou. Set that key or OSS_REGION.`,
+    );
   const [, internalRegion] = /^(?:oss-)?(.+)-internal$/.exec(store.region ?? '') ?? [];
   if (internalRegion !== undefined) {
     problems.push(
@@ -173,7 +178,7 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
     );
   }
   return {
-    ...commonOf(name, store, problems),
+    ...commonOf(name, store, env, problems),
     type: 'oss',
     client: store.client ?? 'fast',
     region: store.region ?? '',
@@ -186,17 +191,22 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
 }
 
 /**
- * Fills in `region` and `internal` from the roots' URIs if they are unset. On Alibaba EMR, OSS URIs include the
- * endpoint.
+ * Fills in `region` and `internal` if they are unset, from the endpoint, the roots' URIs or ossutil's variable. On Alibaba
+ * EMR, OSS URIs include the endpoint.
  */
 function withEndpointOf(
   uris: readonly string[],
   name: string,
   store: StoreValues,
+  env: Environment,
   problems: string[],
 ): StoreValues {
-  if (store.endpoint !== undefined) return store;
   const hosts = uris.flatMap((uri) => ossHostOf(uri.split('/')[2] ?? '') ?? []);
+  const endpointHost =
+    store.endpoint !== undefined && URL.canParse(store.endpoint) ? new URL(store.endpoint).hostname : '';
+  const named = [ossHostOf(`bucket.${endpointHost}`), ...hosts].map((host) => host?.region);
+  const region = store.region ?? [...named, env['OSS_REGION']?.trim()].find((each) => each);
+  if (store.endpoint !== undefined) return { ...store, region };
   const configured = store.region?.replace(/^oss-|-internal$/g, '');
   const regions = new Set(
     [configured, ...hosts.map(({ region }) => region)].flatMap((region) => region ?? []),
@@ -209,10 +219,9 @@ function withEndpointOf(
   }
   const isInternal =
     hosts.length > 0 && hosts.length === uris.length && hosts.every((host) => host.isInternal);
-  const [region] = regions;
   return {
     ...store,
-    region: store.region ?? region,
+    region,
     internal: store.internal ?? isInternal,
   };
 }

@@ -13,7 +13,11 @@ export interface OssHost {
 export function ossHostOf(authority: string): OssHost | undefined {
   const [, bucket, endpoint = ''] = /^([^.]+)\.([a-z0-9.-]+)\.aliyuncs\.com$/i.exec(authority) ?? [];
   if (bucket === undefined) return undefined;
-  const [, region, internal] = /^oss-([a-z]+-[a-z0-9-]+?)(-internal)?$/i.exec(endpoint) ?? [];
+  // The second form is the dual-stack endpoint. `oss-accelerate-overseas` serves all regions.
+  const [, region, internal] =
+    /^oss-(?!accelerate)([a-z]+-[a-z0-9-]+?)(-internal)?$/i.exec(endpoint) ??
+    /^([a-z]+-[a-z0-9-]+?)(-internal)?\.oss$/i.exec(endpoint) ??
+    [];
   return { bucket, region: region?.toLowerCase(), isInternal: internal !== undefined };
 }
 

@@ -1,6 +1,7 @@
 import { S3Client } from '@aws-sdk/client-s3';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import { elementOf } from '../http/xml-text.js';
+import { profileName } from './shared-settings.js';
 
 const defaultRegion = 'us-east-1';
 
@@ -9,7 +10,7 @@ const defaultRegion = 'us-east-1';
  * names.
  */
 export async function sharedRegion(profile?: string): Promise<string> {
-  const client = new S3Client(profile === undefined ? {} : { profile });
+  const client = new S3Client({ profile: profileName(profile) });
   try {
     return await client.config.region();
   } catch {

@@ -142,15 +142,19 @@ export class S3Signer implements Signer<AwsCredentials> {
   }
 
   private placeIn(region: string | (() => Promise<string>)): Place {
-    const { endpoint, pathStyle, credentials } = this.options;
+    const { endpoint, pathStyle, credentials, caBundles } = this.options;
     const config: S3ClientConfig = {
       region,
       ...(endpoint !== undefined && { endpoint }),
+      // `endpoint` already comes from the right profile. The SDK would read the one that the environment names.
+      ignoreConfiguredEndpointUrls: true,
       forcePathStyle: pathStyle ?? false,
       // A checksum of an empty body would be baked into signed URLs.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       credentials:
-        credentials.kind === 'static' ? credentials : providerOf(this.file, credentials.profile, this.clock),
+        credentials.kind === 'static'
+          ? credentials
+          : providerOf(this.file, credentials.profile, this.clock, caBundles),
     };
     const client = new S3Client(config);
     return { config, client, addresses: new BucketAddresses(client) };
@@ -169,7 +173,8 @@ function providerOf(
   file: FileCredentials<AwsCredentials> | undefined,
   profile: string | undefined,
   clock: Clock,
+  caBundles: readonly string[] | undefined,
 ): () => Promise<AwsCredentials> {
-  const provider = file === undefined ? defaultChain(profile, clock) : () => file.get();
+  const provider = file === undefined ? defaultChain(profile, clock, caBundles) : () => file.get();
   return Object.assign(provider, { memoized: true });
 }

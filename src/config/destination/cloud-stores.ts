@@ -1,5 +1,4 @@
 import { isIP } from 'node:net';
-import { ossHostOf } from '../../core/bucket-name.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
 
@@ -13,7 +12,7 @@ export type StoreKeys = Readonly<Record<string, unknown>>;
 export function cloudStoreOf(scheme: string, env: Environment, endpoint: string | undefined): StoreKeys {
   switch (scheme) {
     case 's3':
-      return { type: 's3', endpoint: endpoint ?? firstOf(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') };
+      return { type: 's3', endpoint: endpoint ?? awsEndpointOf(env) };
     case 'gs':
       // The credentials of a user cannot sign URLs, and those of a machine often may not.
       return { type: 'gcs', endpoint, capabilities: { presign: false } };
@@ -28,11 +27,16 @@ export function azureAccountOf(env: Environment): string | undefined {
   return connectionStringOf(env).get('AccountName') ?? firstOf(env, 'AZURE_STORAGE_ACCOUNT_NAME');
 }
 
+function awsEndpointOf(env: Environment): string | undefined {
+  const isIgnored = firstOf(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS')?.toLowerCase() === 'true';
+  return isIgnored ? undefined : firstOf(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
+}
+
 function ossStoreOf(given: string | undefined): StoreKeys {
   if (given === undefined) return { type: 'oss' };
   const endpoint = given.includes('://') ? given : `https://${given}`;
   const host = URL.canParse(endpoint) ? new URL(endpoint).hostname : '';
-  return { type: 'oss', endpoint, region: ossHostOf(`bucket.${host}`)?.region, pathStyle: isIP(host) === 4 };
+  return { type: 'oss', endpoint, pathStyle: isIP(host) === 4 };
 }
 
 function azureStoreOf(env: Environment, given: string | undefined): StoreKeys {

@@ -16,7 +16,7 @@ describe('the configuration that is derived from a destination', () => {
       's3a://b/t/',
       { AWS_ENDPOINT_URL: 'http://other.test', AWS_ENDPOINT_URL_S3: 'http://s3.test' },
       's3://b',
-      { type: 's3', endpoint: 'http://s3.test', pathStyle: true },
+      { type: 's3', endpoint: 'http://s3.test' },
     ],
     ['gcs://b/t', {}, 'gs://b', { type: 'gcs', capabilities: { presign: false } }],
     [
