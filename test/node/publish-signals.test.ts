@@ -9,7 +9,7 @@ const disk = new Disk();
 const bucket = new Bucket();
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const rounds = isAll ? 6 : 2;
-/** A rollback of inline files waits for 45 s, so only `npm run test:all` interrupts jobs that have them. */
+/** After a kill on S3, a rollback of inline files waits for their PUTs, so only `npm run test:all` has such files here. */
 const inlineFlags = isAll ? [] : ['--set', 'upload.inlineLimit=0B'];
 
 const filesOf = (name: string, count: number) =>
@@ -115,4 +115,23 @@ it.each([
   hold.release();
   expect(await result).toMatchObject({ code: exitCode });
   expect([await bucket.read(table), await bucket.openUploads(table)]).toEqual([digests(expected), 0]);
+});
+
+it('Ctrl-C rolls back inline files without waiting, even if npm forwards a copy of the signal', async () => {
+  const table = bucket.newTable();
+  const started = bucket.observer.lastSeq;
+  const hold = bucket.observer.holdAfter({ kind: 'put', key: /new-0$/ });
+  const { child, result } = startCommand(['publish', newSource, table], bucket.env);
+  await hold.held;
+  const outcome = bucket.observer.holdAfter({ kind: 'put', key: /outcome\.json$/ });
+  // The kernel would merge a copy that arrives before the first signal is handled.
+  child.stderr?.on('data', (chunk: Buffer) => chunk.includes('Stopping') && child.kill('SIGINT'));
+  child.kill('SIGINT');
+  await Promise.race([outcome.held, result]);
+  outcome.release();
+  hold.release();
+  const { code, stderr } = await result;
+  expect([code, await bucket.read(table), await bucket.openUploads(table)], stderr).toEqual([130, {}, 0]);
+  // This entry is what spares the rollback its wait.
+  await bucket.observer.seen({ kind: 'put', key: /_quiet$/ }, started);
 });

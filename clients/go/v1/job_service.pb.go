@@ -1817,7 +1817,12 @@ type GetCommitStatusResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The token of the conflicting job that commits first. It is empty if no
 	// commit of this job is waiting on this daemon.
-	WaitsFor      string `protobuf:"bytes,1,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	WaitsFor string `protobuf:"bytes,1,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	// A message for the user that says what the job waits for, and about how
+	// long. It also covers the waits of SetupJob and AbortJob, and it stays the
+	// same during one wait. It is empty if the job does not wait, or if the
+	// daemon predates this field.
+	Explanation   string `protobuf:"bytes,2,opt,name=explanation,proto3" json:"explanation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1855,6 +1860,13 @@ func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
 	if x != nil {
 		return x.WaitsFor
+	}
+	return ""
+}
+
+func (x *GetCommitStatusResponse) GetExplanation() string {
+	if x != nil {
+		return x.Explanation
 	}
 	return ""
 }
@@ -2904,9 +2916,10 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
 	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\"C\n" +
 	"\x16GetCommitStatusRequest\x12)\n" +
-	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"6\n" +
+	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"X\n" +
 	"\x17GetCommitStatusResponse\x12\x1b\n" +
-	"\twaits_for\x18\x01 \x01(\tR\bwaitsFor\"\x87\x01\n" +
+	"\twaits_for\x18\x01 \x01(\tR\bwaitsFor\x12 \n" +
+	"\vexplanation\x18\x02 \x01(\tR\vexplanation\"\x87\x01\n" +
 	"\x0fAbortJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x121\n" +
 	"\x05scope\x18\x02 \x01(\x0e2\x1b.commitbridge.v1.AbortScopeR\x05scope\x12\x16\n" +

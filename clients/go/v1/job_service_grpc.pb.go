@@ -165,6 +165,10 @@ type JobServiceClient interface {
 	// conflict if they touch the same directory and at least one of them deletes
 	// or forbids existing data. GetCommitStatus names the job that it waits for.
 	//
+	// If every caller has disconnected or reached its deadline, a commit that is
+	// not decided yet stops. The job keeps its position in the queue for a retry.
+	// A decided commit continues without a caller.
+	//
 	// Idempotency: the call can be retried at any time and on any daemon, and
 	// continues where the previous call stopped. A retry after success succeeds.
 	// Concurrent duplicates either join or publish the same files. If AbortJob
@@ -647,6 +651,10 @@ type JobServiceServer interface {
 	// The call first waits for conflicting commits that came earlier. Two commits
 	// conflict if they touch the same directory and at least one of them deletes
 	// or forbids existing data. GetCommitStatus names the job that it waits for.
+	//
+	// If every caller has disconnected or reached its deadline, a commit that is
+	// not decided yet stops. The job keeps its position in the queue for a retry.
+	// A decided commit continues without a caller.
 	//
 	// Idempotency: the call can be retried at any time and on any daemon, and
 	// continues where the previous call stopped. A retry after success succeeds.

@@ -1,3 +1,4 @@
+import { describeWait } from '../../core/queue/wait.js';
 import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 
@@ -6,7 +7,9 @@ export async function getCommitStatus(
   ctx: AppContext,
   ref: JobRef,
   principal: string,
-): Promise<{ readonly waitsFor: string }> {
+): Promise<{ readonly waitsFor: string; readonly explanation: string }> {
   const { token } = await ctx.jobs.find(ref, principal);
-  return { waitsFor: ctx.commits.waits.get(token)?.job ?? '' };
+  const wait = ctx.commits.waits.get(token);
+  if (wait === undefined) return { waitsFor: '', explanation: '' };
+  return { waitsFor: wait.job === token ? '' : wait.job, explanation: describeWait(wait) };
 }

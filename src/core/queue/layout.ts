@@ -43,10 +43,10 @@ export type QueueEntry = QueueName &
 export const everywhere = '';
 
 /**
- * Keeps an intent's file name under the 255 bytes that a disk allows. Deeper destinations use their ancestor
- * at this depth.
+ * Keeps an intent's file name well under the 255 bytes that a disk allows, because servers add suffixes to
+ * temporary files. Deeper destinations use their ancestor at this depth.
  */
-const maxAreaDepth = 24;
+const maxAreaDepth = 16;
 
 export function intentFor(destination: StoreUri, isExclusive: boolean): Intent {
   const { scheme, bucket, key } = destination;

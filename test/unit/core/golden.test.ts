@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { decodeUpload, encodeUpload } from '../../../src/adapters/uploads/upload-description.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
+import { anyRepair, callerId, parseCaller, quietCaller } from '../../../src/core/queue/caller.js';
 import {
   closingKey,
   everywhere,
@@ -277,6 +278,13 @@ const formats: Readonly<Record<string, Format>> = {
         gcLeaseKey(staging, { roots: '00ff', startMs: 1_700_000_000_000 }),
       ];
       return Buffer.from(`${keys.join('\n')}\n`);
+    },
+  },
+  'queue-callers-2.txt': {
+    encode() {
+      const call = callerId('00ff', { isRepair: false, daemon: '0a1bx12x3400', driver: '0a1bx11x3300' });
+      const callers = [call, quietCaller(call), callerId('00ff', { isRepair: true }), anyRepair];
+      return Buffer.from(callers.map((each) => `${each} ${JSON.stringify(parseCaller(each))}\n`).join(''));
     },
   },
   'record-group.json': format(

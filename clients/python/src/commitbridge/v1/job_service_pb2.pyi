@@ -271,10 +271,12 @@ class GetCommitStatusRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ...) -> None: ...
 
 class GetCommitStatusResponse(_message.Message):
-    __slots__ = ("waits_for",)
+    __slots__ = ("waits_for", "explanation")
     WAITS_FOR_FIELD_NUMBER: _ClassVar[int]
+    EXPLANATION_FIELD_NUMBER: _ClassVar[int]
     waits_for: str
-    def __init__(self, waits_for: _Optional[str] = ...) -> None: ...
+    explanation: str
+    def __init__(self, waits_for: _Optional[str] = ..., explanation: _Optional[str] = ...) -> None: ...
 
 class AbortJobRequest(_message.Message):
     __slots__ = ("job", "scope", "reason")

@@ -3,8 +3,10 @@
 
 export interface GetCommitStatusResponse {
   'waitsFor'?: (string);
+  'explanation'?: (string);
 }
 
 export interface GetCommitStatusResponse__Output {
   'waitsFor': (string);
+  'explanation': (string);
 }

@@ -55,11 +55,12 @@ final class CommitWatch implements Progressable, FutureCallback<GetCommitStatusR
   @Override
   public void onSuccess(GetCommitStatusResponse status) {
     String blocker = status.getWaitsFor();
-    if (!blocker.isEmpty() && !blocker.equals(logged)) {
-      logged = blocker;
-      LOG.warn("The commit to {} waits for job {}, which writes to an overlapping path and is ahead"
-          + " in the commit queue. Run `commitbridge jobs show {}` for details",
-          job.getDestination(), blocker, blocker);
+    String why = status.getExplanation().isEmpty()
+        ? "That job writes to an overlapping path and is ahead in the commit queue."
+        : status.getExplanation();
+    if (!blocker.isEmpty() && !(blocker + why).equals(logged)) {
+      logged = blocker + why;
+      LOG.warn("The commit to {} waits for job {}. {}", job.getDestination(), blocker, why);
     }
   }
 

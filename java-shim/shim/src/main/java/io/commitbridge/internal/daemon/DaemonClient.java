@@ -83,7 +83,8 @@ public final class DaemonClient {
   }
 
   public SetupJobResponse setupJob(SetupJobRequest request) throws IOException {
-    return job("SetupJob", usual(0).inSpiteOfInterrupts(), stub -> stub.setupJob(request));
+    return watched("SetupJob", request.getJob(), usual(0).inSpiteOfInterrupts(),
+        onJobService(stub -> stub.setupJob(request)));
   }
 
   public SetupTaskResponse setupTask(JobRef job, TaskAttemptRef attempt) throws IOException {
@@ -216,8 +217,12 @@ public final class DaemonClient {
 
   private <T> T job(String name, Limits limits, Stub<JobServiceGrpc.JobServiceFutureStub, T> call)
       throws IOException {
-    return call(name, limits, (channel, deadlineMs) -> call.call(JobServiceGrpc
-        .newFutureStub(channel).withExecutor(AT_ONCE).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)));
+    return call(name, limits, onJobService(call));
+  }
+
+  private static <T> Rpc.Call<T> onJobService(Stub<JobServiceGrpc.JobServiceFutureStub, T> call) {
+    return (channel, deadlineMs) -> call.call(JobServiceGrpc
+        .newFutureStub(channel).withExecutor(AT_ONCE).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS));
   }
 
   private <T> T upload(
@@ -239,9 +244,13 @@ public final class DaemonClient {
   }
 
   private <T> T commit(String name, JobRef job, Rpc.Call<T> call) throws IOException {
+    return watched(name, job, wholeJob(), call);
+  }
+
+  private <T> T watched(String name, JobRef job, Limits limits, Rpc.Call<T> call) throws IOException {
     CommitWatch watch = new CommitWatch(job, progress);
     try (Channels.Lease lease = Channels.lease(settings)) {
-      return Rpc.call(lease.channels(), name, wholeJob(), Progress.of(watch), watch.following(call));
+      return Rpc.call(lease.channels(), name, limits, Progress.of(watch), watch.following(call));
     }
   }
 
