@@ -126,6 +126,7 @@ export const suites = {
     'daemon',
     'versitygw',
     'python',
+    'python-package',
   ]),
   python: {
     about: 'the Python package: types, wheel, and tests against a real daemon and S3 server',

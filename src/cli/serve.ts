@@ -87,7 +87,9 @@ async function serve(
   logger.info('starting', { version: deps.version, pid: process.pid });
   await asCommandError(() => tryToStart(config));
   const tracer = await startTracing(deps.io.env, deps.version, logger);
-  const app = await deps.buildApp({ config, logger, metrics, tracer });
+  // Python and the Spark plugin set this for their private daemons. Earlier releases reject unknown COMMITBRIDGE_ names.
+  const driverPid = Number(deps.io.env['_COMMITBRIDGE_DRIVER_PID']) || undefined;
+  const app = await deps.buildApp({ config, logger, metrics, tracer, driverPid });
   if (config.admin.listen !== undefined) beginMetrics(metrics, config.stores.keys(), app.services);
   let server: RunningServer | undefined;
   let admin: AdminServer | undefined;

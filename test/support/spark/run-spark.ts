@@ -28,6 +28,8 @@ export interface SparkOptions {
   packages?: { coordinates: string; repository: string };
   /** A main class that reads the job file instead of `SparkJob`. It cannot be combined with `packages`. */
   mainClass?: string;
+  /** Additional environment variables of the driver. */
+  env?: Readonly<Record<string, string>>;
   /** Additional jars for the driver and the executors. */
   jars?: string[];
   version?: SparkVersion;
@@ -102,7 +104,7 @@ export class SparkRun {
     ];
     const driver = await ManagedChild.start('java', [...jvm, ...main], {
       cwd: home.directory,
-      env: { ...home.env, SPARK_LOCAL_IP: '127.0.0.1' },
+      env: { ...home.env, ...options.env, SPARK_LOCAL_IP: '127.0.0.1' },
       onMissing: () => missingTool('java', 'Spark'),
     });
     return new SparkRun(driver, home.directory);
