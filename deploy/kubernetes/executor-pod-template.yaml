@@ -34,6 +34,7 @@ spec:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities: { drop: [ALL] }
+        seccompProfile: { type: RuntimeDefault }
       volumeMounts:
         - name: commitbridge-config
           mountPath: /etc/commitbridge

@@ -5,6 +5,7 @@ const versions = {
   grpcurl: '1.9.3',
   'kubernetes-helm': '4.2.0',
   'kubernetes-server': '1.34.3',
+  'kubernetes-client': '1.34.3',
   etcd: '3.4.16',
 };
 

@@ -26,6 +26,7 @@ beforeEach(() => {
     'README.md': 'commitbridge-hadoop-1.1.0.jar runs on Spark 3.5.8',
     'docs/spark.md':
       '--packages io.commitbridge:commitbridge-hadoop:1.1.0,org.apache.hadoop:hadoop-aws:3.4.2',
+    'deploy/helm/commitbridge/Chart.yaml': 'version: 1.1.0\n',
     'deploy/pod.yaml': 'image: commitbridge:1.1.0',
   };
   for (const [file, text] of Object.entries(files)) {
@@ -39,7 +40,12 @@ afterEach(() => {
 });
 
 it('versionsAgree reports outdated Commitbridge version numbers in files, and spreadVersion updates only those', () => {
-  const others = ['src/version.ts', 'clients/python/pyproject.toml', 'clients/rust/Cargo.toml'];
+  const others = [
+    'src/version.ts',
+    'deploy/helm/commitbridge/Chart.yaml',
+    'clients/python/pyproject.toml',
+    'clients/rust/Cargo.toml',
+  ];
   others.push('clients/rust/Cargo.lock', 'java-shim/pom.xml');
   others.push('java-shim/shim/pom.xml', 'README.md', 'docs/spark.md', 'deploy/pod.yaml');
   const refused = others.map((file) => `${file}: 1.1.0`).join('\n');
