@@ -96,7 +96,10 @@ export function missingRequirements(names) {
  * @param {string} purpose for example 'npm test'
  */
 export function requireTools(names, purpose) {
-  const missing = missingRequirements(names);
+  const missing =
+    process.platform === 'win32'
+      ? ['Windows is not supported. Run it in WSL: https://learn.microsoft.com/windows/wsl/install.']
+      : missingRequirements(names);
   if (missing.length === 0) return;
   console.error(`${purpose} can't run on this machine:`);
   for (const message of missing) console.error(`  - ${message}`);
