@@ -1,16 +1,16 @@
 # docker build -f deploy/Dockerfile -t commitbridge .
-FROM node:20-bookworm-slim AS build
+FROM node:24-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci
-COPY tsconfig.json ./
+COPY tsconfig.json LICENSE ./
 COPY scripts/build.mjs scripts/
 COPY scripts/lib/bundle.mjs scripts/lib/licenses.mjs scripts/lib/
 COPY src src
 COPY proto proto
 RUN npm run build
 
-FROM node:20-bookworm-slim
+FROM node:24-bookworm-slim
 ENV NODE_ENV=production
 WORKDIR /opt/commitbridge
 COPY --from=build /build/package.json ./

@@ -2,6 +2,7 @@
 FROM debian:bookworm-slim
 ARG TARGETARCH
 COPY --chmod=0755 commitbridge-*-linux-${TARGETARCH} /usr/local/bin/commitbridge
+COPY commitbridge-*-linux.LICENSES commitbridge-*-linux-${TARGETARCH}.cdx.json /usr/share/doc/commitbridge/
 RUN install -d -m 0750 -o 1000 -g 1000 /run/commitbridge
 USER 1000:1000
 STOPSIGNAL SIGTERM

@@ -16,14 +16,42 @@ export function licensesOf(root, metafile) {
   );
   return `${[...new Set(folders)]
     .sort()
-    .map((folder) => licenseOf(join(root, folder)))
+    .map((folder) => licenseOf(root, join(root, folder)))
     .join('\n\n')}\n`;
 }
 
-/** @param {string} folder the package's directory */
-function licenseOf(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const file = readdirSync(folder).find((entry) => /^(licen[cs]e|copying)/i.test(entry));
-  const text = file === undefined ? '' : `\n\n${readFileSync(join(folder, file), 'utf8').trim()}`;
-  return `=== ${name} ${version}: ${license}${text}`;
+/**
+ * @param {string} root
+ * @param {string} folder the package's directory
+ */
+function licenseOf(root, folder) {
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const read = (pattern) =>
+    readdirSync(folder)
+      .filter((name) => pattern.test(name))
+      .sort()
+      .map((name) => readFileSync(join(folder, name), 'utf8').trim());
+  const own = read(/^(licen[cs]e|copying)/i);
+  const texts = own.length > 0 ? own : [standardText(root, manifest, read(/^readme/i).join('\n'))];
+  return [
+    `=== ${manifest.name} ${manifest.version}: ${manifest.license}`,
+    ...texts,
+    ...read(/^notice/i),
+  ].join('\n\n');
+}
+
+/**
+ * Returns the text of the license that a package declares but does not include as a file.
+ * @param {string} root
+ * @param {{ name: string, license: string, author: string | { name: string } }} manifest
+ * @param {string} readme
+ */
+function standardText(root, { name, license, author }, readme) {
+  if (license === 'Apache-2.0') return readFileSync(join(root, 'LICENSE'), 'utf8').trim();
+  if (license !== 'MIT')
+    throw new Error(`${name} has no license file. Add the text of ${license} to scripts/lib/licenses.mjs.`);
+  const holders = readme.match(/^Copyright.*/gm) ?? [`Copyright (c) ${author.name ?? author}`];
+  // The terms are the same in every MIT license, and esbuild is always installed for a build.
+  const mit = readFileSync(join(root, 'node_modules/esbuild/LICENSE.md'), 'utf8');
+  return `${holders.join('\n')}\n\n${mit.slice(mit.indexOf('Permission is hereby granted')).trim()}`;
 }

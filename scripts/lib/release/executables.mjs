@@ -9,6 +9,9 @@ import { bin, root, version } from '../setup.mjs';
 
 /** The npm packages that contain the Node.js binaries, keyed by architecture (`amd64` or `arm64`). */
 const nodes = JSON.parse(readFileSync(new URL('nodes.json', import.meta.url), 'utf8'));
+export const nodeVersion = nodes.amd64.package.split('@')[1];
+/** The name of the file with the licenses of everything in the executables. */
+export const licensesFile = `commitbridge-${version}-linux.LICENSES`;
 const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /**
@@ -52,7 +55,7 @@ export async function makeExecutables(folder) {
   }
   const licenses = [join(root, 'dist/LICENSES'), join(homes[own], 'LICENSE')];
   const text = licenses.map((file) => readFileSync(file, 'utf8')).join('\n=== Node.js\n\n');
-  writeFileSync(join(folder, `commitbridge-${version}-linux.LICENSES`), text);
+  writeFileSync(join(folder, licensesFile), text);
   return made;
 }
 

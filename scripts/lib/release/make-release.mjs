@@ -8,6 +8,7 @@ import { buildDaemon, bundleJar, fetchPrograms, root } from '../setup.mjs';
 import { makeExecutables } from './executables.mjs';
 import { addExecutables, makeMavenRepository } from './maven-repository.mjs';
 import { makeNpmPackage } from './npm-package.mjs';
+import { writeSboms } from './sboms.mjs';
 
 /** The output directory, which git ignores. */
 export const releaseDir = join(root, 'release');
@@ -28,16 +29,21 @@ export async function makeRelease() {
   const jar = join(root, 'java-shim/bundle/target', basename(bundleJar));
   await step('Building the Python package', () => buildPackage(join(releaseDir, 'python'), jar));
   cpSync(join(root, 'deploy/executable.Dockerfile'), join(releaseDir, 'Dockerfile'));
+  writeSboms(filesIn(releaseDir), jar);
   const sums = sumsOf(releaseDir);
   writeFileSync(join(releaseDir, 'SHA256SUMS'), sums);
   return sums.trimEnd();
 }
 
-function sumsOf(folder) {
+function filesIn(folder) {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
-    .sort()
+    .sort();
+}
+
+function sumsOf(folder) {
+  return filesIn(folder)
     .map((path) => `${sha256(path)}  ${path.slice(folder.length + 1)}\n`)
     .join('');
 }

@@ -3,9 +3,10 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { run } from '../run.mjs';
 import { mavenArgs, root, version } from '../setup.mjs';
+import { licensesFile } from './executables.mjs';
 
 const artifact = 'commitbridge-hadoop';
 
@@ -40,10 +41,17 @@ export async function addExecutables(repository, executables) {
       const place = join(folder, 'io/commitbridge/daemon', platform);
       mkdirSync(place, { recursive: true });
       copyFileSync(executable, join(place, 'commitbridge'));
+      mkdirSync(join(folder, 'META-INF'));
+      copyFileSync(join(root, 'LICENSE'), join(folder, 'META-INF/LICENSE'));
+      copyFileSync(join(dirname(executable), licensesFile), join(folder, 'META-INF/NOTICE'));
       const jar = join(folder, 'jar');
       // A fixed timestamp makes the jar reproducible.
       const date = '--date=2000-01-01T00:00:00Z';
-      await run('jar', ['--create', '--file', jar, date, '--no-manifest', '-C', folder, 'io']);
+      await run(
+        'jar',
+        ['--create', '--file', jar, date, '--no-manifest', 'META-INF/LICENSE', 'META-INF/NOTICE', 'io'],
+        { cwd: folder },
+      );
       put(repository, name, { '.jar': readFileSync(jar), '.pom': Buffer.from(pomOf(name)) });
     } finally {
       rmSync(folder, { recursive: true });

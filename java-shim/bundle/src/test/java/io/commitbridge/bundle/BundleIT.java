@@ -98,12 +98,14 @@ class BundleIT {
   @Test
   void nothingElseIsInTheJar() throws IOException {
     List<String> allowed = Arrays.asList("META-INF/MANIFEST.MF", "META-INF/LICENSE",
-        "META-INF/NOTICE");
+        "META-INF/NOTICE", "META-INF/maven/com.google.guava/guava/pom.properties",
+        "META-INF/io.grpc.netty.shaded.io.netty.versions.properties");
     try (JarFile jar = open()) {
       List<String> others = jar.stream().filter(entry -> !entry.isDirectory())
           .map(JarEntry::getName)
           .filter(name -> !name.startsWith(PREFIX) && !allowed.contains(name)
               && !name.startsWith("META-INF/services/")
+              && !name.startsWith("META-INF/maven/")
               && !name.matches("META-INF/native/lib(netty_)?io_commitbridge_shaded_.*\\.so"))
           .collect(Collectors.toList());
       assertEquals(Collections.emptyList(), others);
