@@ -28,6 +28,8 @@ type attemptClient struct {
 	uploads    v1.UploadServiceClient
 	job        *v1.JobRef
 	attempt    *v1.TaskAttemptRef
+	// partChecksum is the algorithm that the daemon will probably ask for.
+	partChecksum v1.ChecksumAlgorithm
 }
 
 func (c *attemptClient) commit(ctx context.Context, files []*v1.ClosedFile) (answer *v1.CommitTaskResponse, err error) {
@@ -59,7 +61,8 @@ func (c *attemptClient) uploadPart(ctx context.Context, file *v1.PendingFile, nu
 		Job: c.job, Attempt: c.attempt, File: file,
 		PartNumber: number, SizeBytes: int64(len(body)), Crc32: crc32.ChecksumIEEE(body),
 	}
-	err = c.connection.repeat(ctx, "UploadPart", callTimeout, func(ctx context.Context, channel grpc.ClientConnInterface) error {
+	// The daemon ends a part that stalls, and pings detect a frozen daemon.
+	err = c.connection.repeat(ctx, "UploadPart", jobTimeout, func(ctx context.Context, channel grpc.ClientConnInterface) error {
 		stream, err := v1.NewUploadServiceClient(channel).UploadPart(ctx)
 		if err != nil {
 			return err

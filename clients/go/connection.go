@@ -20,7 +20,7 @@ const (
 	// patience is how long a call or a part is retried after its first failure. A daemon can restart in that time.
 	patience    = 2 * time.Minute
 	callTimeout = time.Minute
-	// jobTimeout applies to CommitJob and AbortJob, which respond only after all their work is done.
+	// jobTimeout applies to CommitJob, AbortJob and UploadPart, which respond only after all their work is done.
 	jobTimeout = time.Hour
 	// If the caller's deadline ends a try sooner than minTryToReport, the error of the previous try is reported, because
 	// it says more about the daemon.

@@ -9,6 +9,9 @@ import (
 	v1 "commitbridge.io/commitbridge/v1"
 )
 
+// smallFileBytes is S3's smallest part, so a file of this size has only one.
+const smallFileBytes = 5 << 20
+
 // FileOptions are the settings of one file.
 type FileOptions struct {
 	ContentType string
@@ -53,7 +56,7 @@ func (f *File) write(p []byte) error {
 	if f.upload != nil {
 		return f.fill(p)
 	}
-	if int64(len(f.buffer)+len(p)) <= f.attempt.maxInline {
+	if int64(len(f.buffer)+len(p)) <= f.heldBytes() {
 		f.buffer = append(f.buffer, p...)
 		return nil
 	}
@@ -63,10 +66,25 @@ func (f *File) write(p []byte) error {
 	return f.fill(p)
 }
 
+// heldBytes is the size up to which the upload begins only at Close. OpenFile can then sign the file's checksum.
+func (f *File) heldBytes() int64 {
+	if f.attempt.client.partChecksum == v1.ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED {
+		return f.attempt.maxInline
+	}
+	return max(f.attempt.maxInline, smallFileBytes)
+}
+
 // open begins the upload with what was written so far.
 func (f *File) open() (err error) {
-	if f.upload, err = openUpload(f.ctx, f.attempt.client, f.uri, f.options); err != nil {
+	var checksums []*v1.PartChecksum
+	if f.closed {
+		checksums = checksumsToSign(f.attempt.client.partChecksum, f.buffer)
+	}
+	if f.upload, err = openUpload(f.ctx, f.attempt.client, f.uri, f.options, checksums); err != nil {
 		return err
+	}
+	if first := f.upload.known(1); first != nil && first.GetSizeBytes() < int64(len(f.buffer)) {
+		first.Url = "" // Its checksum covers more than this part.
 	}
 	written := f.buffer
 	f.buffer = nil

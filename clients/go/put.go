@@ -2,6 +2,7 @@ package commitbridge
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/md5"
 	"encoding/base64"
@@ -15,12 +16,6 @@ import (
 	"time"
 
 	v1 "commitbridge.io/commitbridge/v1"
-)
-
-// The timeout of a PUT is partTimeout, plus the time that the part takes at the slowest rate, in bytes per second.
-const (
-	slowest     = 128 << 10
-	partTimeout = 2 * time.Minute
 )
 
 var store = &http.Client{
@@ -61,16 +56,25 @@ func (r *refusal) isSignatureRejected() bool {
 // codes mean that the part was damaged in transit.
 func (r *refusal) mayRepeat() bool {
 	return r.status == 0 || r.status == http.StatusRequestTimeout || r.status == http.StatusTooManyRequests || r.status >= 500 ||
-		slices.Contains([]string{"RequestTimeout", "BadDigest", "InvalidDigest"}, r.Code)
+		slices.Contains([]string{"RequestTimeout", "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch"}, r.Code)
 }
 
 // put sends a part to its signed URL, once, and returns its ETag.
 func put(ctx context.Context, part *v1.SignedPart, body []byte) (string, *refusal) {
-	ctx, cancel := context.WithTimeout(ctx, partTimeout+time.Duration(len(body)/slowest)*time.Second)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := stallTimeout(len(body))
+	stall := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("the upload made no progress for %s", timeout)) })
+	defer stall.Stop()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPut, part.GetUrl(), bytes.NewReader(body))
 	if err != nil {
 		return "", &refusal{status: http.StatusBadRequest, Message: "the signed URL is invalid"}
+	}
+	if len(body) > 0 {
+		request.GetBody = func() (io.ReadCloser, error) {
+			return io.NopCloser(progressReader{bytes.NewReader(body), func() { stall.Reset(timeout) }}), nil
+		}
+		request.Body, _ = request.GetBody()
 	}
 	for name, value := range part.GetHeaders() {
 		request.Header.Set(name, value)
@@ -85,7 +89,7 @@ func put(ctx context.Context, part *v1.SignedPart, body []byte) (string, *refusa
 		if failed := (*url.Error)(nil); errors.As(err, &failed) {
 			err = failed.Err
 		}
-		return "", &refusal{Message: err.Error()}
+		return "", &refusal{Message: cmp.Or(context.Cause(ctx), err).Error()}
 	}
 	defer response.Body.Close()
 	said, _ := io.ReadAll(io.LimitReader(response.Body, 64<<10))

@@ -51,6 +51,7 @@ func (t Task) Begin(ctx context.Context) (*Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
+	client.partChecksum = limits.GetPartChecksum()
 	return &Attempt{
 		client: client, task: t, maxInline: limits.GetMaxInlineBytes(), inlineLeft: limits.GetMaxInlineBytesPerAttempt(),
 	}, nil

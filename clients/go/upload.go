@@ -39,11 +39,12 @@ type upload struct {
 	signed map[int32]*v1.SignedPart
 }
 
-func openUpload(ctx context.Context, client *attemptClient, uri string, options FileOptions) (*upload, error) {
+func openUpload(ctx context.Context, client *attemptClient, uri string, options FileOptions, checksums []*v1.PartChecksum) (*upload, error) {
 	opened, err := client.uploads.OpenFile(ctx, &v1.OpenFileRequest{
 		Job: client.job, Attempt: client.attempt, Uri: uri,
 		PartsToSign: 1, ContentType: options.ContentType, PartBytes: options.PartBytes,
-		DataPlanes: []v1.DataPlane{v1.DataPlane_DATA_PLANE_DIRECT, v1.DataPlane_DATA_PLANE_STREAM},
+		DataPlanes:     []v1.DataPlane{v1.DataPlane_DATA_PLANE_DIRECT, v1.DataPlane_DATA_PLANE_STREAM},
+		SendsChecksums: true, FirstPartChecksums: checksums,
 	})
 	if err != nil {
 		return nil, err
@@ -56,7 +57,11 @@ func openUpload(ctx context.Context, client *attemptClient, uri string, options 
 
 // nextPartBytes returns the size of the next part.
 func (u *upload) nextPartBytes() (int64, error) {
-	part, err := u.sign(int32(len(u.parts)+1), nil)
+	number := int32(len(u.parts) + 1)
+	if part := u.known(number); part != nil {
+		return part.GetSizeBytes(), nil
+	}
+	part, err := u.sign(number, nil)
 	return part.GetSizeBytes(), u.orFirst(err)
 }
 
@@ -93,13 +98,15 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 		return u.client.uploadPart(u.ctx, u.pending, number, body)
 	}
 	var waits backoffs
-	var signed *v1.SignedPart
+	signed := u.known(number)
 	for refusals := 0; ; {
 		// Get a new signature for every retry. A store that rejects a signature may close the connection early, so the client
 		// sees a network error instead of the 403.
-		var err error
-		if signed, err = u.sign(number, signed); err != nil {
-			return "", err
+		if waits.failures > 0 || signed.GetUrl() == "" || time.Until(signed.GetExpireTime().AsTime()) <= expiryMargin {
+			var err error
+			if signed, err = u.sign(number, checksumsToSign(u.pending.GetPartChecksum(), body)); err != nil {
+				return "", err
+			}
 		}
 		etag, refused := put(u.ctx, signed, body)
 		if refused == nil {
@@ -117,15 +124,20 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 	}
 }
 
-// sign returns a signed URL for the part that is neither about to expire nor the rejected one.
-func (u *upload) sign(number int32, refused *v1.SignedPart) (*v1.SignedPart, error) {
+// known returns what the daemon last said about the part, or nil.
+func (u *upload) known(number int32) *v1.SignedPart {
 	u.mutex.Lock()
 	defer u.mutex.Unlock()
-	if known := u.signed[number]; known != nil && known != refused && time.Until(known.GetExpireTime().AsTime()) > expiryMargin {
-		return known, nil
-	}
+	return u.signed[number]
+}
+
+// sign asks for this part and the next few. A part that needs a checksum gets only its size without one.
+func (u *upload) sign(number int32, checksums []*v1.PartChecksum) (*v1.SignedPart, error) {
+	u.mutex.Lock()
+	defer u.mutex.Unlock()
 	answer, err := u.client.uploads.SignParts(u.ctx, &v1.SignPartsRequest{
 		Job: u.client.job, Attempt: u.client.attempt, File: u.pending, FirstPartNumber: number, Count: signedAtOnce,
+		Checksums: checksums,
 	})
 	if err != nil {
 		return nil, err

@@ -9,6 +9,8 @@ import type { JobOptions } from '../core/records/job-record.js';
  * `CommitbridgeError`. Every call may be repeated.
  */
 export interface Connection {
+  /** Opening a file with {@link FileRequest.whole} saves a call. */
+  readonly wantsWholeFiles?: true;
   limits(destination: string): Promise<Limits>;
   setupJob(job: JobRef, setup: JobSetup): Promise<void>;
   commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Totals>;
@@ -67,6 +69,8 @@ export interface FileRequest {
   readonly uri: string;
   readonly contentType: string;
   readonly partBytes: number;
+  /** All bytes of the file, if it is already closed. */
+  readonly whole?: Uint8Array | undefined;
 }
 
 /** An open multipart upload. */

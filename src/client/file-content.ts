@@ -21,6 +21,8 @@ export class FileContent {
   readonly #size: number | undefined;
   readonly #parts: Promise<PartRef>[] = [];
   readonly #isReserved: boolean;
+  /** The upload is opened when the file outgrows this size, or is closed. */
+  readonly #heldBytes: number;
   #upload: Upload | undefined;
   #buffer: Buffer = Buffer.alloc(0);
   #buffered = 0;
@@ -36,13 +38,16 @@ export class FileContent {
     this.#request = { uri, contentType, partBytes: partBytes ?? Math.max(defaultPartBytes, neededBytes) };
     this.#size = size;
     this.#isReserved = size !== undefined && owner.reserveInline(size);
+    const onePart = Math.min(this.#request.partBytes, defaultPartBytes) - 1;
+    const isHeld = session.connection.wantsWholeFiles === true && (size ?? 0) <= onePart;
+    this.#heldBytes = Math.max(session.limits.maxInlineBytes, isHeld ? onePart : 0);
   }
 
   /** Copies the chunk. It waits while too many parts are in flight. */
   async append(chunk: Buffer): Promise<void> {
     this.#written += chunk.length;
     if (this.#written > (this.#size ?? Infinity)) throw this.#wrongSize();
-    if (this.#written > this.session.limits.maxInlineBytes) await this.#open();
+    if (this.#written > this.#heldBytes) await this.#open();
     await this.#fill(chunk);
   }
 
@@ -53,14 +58,14 @@ export class FileContent {
       const { uri, contentType } = this.#request;
       return { inline: { uri, contentType, content: this.#buffer.subarray(0, this.#buffered) } };
     }
-    const upload = await this.#open();
+    const upload = this.#upload ?? (await this.#open(this.#buffer.subarray(0, this.#buffered)));
     if (this.#buffered > 0) await this.#sendBuffer(upload);
     return { pending: upload.file, parts: await Promise.all(this.#parts) };
   }
 
-  async #open(): Promise<Upload> {
+  async #open(whole?: Uint8Array): Promise<Upload> {
     if (this.#upload !== undefined) return this.#upload;
-    const upload = await this.owner.openUpload(this.#request);
+    const upload = await this.owner.openUpload({ ...this.#request, whole });
     this.#upload = upload;
     this.#requireParts(Math.ceil((this.#size ?? 0) / upload.partBytes), upload);
     // The bytes so far were buffered before the part size was known.
@@ -72,7 +77,7 @@ export class FileContent {
 
   async #fill(chunk: Buffer): Promise<void> {
     const upload = this.#upload;
-    const partBytes = upload?.partBytes ?? this.session.limits.maxInlineBytes;
+    const partBytes = upload?.partBytes ?? this.#heldBytes;
     for (let rest = chunk; rest.length > 0;) {
       this.#grow(Math.min(this.#buffered + rest.length, partBytes), partBytes);
       const copied = rest.copy(this.#buffer, this.#buffered);

@@ -9,15 +9,15 @@ use prost::Message;
 
 use crate::{
     Error, File, FileOptions, Receipt, Task,
-    backoff::{random, random_id},
-    checksum::crc32,
+    backoff::{PATIENCE, random, random_id},
+    checksum::{checksum_to_sign, crc32},
     connection::{Connection, Limits, TRY},
     v1::{
-        AbortFileRequest, AbortFileResponse, AbortTaskRequest, AbortTaskResponse, ClosedFile, ClosedFiles,
-        CommitTaskHeader, CommitTaskRequest, CommitTaskResponse, DataPlane, JobRef, OpenFileRequest, OpenFileResponse,
-        PendingFile, SetupTaskRequest, SetupTaskResponse, SignPartsRequest, SignPartsResponse, SignedPart,
-        TaskAttemptRef, UploadPartHeader, UploadPartRequest, UploadPartResponse, UploadedPart, commit_task_request,
-        upload_part_request,
+        AbortFileRequest, AbortFileResponse, AbortTaskRequest, AbortTaskResponse, ChecksumAlgorithm, ClosedFile,
+        ClosedFiles, CommitTaskHeader, CommitTaskRequest, CommitTaskResponse, DataPlane, JobRef, OpenFileRequest,
+        OpenFileResponse, PartChecksum, PendingFile, SetupTaskRequest, SetupTaskResponse, SignPartsRequest,
+        SignPartsResponse, SignedPart, TaskAttemptRef, UploadPartHeader, UploadPartRequest, UploadPartResponse,
+        UploadedPart, commit_task_request, upload_part_request,
     },
 };
 
@@ -26,6 +26,8 @@ const BATCH_BYTES: usize = 512 << 10;
 const DATA_BYTES: usize = 256 << 10;
 /// Aborts are retried only briefly, because the daemon aborts leftover uploads when the job ends.
 const ABORT: Limits = Limits { one_try: TRY, patience: Duration::from_secs(30) };
+/// The daemon ends a part that stalls, and pings detect a frozen daemon.
+const PART: Limits = Limits { one_try: Duration::from_secs(3_600), patience: PATIENCE };
 
 /// One run of a task, with the files that it writes.
 #[derive(Debug)]
@@ -44,7 +46,14 @@ impl Attempt {
         let limits: SetupTaskResponse = connection.call("JobService/SetupTask", &[request], Limits::default()).await?;
         let state = State { inline_left: limits.max_inline_bytes_per_attempt as u64, ..Default::default() };
         let max_inline = limits.max_inline_bytes as u64;
-        Ok(Self(Arc::new(AttemptClient { connection, job, attempt, max_inline, state: Mutex::new(state) })))
+        Ok(Self(Arc::new(AttemptClient {
+            connection,
+            job,
+            attempt,
+            max_inline,
+            part_checksum: limits.part_checksum(),
+            state: Mutex::new(state),
+        })))
     }
 
     /// Opens a file for writing. `path` is relative to the job's destination, such as `day=1/part-0.parquet`.
@@ -115,6 +124,8 @@ pub(crate) struct AttemptClient {
     job: JobRef,
     attempt: TaskAttemptRef,
     pub max_inline: u64,
+    /// The algorithm that the daemon will probably ask for.
+    pub part_checksum: ChecksumAlgorithm,
     state: Mutex<State>,
 }
 
@@ -175,7 +186,13 @@ impl AttemptClient {
         }
     }
 
-    pub async fn open_file(&self, uri: &str, options: FileOptions) -> Result<(PendingFile, Vec<SignedPart>), Error> {
+    /// `whole` is the content of the file, if that has already ended.
+    pub async fn open_file(
+        &self,
+        uri: &str,
+        options: FileOptions,
+        whole: Option<&[u8]>,
+    ) -> Result<(PendingFile, Vec<SignedPart>), Error> {
         let (job, attempt) = self.names();
         let FileOptions { content_type, part_bytes } = options;
         let part_bytes = part_bytes as i64;
@@ -188,6 +205,8 @@ impl AttemptClient {
             content_type,
             part_bytes,
             more_uris: Vec::new(),
+            sends_checksums: true,
+            first_part_checksums: Vec::from_iter(whole.and_then(|bytes| checksum_to_sign(self.part_checksum, bytes))),
         };
         let opened: OpenFileResponse =
             self.connection.call("UploadService/OpenFile", &[request], Limits::default()).await?;
@@ -213,14 +232,26 @@ impl AttemptClient {
         let data = body.chunks(DATA_BYTES).map(|chunk| Data(body.slice_ref(chunk)));
         let messages: Vec<_> =
             [Header(header)].into_iter().chain(data).map(|each| UploadPartRequest { message: Some(each) }).collect();
-        let answer: UploadPartResponse =
-            self.connection.call("UploadService/UploadPart", &messages, Limits::default()).await?;
+        let answer: UploadPartResponse = self.connection.call("UploadService/UploadPart", &messages, PART).await?;
         answer.part.ok_or_else(|| Error::new(format!("the daemon's response lacks part {part_number} of {}", file.uri)))
     }
 
-    pub async fn sign_parts(&self, file: &PendingFile, first: i32, count: i32) -> Result<Vec<SignedPart>, Error> {
+    pub async fn sign_parts(
+        &self,
+        file: &PendingFile,
+        first: i32,
+        count: i32,
+        checksum: Option<PartChecksum>,
+    ) -> Result<Vec<SignedPart>, Error> {
         let (job, attempt) = self.names();
-        let request = SignPartsRequest { job, attempt, file: Some(file.clone()), first_part_number: first, count };
+        let request = SignPartsRequest {
+            job,
+            attempt,
+            file: Some(file.clone()),
+            first_part_number: first,
+            count,
+            checksums: Vec::from_iter(checksum),
+        };
         let answer: SignPartsResponse =
             self.connection.call("UploadService/SignParts", &[request], Limits::default()).await?;
         Ok(answer.signed_parts)

@@ -6,15 +6,16 @@ use std::{
     pin::Pin,
     sync::Arc,
     task::{Context, Poll},
+    time::Duration,
 };
 
 use http::{Request, Response, Uri};
 use hyper::{
     body::Incoming,
-    client::conn::http2::{SendRequest, handshake},
+    client::conn::http2::{Builder, SendRequest},
 };
 use hyper_rustls::ConfigBuilderExt;
-use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::{TcpStream, UnixStream},
@@ -31,6 +32,9 @@ use tokio_rustls::{
 use tonic::{Status, body::Body};
 
 use crate::{Daemon, Error, error::with_causes};
+
+/// How often a connection with a call in flight is pinged, and how long the daemon has to respond.
+const PING: Duration = Duration::from_secs(60);
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
@@ -113,7 +117,9 @@ impl Inner {
 }
 
 async fn speak(stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static) -> Result<SendRequest<Body>, BoxError> {
-    let (sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
+    let mut builder = Builder::new(TokioExecutor::new());
+    builder.timer(TokioTimer::new()).keep_alive_interval(PING).keep_alive_timeout(PING);
+    let (sender, connection) = builder.handshake(TokioIo::new(stream)).await?;
     tokio::spawn(connection); // When the connection ends, the sender reports it.
     Ok(sender)
 }

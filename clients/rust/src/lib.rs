@@ -27,6 +27,7 @@ mod daemon;
 mod error;
 mod file;
 mod job;
+mod progress;
 mod put;
 mod receipts;
 mod task;

@@ -1,22 +1,24 @@
-use std::{sync::LazyLock, time::Duration};
+use std::sync::LazyLock;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use bytes::Bytes;
 use http::{Request, StatusCode, header};
-use http_body_util::{BodyExt, Full, Limited};
+use http_body_util::{BodyExt, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::{
     client::legacy::{Client, connect::HttpConnector},
     rt::TokioExecutor,
 };
 
-use crate::{channel::cryptography, checksum::reports_other_checksum, error::with_causes, v1::SignedPart};
+use crate::{
+    channel::cryptography,
+    checksum::reports_other_checksum,
+    error::with_causes,
+    progress::{Pieces, unless_stalled},
+    v1::SignedPart,
+};
 
-/// The timeout of a PUT is this, plus the time that the part takes at the slowest rate below.
-const TIMEOUT: Duration = Duration::from_secs(120);
-const SLOWEST_BYTES_PER_SECOND: u64 = 128 << 10;
-
-type Http = Client<HttpsConnector<HttpConnector>, Full<Bytes>>;
+type Http = Client<HttpsConnector<HttpConnector>, Pieces>;
 
 static STORE: LazyLock<Result<Http, String>> = LazyLock::new(|| {
     let builder = HttpsConnectorBuilder::new().with_provider_and_native_roots(cryptography());
@@ -48,29 +50,27 @@ impl Refusal {
     /// that the part was damaged in transit.
     pub fn may_repeat(&self) -> bool {
         self.status.is_none_or(|status| status.is_server_error() || [408, 429].contains(&status.as_u16()))
-            || ["RequestTimeout", "BadDigest", "InvalidDigest"].contains(&self.code.as_str())
+            || ["RequestTimeout", "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch"]
+                .contains(&self.code.as_str())
     }
 }
 
 /// Sends a part to its signed URL, once, and returns its ETag.
 pub(crate) async fn put(part: &SignedPart, body: Bytes) -> Result<String, Refusal> {
-    let timeout = TIMEOUT + Duration::from_secs(body.len() as u64 / SLOWEST_BYTES_PER_SECOND);
-    match tokio::time::timeout(timeout, put_in_time(part, body)).await {
-        Ok(answer) => answer,
-        Err(_) => Err(Refusal::transient(format!("no response within {timeout:?}"))),
-    }
+    let sent = unless_stalled(body.clone(), |pieces| put_pieces(part, body, pieces)).await;
+    sent.map_err(|limit| Refusal::transient(format!("the upload made no progress for {limit:?}")))?
 }
 
-async fn put_in_time(part: &SignedPart, body: Bytes) -> Result<String, Refusal> {
+async fn put_pieces(part: &SignedPart, body: Bytes, pieces: Pieces) -> Result<String, Refusal> {
     let http = STORE.as_ref().map_err(Refusal::transient)?;
-    let mut request = Request::put(&part.url);
+    let mut request = Request::put(&part.url).header(header::CONTENT_LENGTH, body.len());
     for (name, value) in &part.headers {
         request = request.header(name, value);
     }
     if part.needs_content_md5 {
         request = request.header("Content-MD5", BASE64_STANDARD.encode(*md5::compute(&body)));
     }
-    let request = request.body(Full::new(body.clone())).map_err(|error| Refusal::transient(error.to_string()))?;
+    let request = request.body(pieces).map_err(|error| Refusal::transient(error.to_string()))?;
     let response = http.request(request).await.map_err(|error| Refusal::transient(with_causes(&error)))?;
     let status = response.status();
     let etag = response.headers().get(header::ETAG).and_then(|etag| etag.to_str().ok()).map(str::to_owned);

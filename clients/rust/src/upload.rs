@@ -15,9 +15,9 @@ use crate::{
     Error, FileOptions,
     attempt::AttemptClient,
     backoff::{Backoff, PATIENCE},
-    checksum::crc32,
+    checksum::{checksum_to_sign, crc32},
     put::put,
-    v1::{ClosedFile, InlineFile, PendingFile, SignedPart, UploadedPart},
+    v1::{ChecksumAlgorithm, ClosedFile, InlineFile, PartChecksum, PendingFile, SignedPart, UploadedPart},
 };
 
 /// Limits the MiB of parts in flight, across all files of the process. A part weighs at least 8, which limits the
@@ -28,6 +28,8 @@ const SIGNED_AT_ONCE: i32 = 8;
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
 /// Limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
 const SIGNATURE_TRIES: u32 = 6;
+/// S3's smallest part. A file up to this size is opened only at its end, so that OpenFile can sign its checksum.
+const SMALL_FILE_BYTES: u64 = 5 << 20;
 
 /// Reads a file's bytes to their end and uploads them. A small file is returned inline instead, to be sent with
 /// CommitTask.
@@ -38,20 +40,27 @@ pub(crate) async fn receive(
     mut bytes: impl AsyncRead + Unpin,
 ) -> Result<ClosedFile, Error> {
     let broken = |error: std::io::Error| Error::new(format!("cannot read the bytes written to {uri}: {error}"));
+    let held = match client.part_checksum {
+        ChecksumAlgorithm::Unspecified => client.max_inline,
+        _ => client.max_inline.max(SMALL_FILE_BYTES),
+    };
     let mut start = Vec::new();
-    (&mut bytes).take(client.max_inline + 1).read_to_end(&mut start).await.map_err(broken)?;
+    (&mut bytes).take(held + 1).read_to_end(&mut start).await.map_err(broken)?;
     if client.take_inline(start.len() as u64) {
         let inline = InlineFile { uri, crc32: crc32(&start), content: start, content_type: options.content_type };
         return Ok(ClosedFile { inline: Some(inline), ..Default::default() });
     }
-    let upload = Arc::new(Upload::open(client, &uri, options).await?);
-    let mut bytes = start.as_slice().chain(bytes);
+    let whole = (start.len() as u64 <= held).then_some(start.as_slice());
+    let upload = Arc::new(Upload::open(client, &uri, options, whole).await?);
     let mut sending = JoinSet::new();
     let mut parts = Vec::new();
     for number in 1.. {
-        let size = upload.signed(number, None).await?.size_bytes as usize;
-        let mut part = Vec::with_capacity(size);
-        (&mut bytes).take(size as u64).read_to_end(&mut part).await.map_err(broken)?;
+        let size = upload.size_of(number).await?;
+        let mut part = std::mem::take(&mut start);
+        start = part.split_off(size.min(part.len()));
+        let missing = size - part.len();
+        part.reserve_exact(missing);
+        (&mut bytes).take(missing as u64).read_to_end(&mut part).await.map_err(broken)?;
         let is_last = part.len() < size;
         if !part.is_empty() || number == 1 {
             let room = SENDING.acquire_many((part.len() >> 20).clamp(8, 128) as u32).await;
@@ -84,8 +93,15 @@ struct Upload {
 }
 
 impl Upload {
-    async fn open(client: Arc<AttemptClient>, uri: &str, options: FileOptions) -> Result<Self, Error> {
-        let (pending, first) = client.open_file(uri, options).await?;
+    async fn open(
+        client: Arc<AttemptClient>,
+        uri: &str,
+        options: FileOptions,
+        whole: Option<&[u8]>,
+    ) -> Result<Self, Error> {
+        let (pending, mut first) = client.open_file(uri, options, whole).await?;
+        // The checksum of the whole file is that of part 1 only if the file fits into that part.
+        first.retain(|part| whole.is_none_or(|whole| whole.len() as i64 <= part.size_bytes));
         let signed = first.into_iter().map(|part| (part.part_number, part)).collect();
         Ok(Self { client, pending, signed: Mutex::new(signed) })
     }
@@ -97,11 +113,14 @@ impl Upload {
         }
         let mut waits = Backoff::new(PATIENCE);
         let mut refusals = 0;
-        let mut refused = None;
+        let mut known = self.known(number).await.filter(|part| !part.url.is_empty() && !is_expiring(part));
         loop {
             // Get a new signature for every retry. A store that rejects a signature may close the connection early, so
             // the client sees a network error instead of the 403.
-            let signed = self.signed(number, refused.as_ref()).await?;
+            let signed = match known.take() {
+                Some(signed) => signed,
+                None => self.sign(number, checksum_to_sign(self.pending.part_checksum(), &body)).await?,
+            };
             let refusal = match put(&signed, body.clone()).await {
                 Ok(etag) => return Ok(UploadedPart { part_number: number, etag, size_bytes: body.len() as i64 }),
                 Err(refusal) => refusal,
@@ -112,17 +131,25 @@ impl Upload {
                 let text = format!("part {number} of {} was not stored: {}", self.pending.uri, refusal.text);
                 return Err(Error::new(text));
             }
-            refused = Some(signed);
         }
     }
 
-    /// Returns a signed URL for the part that is neither about to expire nor the rejected one.
-    async fn signed(&self, number: i32, refused: Option<&SignedPart>) -> Result<SignedPart, Error> {
+    async fn known(&self, number: i32) -> Option<SignedPart> {
+        self.signed.lock().await.get(&number).cloned()
+    }
+
+    async fn size_of(&self, number: i32) -> Result<usize, Error> {
+        let part = match self.known(number).await {
+            Some(part) => part,
+            None => self.sign(number, None).await?,
+        };
+        Ok(part.size_bytes as usize)
+    }
+
+    /// Asks for this part and the next few. A part that needs a checksum gets only its size without one.
+    async fn sign(&self, number: i32, checksum: Option<PartChecksum>) -> Result<SignedPart, Error> {
         let mut signed = self.signed.lock().await;
-        if let Some(known) = signed.get(&number).filter(|known| Some(*known) != refused && !is_expiring(known)) {
-            return Ok(known.clone());
-        }
-        let parts = self.client.sign_parts(&self.pending, number, SIGNED_AT_ONCE).await?;
+        let parts = self.client.sign_parts(&self.pending, number, SIGNED_AT_ONCE, checksum).await?;
         signed.extend(parts.into_iter().map(|part| (part.part_number, part)));
         let found = signed.get(&number).cloned();
         found.ok_or_else(|| Error::new(format!("the daemon returned no URL for part {number} of {}", self.pending.uri)))

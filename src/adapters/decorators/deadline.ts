@@ -4,6 +4,12 @@ import type { CallOptions } from '../../ports/object-store.js';
 import { StoreError } from '../../ports/object-store.js';
 import { Cancellation } from '../http/cancellation.js';
 
+/** Moves a deadline while a transfer makes progress. */
+export interface Extension {
+  readonly progressed: () => void;
+  readonly remainingMs: () => number;
+}
+
 /**
  * Runs a call with a deadline of `ms`. At the deadline, the call's signal is aborted and the caller gets a `timeout`
  * error immediately, even if the call ignores the signal.
@@ -13,20 +19,29 @@ export function withDeadline<T>(
   ms: number,
   call: CallOptions,
   run: (call: CallOptions) => Promise<T>,
+  extension?: Extension,
 ): Promise<T> {
-  const signal = new Cancellation();
+  const signal = new Cancellation(extension?.progressed);
   const stopForwarding = call.signal && forwardAbort(call.signal, signal);
   return new Promise((resolve, reject) => {
     const ended = (): void => {
       cancelTimer();
       stopForwarding?.();
     };
-    const cancelTimer = clock.after(ms, () => {
+    const expire = (): void => {
+      const remainingMs = extension?.remainingMs() ?? 0;
+      if (remainingMs >= 1) {
+        // The deadline can also move closer, so look again after `ms` at the latest.
+        cancelTimer = clock.after(Math.min(remainingMs, ms), expire);
+        return;
+      }
       ended();
-      const timedOut = new StoreError('timeout', `the request timed out after ${ms} ms`);
+      const how = extension === undefined ? '' : ' or more without progress';
+      const timedOut = new StoreError('timeout', `the request timed out after ${ms} ms${how}`);
       reject(timedOut);
       signal.abort(timedOut);
-    });
+    };
+    let cancelTimer = clock.after(ms, expire);
     const fail = (error: unknown): void => {
       ended();
       reject(error instanceof Error ? error : new Error(String(error)));

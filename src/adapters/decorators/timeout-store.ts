@@ -3,6 +3,7 @@ import type { CallOptions, ObjectStore } from '../../ports/object-store.js';
 import { withDeadline } from './deadline.js';
 import { InterceptedStore } from './intercepted-store.js';
 import type { Send, StoreRequest } from './intercepted-store.js';
+import { StallWatch } from './stall-watch.js';
 
 /** The longest time that a repeatable request may be in flight. The protocol relies on this bound and calls it "T". */
 export const MAX_REQUEST_MS = 45_000;
@@ -17,17 +18,20 @@ export interface TimeoutOptions {
   readonly completeMs: number;
 }
 
-/** A part upload gets `requestMs` plus the time to transfer its bytes at this rate. */
-const MIN_BYTES_PER_SECOND = 256 * 1024;
-
-/** Gives each request a deadline. A request that times out after it was sent may or may not have taken effect. */
+/**
+ * Gives each request a timeout. Parts, reads and listings change nothing visible, so they time out only without progress.
+ * A request that times out after it was sent may or may not have taken effect.
+ */
 export class TimeoutStore extends InterceptedStore {
+  private readonly stalls: StallWatch;
+
   constructor(
     inner: ObjectStore,
     private readonly options: TimeoutOptions,
     private readonly clock: Clock,
   ) {
     super(inner);
+    this.stalls = new StallWatch(clock, options.requestMs);
     if (options.requestMs > MAX_REQUEST_MS) {
       throw new RangeError(
         `the request timeout must not exceed ${MAX_REQUEST_MS} ms; got ${options.requestMs} ms`,
@@ -35,14 +39,10 @@ export class TimeoutStore extends InterceptedStore {
     }
   }
 
-  protected around<T>(request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
-    return withDeadline(this.clock, this.deadlineMs(request), call, send);
-  }
-
-  private deadlineMs({ kind, bodyBytes }: StoreRequest): number {
+  protected around<T>({ kind, bodyBytes }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+    if (kind === 'part') return this.stalls.upload(bodyBytes, call, send);
+    if (kind === 'get' || kind.startsWith('list')) return this.stalls.download(call, send);
     const { requestMs, completeMs } = this.options;
-    if (kind === 'complete') return completeMs;
-    if (kind !== 'part') return requestMs;
-    return requestMs + (bodyBytes / MIN_BYTES_PER_SECOND) * 1_000;
+    return withDeadline(this.clock, kind === 'complete' ? completeMs : requestMs, call, send);
   }
 }

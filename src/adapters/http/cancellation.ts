@@ -9,6 +9,8 @@ export class Cancellation implements CallSignal {
   reason: unknown;
   private listeners: readonly (() => void)[] = [];
 
+  constructor(readonly progressed?: () => void) {}
+
   abort(reason: unknown): void {
     if (this.aborted) return;
     this.aborted = true;

@@ -14,6 +14,8 @@ type Method<Request, Response> = Pick<
 >;
 
 const defaultTimeoutMs = 60_000;
+/** For calls that take as long as their work does. The daemon ends work that stalls, and pings detect a frozen daemon. */
+export const longTimeoutMs = 3_600_000;
 
 const channelOptions = {
   // The library retries by itself, because it knows the error reasons and the other addresses.
@@ -21,7 +23,8 @@ const channelOptions = {
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 2_000,
   'grpc.enable_http_proxy': 0,
-  'grpc.keepalive_time_ms': 300_000,
+  'grpc.keepalive_time_ms': 60_000,
+  'grpc.keepalive_timeout_ms': 60_000,
   'grpc-node.max_session_memory': 128,
 };
 

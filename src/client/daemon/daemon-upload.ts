@@ -1,13 +1,16 @@
 import { crc32 } from 'node:zlib';
 import type { LeanTransport } from '../../adapters/http/lean-transport.js';
+import { checksumOf, type ChecksumAlgorithm } from '../../core/part-checksum.js';
 import { canonicalScheme, schemeOf } from '../../core/uri.js';
+import { decodeAlgorithm, encodeAlgorithm } from '../../rpc/checksums.js';
+import type { PartChecksum } from '../../rpc/generated/commitbridge/v1/PartChecksum.js';
 import type { PendingFile__Output } from '../../rpc/generated/commitbridge/v1/PendingFile.js';
 import type { SignedPart__Output } from '../../rpc/generated/commitbridge/v1/SignedPart.js';
 import type { UploadPartHeader } from '../../rpc/generated/commitbridge/v1/UploadPartHeader.js';
 import type { UploadPartRequest } from '../../rpc/generated/commitbridge/v1/UploadPartRequest.js';
 import type { FileRequest, TaskRef, Upload } from '../connection.js';
 import { failure } from '../errors.js';
-import type { Channels } from './channels.js';
+import { longTimeoutMs, type Channels } from './channels.js';
 import { putPart } from './put-part.js';
 import { uploadService, wireTask } from './wire.js';
 
@@ -28,16 +31,19 @@ export class DaemonUpload implements Upload {
     private readonly task: TaskRef,
     readonly file: PendingFile__Output,
     first: SignedPart__Output,
+    wholeBytes: number,
   ) {
     this.partBytes = Number(first.sizeBytes);
-    this.#first = first;
+    // The checksum of the whole file is that of part 1 only if the file fits into that part.
+    if (first.url !== '' && wholeBytes <= this.partBytes) this.#first = first;
   }
 
   static async open(
     channels: Channels,
     http: LeanTransport,
     task: TaskRef,
-    request: FileRequest,
+    { whole, ...request }: FileRequest,
+    algorithm: ChecksumAlgorithm | undefined,
   ): Promise<Upload> {
     // Cloud Storage and OSS only report a CRC32C or CRC-64 of a signed part, and Node has no native code for either. Their
     // parts go through the daemon, which verifies a CRC-32 and sends Content-MD5.
@@ -47,10 +53,19 @@ export class DaemonUpload implements Upload {
         ...wireTask(task),
         ...request,
         partsToSign: 1,
+        sendsChecksums: true,
+        firstPartChecksums: checksumsOf(algorithm, whole),
         dataPlanes: isS3 ? ['DATA_PLANE_DIRECT', 'DATA_PLANE_STREAM'] : ['DATA_PLANE_STREAM'],
       },
     ]);
-    return new DaemonUpload(channels, http, task, required(file), required(signedParts[0]));
+    return new DaemonUpload(
+      channels,
+      http,
+      task,
+      required(file),
+      required(signedParts[0]),
+      whole?.length ?? 0,
+    );
   }
 
   async sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string> {
@@ -58,18 +73,24 @@ export class DaemonUpload implements Upload {
     const tries = (this.#tries.get(partNumber) ?? 0) + 1;
     this.#tries.set(partNumber, tries);
     const what = `part ${partNumber} of ${this.file.uri}`;
-    const signed = await this.#sign(partNumber);
+    const signed = await this.#sign(partNumber, body);
     return putPart(this.http, what, signed, body, { signal, mayBeExpired: tries < triesOfSignatures });
   }
 
   /** Each try gets a new signature. */
-  async #sign(partNumber: number): Promise<SignedPart__Output> {
+  async #sign(partNumber: number, body: Uint8Array): Promise<SignedPart__Output> {
     const first = this.#first;
     if (first?.partNumber === partNumber) {
       this.#first = undefined;
       return first;
     }
-    const request = { ...wireTask(this.task), file: this.file, firstPartNumber: partNumber, count: 1 };
+    const request = {
+      ...wireTask(this.task),
+      file: this.file,
+      firstPartNumber: partNumber,
+      count: 1,
+      checksums: checksumsOf(decodeAlgorithm(this.file.partChecksum), body),
+    };
     return required((await this.channels.call(uploadService.SignParts, [request])).signedParts[0]);
   }
 
@@ -81,9 +102,18 @@ export class DaemonUpload implements Upload {
       sizeBytes: body.length,
       crc32: crc32(body),
     };
-    return required((await this.channels.call(uploadService.UploadPart, partMessages(header, body))).part)
-      .etag;
+    const { part } = await this.channels.call(
+      uploadService.UploadPart,
+      partMessages(header, body),
+      longTimeoutMs,
+    );
+    return required(part).etag;
   }
+}
+
+function checksumsOf(algorithm: ChecksumAlgorithm | undefined, body: Uint8Array | undefined): PartChecksum[] {
+  if (algorithm === undefined || body === undefined) return [];
+  return [{ algorithm: encodeAlgorithm(algorithm), value: checksumOf(algorithm, body).value }];
 }
 
 function* partMessages(header: UploadPartHeader, body: Uint8Array): Generator<UploadPartRequest> {

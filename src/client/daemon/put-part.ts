@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+import { StallWatch } from '../../adapters/decorators/stall-watch.js';
 import { headerOf, type HttpAnswer, type LeanTransport } from '../../adapters/http/lean-transport.js';
+import { SystemClock } from '../../adapters/system/clock.js';
 import type { SignedPart__Output } from '../../rpc/generated/commitbridge/v1/SignedPart.js';
 import { failure, messageOf } from '../errors.js';
 
@@ -7,14 +9,15 @@ import { failure, messageOf } from '../errors.js';
 const transientCodes = [
   'BadDigest',
   'InvalidDigest',
+  'XAmzContentChecksumMismatch',
   'RequestTimeout',
   'ExpiredToken',
   'InvalidToken',
   'TokenRefreshRequired',
 ];
 
-/** A PUT gets two minutes, plus the time that its body takes at 50 kB/s. */
-const timeoutMsOf = (bytes: number): number => 120_000 + Math.ceil(bytes / 50);
+/** All jobs of the process share its link. */
+const stalls = new StallWatch(new SystemClock(), 120_000);
 
 /**
  * Sends a part to its signed URL once, and returns its ETag. Errors never contain the URL, whose query grants write access.
@@ -31,21 +34,12 @@ export async function putPart(
   // The URL class would normalize the path, which the signature covers.
   const [, origin = '', path = ''] = /^(https?:\/\/[^/]+)(.*)$/s.exec(url) ?? [];
   const checksum = needsContentMd5 ? { 'content-md5': createHash('md5').update(body).digest('base64') } : {};
-  const stop = new AbortController();
-  const cancel = (): void => stop.abort();
-  const timer = setTimeout(cancel, timeoutMsOf(body.length));
-  signal.addEventListener('abort', cancel);
+  const request = { origin, path, method: 'PUT', headers: { ...headers, ...checksum }, body } as const;
   let answer: HttpAnswer;
   try {
-    answer = await http.send(
-      { origin, path, method: 'PUT', headers: { ...headers, ...checksum }, body },
-      stop.signal,
-    );
+    answer = await stalls.upload(body.length, { signal }, (call) => http.send(request, call.signal));
   } catch (error) {
     throw failure('STORE_UNAVAILABLE', `${what} was not stored at ${origin}: ${messageOf(error)}`);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', cancel);
   }
   const { status } = answer;
   const etag = headerOf(answer, 'etag');

@@ -20,7 +20,9 @@ _OPTIONS = (
     ("grpc.max_reconnect_backoff_ms", 2_000),
     # The daemon is on the local network, so ignore any HTTP proxy in the environment.
     ("grpc.enable_http_proxy", 0),
-    ("grpc.keepalive_time_ms", 300_000),
+    ("grpc.keepalive_time_ms", 60_000),
+    ("grpc.keepalive_timeout_ms", 60_000),
+    ("grpc.http2.max_pings_without_data", 0),
 )
 _MAX_FORK_WAIT_SECONDS = 10.0
 

@@ -9,6 +9,7 @@ from typing import TypeVar
 import grpc
 from google.protobuf.message import Message
 
+from commitbridge._checksum import checksums_to_sign
 from commitbridge._daemon import Daemon
 from commitbridge._rpc import PATIENCE_SECONDS, TRY_SECONDS, Metadata, call
 from commitbridge.v1.admin_service_pb2 import (
@@ -17,7 +18,14 @@ from commitbridge.v1.admin_service_pb2 import (
     GetServerInfoRequest,
     GetServerInfoResponse,
 )
-from commitbridge.v1.common_pb2 import ClosedFile, JobRef, PendingFile, TaskAttemptRef
+from commitbridge.v1.common_pb2 import (
+    CHECKSUM_ALGORITHM_UNSPECIFIED,
+    ClosedFile,
+    JobRef,
+    PartChecksum,
+    PendingFile,
+    TaskAttemptRef,
+)
 from commitbridge.v1.job_service_pb2 import (
     AbortJobRequest,
     AbortJobResponse,
@@ -158,10 +166,13 @@ class AttemptClient:
         self._daemon = daemon
         self._job = job
         self._attempt = attempt
+        self._part_checksum = CHECKSUM_ALGORITHM_UNSPECIFIED
 
     def setup_task(self) -> SetupTaskResponse:
         request = SetupTaskRequest(job=self._job, attempt=self._attempt)
-        return self._client.call("JobService/SetupTask", request, SetupTaskResponse)
+        answer = self._client.call("JobService/SetupTask", request, SetupTaskResponse)
+        self._part_checksum = answer.part_checksum
+        return answer
 
     def commit_task(self, files: Sequence[ClosedFile]) -> CommitTaskResponse:
         def messages() -> Iterator[CommitTaskRequest]:
@@ -189,7 +200,10 @@ class AttemptClient:
                 patience=_ABORT_PATIENCE_SECONDS,
             )
 
-    def open_file(self, uri: str, content_type: str, part_bytes: int) -> OpenFileResponse:
+    def open_file(
+        self, uri: str, content_type: str, part_bytes: int, whole: memoryview | None
+    ) -> OpenFileResponse:
+        """`whole` is the content of the file, if that is already closed."""
         request = OpenFileRequest(
             job=self._job,
             attempt=self._attempt,
@@ -198,16 +212,21 @@ class AttemptClient:
             content_type=content_type,
             part_bytes=part_bytes,
             data_planes=[DATA_PLANE_DIRECT, DATA_PLANE_STREAM],
+            sends_checksums=True,
+            first_part_checksums=checksums_to_sign(self._part_checksum, whole),
         )
         return self._client.call("UploadService/OpenFile", request, OpenFileResponse)
 
-    def sign_parts(self, file: PendingFile, first: int, count: int) -> SignPartsResponse:
+    def sign_parts(
+        self, file: PendingFile, first: int, count: int, checksums: Sequence[PartChecksum]
+    ) -> SignPartsResponse:
         request = SignPartsRequest(
             job=self._job,
             attempt=self._attempt,
             file=file,
             first_part_number=first,
             count=count,
+            checksums=checksums,
         )
         return self._client.call("UploadService/SignParts", request, SignPartsResponse)
 
@@ -228,7 +247,8 @@ class AttemptClient:
                 yield UploadPartRequest(data=bytes(body[start : start + _DATA_BYTES]))
 
         method = "UploadService/UploadPart"
-        return self._stream(method, messages, UploadPartResponse, TRY_SECONDS).part.etag
+        # The daemon ends a part that stalls, and pings detect a frozen daemon.
+        return self._stream(method, messages, UploadPartResponse, _JOB_SECONDS).part.etag
 
     def abort_file(self, file: PendingFile) -> None:
         request = AbortFileRequest(job=self._job, attempt=self._attempt, file=file)

@@ -15,13 +15,17 @@ from commitbridge.v1.common_pb2 import SignedPart
 
 # The body is sent in pieces, so that the socket timeout applies per piece and not to the whole
 # part.
-_PIECE_BYTES = 1024 * 1024
+_PIECE_BYTES = 256 * 1024
+_STALL_SECONDS = 120.0
+"""How long a PUT may make no progress, in addition to the time that its buffers need to drain."""
+_DRAIN_BYTES_PER_SECOND = 16 * 1024
+_MAX_DRAIN_SECONDS = 180.0
 _CODE = re.compile(r"<Code>([^<]{1,100})</Code>")
 _MESSAGE = re.compile(r"<Message>([^<]{1,300})</Message>")
 _QUERY = re.compile(r"\?\S*")
 _EXPIRED_CREDENTIALS_CODES = ("ExpiredToken", "InvalidToken", "TokenRefreshRequired")
 # RequestTimeout is S3's code for a stalled connection. The others mean damage in transit.
-_TRANSIENT_CODES = ("RequestTimeout", "BadDigest", "InvalidDigest")
+_TRANSIENT_CODES = ("RequestTimeout", "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch")
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,8 @@ def put(http: urllib3.PoolManager, part: SignedPart, body: memoryview) -> PutRes
     if part.needs_content_md5:
         digest = hashlib.md5(body, usedforsecurity=False).digest()
         headers["Content-MD5"] = base64.b64encode(digest).decode()
+    # Socket buffers accept megabytes at once and then drain unseen.
+    seconds = _STALL_SECONDS + min(len(body) / _DRAIN_BYTES_PER_SECOND, _MAX_DRAIN_SECONDS)
     try:
         response = http.request(
             "PUT",
@@ -61,6 +67,8 @@ def put(http: urllib3.PoolManager, part: SignedPart, body: memoryview) -> PutRes
             body=_pieces(body),  # type: ignore[arg-type]  # urllib3 accepts any buffer
             headers=headers,
             redirect=False,
+            # urllib3 also applies the connect timeout to sending each piece.
+            timeout=urllib3.Timeout(connect=seconds, read=seconds),
         )
     except (urllib3.exceptions.HTTPError, OSError) as error:
         return PutResult(0, None, "", f"{type(error).__name__}: {_QUERY.sub('', str(error))}")

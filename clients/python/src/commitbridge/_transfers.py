@@ -14,9 +14,6 @@ PARTS_AT_ONCE = 8
 BYTES_AT_ONCE = 128 * 1024 * 1024
 """The memory limit for queued parts, parts in flight and spare buffers, across all files."""
 _LARGEST_SPARE_BYTES = 16 * 1024 * 1024
-_CONNECT_SECONDS = 30.0
-"""The connect timeout. urllib3 also applies it to sending each piece of a part."""
-_RESPONSE_SECONDS = 120.0
 
 _Result = TypeVar("_Result")
 
@@ -33,7 +30,6 @@ class Transfers:
             maxsize=PARTS_AT_ONCE,
             retries=False,
             cert_reqs="CERT_REQUIRED",  # Older urllib3 does not verify certificates by default.
-            timeout=urllib3.Timeout(connect=_CONNECT_SECONDS, read=_RESPONSE_SECONDS),
         )
 
     def submit(self, size: int, work: Callable[[], _Result]) -> Future[_Result]:

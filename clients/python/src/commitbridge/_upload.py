@@ -5,13 +5,15 @@ from __future__ import annotations
 import logging
 import threading
 import time
+from collections.abc import Sequence
 
 from commitbridge._backoff import Backoff
+from commitbridge._checksum import checksums_to_sign
 from commitbridge._client import AttemptClient
 from commitbridge._errors import CommitbridgeError, UploadError
 from commitbridge._put import put
 from commitbridge._transfers import transfers
-from commitbridge.v1.common_pb2 import PendingFile, SignedPart, UploadedPart
+from commitbridge.v1.common_pb2 import PartChecksum, PendingFile, SignedPart, UploadedPart
 
 PATIENCE_SECONDS = 120.0
 """How long a part is retried after its first failure."""
@@ -49,8 +51,9 @@ class Upload:
         memory of two. If the planned size has not grown, it is used unchanged, because the store or
         the program may require equal parts.
         """
+        pending = self._open()
         with self._lock:
-            planned = (self._signed.get(number) or self._sign(number)).size_bytes
+            planned = (self._signed.get(number) or self._sign(pending, number)).size_bytes
             if planned > _LARGEST_DIVIDED_BYTES or planned == self._first_part_bytes:
                 return planned
             return max(self._first_part_bytes, planned // 4)
@@ -69,6 +72,8 @@ class Upload:
         """Uploads the remaining bytes of the file, as one part or as several."""
         parts: list[UploadedPart] = []
         view = memoryview(rest)
+        if first == 1:
+            self._open(whole=view)
         while view or not parts:
             number = first + len(parts)
             size = self.part_bytes(number)
@@ -96,10 +101,13 @@ class Upload:
     def _send(self, number: int, body: memoryview) -> str:
         backoff = Backoff(PATIENCE_SECONDS, pause=self._stopped.wait)
         refused = 0
-        part = self._part(number)
+        pending = self._open()
         while not self._stopped.is_set():
-            if self.pending is not None and self.pending.streamed:
-                return self._client.upload_part(self.pending, number, body)
+            if pending.streamed:
+                return self._client.upload_part(pending, number, body)
+            # Get a new signature for every retry. A store that rejects a signature may close the
+            # connection early, so the client sees a network error instead of the 403.
+            part = self._part(pending, number, body, is_retry=backoff.failures > 0)
             result = put(transfers().http, part, body)
             if result.is_stored and result.etag:
                 with self._lock:
@@ -115,28 +123,38 @@ class Upload:
                     f"part {number} of {self.uri} was not stored: {result.text}; tried"
                     f" {backoff.failures} times in {backoff.seconds:.0f} s"
                 )
-            # Get a new signature for every retry. A store that rejects a signature may close the
-            # connection early, so the client sees a network error instead of the 403.
-            part = self._part(number, refused=part)
         raise UploadError(
             f"the upload of {self.uri} stopped: it was discarded or another part failed"
         )
 
-    def _part(self, number: int, refused: SignedPart | None = None) -> SignedPart:
+    def _open(self, whole: memoryview | None = None) -> PendingFile:
+        """Starts the upload, once. With `whole`, a file of one part needs no further call."""
         with self._lock:
-            known = self._signed.get(number)
-            if known is None or known == refused or _is_expiring(known):
-                known = self._sign(number)
-            return known
+            if self.pending is None:
+                opened = self._client.open_file(
+                    self.uri, self._content_type, self._wanted_part_bytes, whole
+                )
+                self.pending = opened.file
+                first = self._signed[1] = opened.signed_parts[0]
+                self._first_part_bytes = first.size_bytes
+                if whole is not None and len(whole) > first.size_bytes:
+                    first.url = ""  # Its checksum covers more than this part.
+            return self.pending
 
-    def _sign(self, number: int) -> SignedPart:
-        if self.pending is None:
-            opened = self._client.open_file(self.uri, self._content_type, self._wanted_part_bytes)
-            self.pending = opened.file
-            signed = opened.signed_parts
-            self._first_part_bytes = signed[0].size_bytes
-        else:
-            signed = self._client.sign_parts(self.pending, number, _SIGNED_AT_ONCE).signed_parts
+    def _part(
+        self, pending: PendingFile, number: int, body: memoryview, *, is_retry: bool
+    ) -> SignedPart:
+        known = self._signed.get(number)
+        if known is not None and known.url and not is_retry and not _is_expiring(known):
+            return known
+        checksums = checksums_to_sign(pending.part_checksum, body)
+        with self._lock:
+            return self._sign(pending, number, checksums)
+
+    def _sign(
+        self, pending: PendingFile, number: int, checksums: Sequence[PartChecksum] = ()
+    ) -> SignedPart:
+        signed = self._client.sign_parts(pending, number, _SIGNED_AT_ONCE, checksums).signed_parts
         self._signed.update({part.part_number: part for part in signed})
         return self._signed[number]
 

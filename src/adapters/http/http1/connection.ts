@@ -6,6 +6,9 @@ import { afterNextPoll } from './next-poll.js';
 /** A body up to this size is copied into one buffer with the headers, so that sending takes a single system call. */
 const maxCopiedBytes = 64 * 1024;
 
+/** A larger body is written in pieces, because a socket reports only the end of a write. */
+const pieceBytes = 256 * 1024;
+
 /** How long the server is assumed to keep an idle connection open, unless its Keep-Alive header gives a timeout. */
 const defaultIdleMs = 5_000;
 
@@ -19,6 +22,7 @@ export class Http1Connection {
   private parser: AnswerParser | undefined;
   private broken: Error | undefined;
   private isResting = false;
+  private hasUnwrittenPieces = false;
 
   constructor(
     private readonly socket: Socket,
@@ -53,7 +57,7 @@ export class Http1Connection {
     } else {
       this.socket.cork();
       this.socket.write(head, 'latin1');
-      this.socket.write(body);
+      this.writePieces(exchange, body);
       this.socket.uncork();
     }
   }
@@ -72,12 +76,22 @@ export class Http1Connection {
     this.fail(error);
   }
 
+  private writePieces(exchange: Exchange, rest: Uint8Array): void {
+    this.hasUnwrittenPieces = rest.byteLength > pieceBytes;
+    this.socket.write(rest.subarray(0, pieceBytes), (error) => {
+      if (error instanceof Error || exchange.isOver) return;
+      exchange.progressed();
+      if (this.hasUnwrittenPieces) this.writePieces(exchange, rest.subarray(pieceBytes));
+    });
+  }
+
   private read(chunk: Buffer): void {
     const { parser } = this;
     if (parser === undefined) {
       this.destroy(new Error('the server sent data although no request was in flight'));
       return;
     }
+    this.exchange?.progressed();
     try {
       const rest = parser.push(chunk);
       if (rest !== undefined) this.answered(parser, rest.length > 0);
@@ -92,7 +106,7 @@ export class Http1Connection {
     exchange?.resolve({ status: parser.status, headers: parser.headers, body: parser.body });
     this.idleLimitMs = idleLimitOf(parser);
     // The server may respond before the whole request body is sent. The connection cannot be reused in that case.
-    const isWritten = this.socket.writableLength === 0;
+    const isWritten = this.socket.writableLength === 0 && !this.hasUnwrittenPieces;
     if (!parser.keepsAlive || hasMore || !isWritten) {
       this.socket.destroy();
     } else if (parser.isBodiless) {

@@ -39,6 +39,10 @@ export class Exchange {
     return wire;
   }
 
+  progressed(): void {
+    this.signal?.progressed?.();
+  }
+
   resolve(answer: HttpAnswer): void {
     this.end();
     this.onAnswer(answer);
