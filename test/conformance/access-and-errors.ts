@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { describe, expect } from 'vitest';
-import { signsParts } from '../../src/ports/object-store.js';
+import { checksumOf } from '../../src/core/part-checksum.js';
+import { signsParts, type UploadRef } from '../../src/ports/object-store.js';
 import { bare, bytes, expectKind, kindOf } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';
 
@@ -16,10 +17,19 @@ export function accessAndErrors(t: SuiteContext): void {
       return;
     }
 
+    const sign = (upload: UploadRef, text: string, hasMd5 = capabilities.partsNeedMd5) =>
+      t.store.presignPart(upload, 1, 600, hasMd5 ? checksumOf('md5', bytes(text)) : undefined);
+
+    check('presignPart: the URL accepts a part with a signed MD5', async () => {
+      const { url, headers } = await sign(await open(place()('a')), 'abc', true);
+      expect(Object.values(headers)).toContain('kAFQmDzST7DWlj99KOF/cg==');
+      expect((await t.running.putSigned(url, headers, bytes('abc'))).status).toBe(200);
+    });
+
     check('presignPart: the URL accepts a part without credentials', async () => {
       const object = place()('a');
       const upload = await open(object);
-      const signed = await t.store.presignPart(upload, 1, 600);
+      const signed = await sign(upload, 'signed');
       expect(signed.method).toBe('PUT');
       const { status, etag } = await t.running.putSigned(signed.url, signed.headers, bytes('signed'));
       expect(status).toBe(200);
@@ -33,7 +43,7 @@ export function accessAndErrors(t: SuiteContext): void {
       if (!capabilities.emptyParts) return;
       const object = place()('a');
       const upload = await open(object);
-      const { url, headers } = await t.store.presignPart(upload, 1, 600);
+      const { url, headers } = await sign(upload, '');
       const { status, etag } = await t.running.putSigned(url, headers, new Uint8Array());
       expect(status).toBe(200);
       await t.store.complete(upload, [{ partNumber: 1, etag: etag ?? '' }], {});
@@ -44,7 +54,7 @@ export function accessAndErrors(t: SuiteContext): void {
       const objects = place();
       for (const name of ["a b+c&d=e#f?g%h%41'(!*)", 'é/日本/😀', '~@:;,$']) {
         const upload = await open(objects(name));
-        const { url, headers } = await t.store.presignPart(upload, 1, 600);
+        const { url, headers } = await sign(upload, 'signed');
         const { status } = await t.running.putSigned(url, headers, bytes('signed'));
         expect(status, name).toBe(200);
         expect((await t.store.listParts(upload, {})).parts).toHaveLength(1);
@@ -54,7 +64,7 @@ export function accessAndErrors(t: SuiteContext): void {
     check('presignPart: 403 if the signature, part number or key is altered', async () => {
       const objects = place();
       const upload = await open(objects('a'));
-      const { url, headers } = await t.store.presignPart(upload, 1, 600);
+      const { url, headers } = await sign(upload, 'x');
       const changed = [
         url.replace(
           /([?&-]signature=(?:%[0-9a-f]{2})*)([0-9a-z])/i,
@@ -79,7 +89,7 @@ export function accessAndErrors(t: SuiteContext): void {
 
     check('presignPart: 404 after the upload was aborted', async () => {
       const upload = await open(place()('a'));
-      const { url, headers } = await t.store.presignPart(upload, 1, 600);
+      const { url, headers } = await sign(upload, 'late');
       await t.store.abort(upload);
       expect((await t.running.putSigned(url, headers, bytes('late'))).status).toBe(404);
     });

@@ -18,7 +18,7 @@ export function fencedRequests(t: SuiteContext): void {
     check('sendPut: a presigned PUT stores the body, content type and metadata', async () => {
       const object = place()("a b+c%41'(é😀)");
       const options = { contentType: 'text/plain', metadata: { 'commitbridge-id': 'abc' } };
-      const prepared = await t.store.preparePut(object, options, 30);
+      const prepared = await t.store.preparePut(object, { ...options, knownBody: bytes('inline') }, 30);
       expect(await t.store.head(object)).toBeUndefined();
       const { etag } = await t.store.sendPut(prepared, bytes('inline'));
       await expect(textOf(object)).resolves.toBe('inline');
@@ -29,7 +29,10 @@ export function fencedRequests(t: SuiteContext): void {
 
     check('sendPut: writes an empty object', async () => {
       const object = place()('a');
-      await t.store.sendPut(await t.store.preparePut(object, {}, 30), new Uint8Array());
+      await t.store.sendPut(
+        await t.store.preparePut(object, { knownBody: new Uint8Array() }, 30),
+        new Uint8Array(),
+      );
       await expect(t.store.head(object)).resolves.toMatchObject({ sizeBytes: 0 });
     });
 
@@ -67,7 +70,7 @@ export function fencedRequests(t: SuiteContext): void {
 
     check('sendPut: a PUT with If-None-Match fails if the key already exists', async () => {
       const object = place()('a');
-      const prepared = await t.store.preparePut(object, { ifNoneMatch: '*' }, 30);
+      const prepared = await t.store.preparePut(object, { ifNoneMatch: '*', knownBody: bytes('second') }, 30);
       await t.store.put(object, bytes('first'), {});
       await expectKind(t.store.sendPut(prepared, bytes('second')), 'precondition-failed');
       await expect(textOf(object)).resolves.toBe('first');
@@ -86,8 +89,12 @@ export function fencedRequests(t: SuiteContext): void {
     check('sendPut: if-match rejects a wrong ETag and accepts the right one', async () => {
       const object = place()('a');
       const { etag } = await t.store.put(object, bytes('first'), {});
-      const right = await t.store.preparePut(object, { ifMatch: etag }, 30);
-      const wrong = await t.store.preparePut(object, { ifMatch: '"0123456789abcdef0123456789abcdef"' }, 30);
+      const right = await t.store.preparePut(object, { ifMatch: etag, knownBody: bytes('right') }, 30);
+      const wrong = await t.store.preparePut(
+        object,
+        { knownBody: bytes('wrong'), ifMatch: '"0123456789abcdef0123456789abcdef"' },
+        30,
+      );
       await expectKind(t.store.sendPut(wrong, bytes('wrong')), 'precondition-failed');
       await t.store.sendPut(right, bytes('right'));
       await expect(textOf(object)).resolves.toBe('right');

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import type { RunningTarget } from './conformance-target.js';
 import type { SendPart } from '../support/memory-daemon/test-job.js';
 
@@ -8,14 +7,9 @@ export const putByFetch: RunningTarget['putSigned'] = async (url, headers, body)
   return { status: answer.status, etag: answer.headers.get('etag') ?? undefined };
 };
 
-export function md5Of(body: Uint8Array): Readonly<Record<string, string>> {
-  return { 'content-md5': hash('md5', body, 'base64') };
-}
-
 /** Sends a part as executors do. */
 export const sendPartByFetch: SendPart = async (part, body) => {
-  const digest = part.needsContentMd5 ? md5Of(body) : {};
-  const { etag, status } = await putByFetch(part.url, { ...part.headers, ...digest }, body);
+  const { etag, status } = await putByFetch(part.url, part.headers, body);
   if (etag === undefined) throw new Error(`the part upload failed with status ${status}`);
   return { etag };
 };

@@ -7,7 +7,7 @@ import { SystemClock } from '../../src/adapters/system/clock.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
 import type { S3Access } from '../support/servers/s3-server.js';
 import type { ConformanceTarget, KnownGaps, RunningTarget } from './conformance-target.js';
-import { md5Of, putByFetch } from './put-by-fetch.js';
+import { putByFetch } from './put-by-fetch.js';
 
 /** The discard port, where no server listens. */
 const UNREACHABLE = 'http://127.0.0.1:9';
@@ -49,8 +49,7 @@ export function s3Target(target: {
         bucket,
         refused: { wrongSecret, unknownKey },
         unreachable,
-        putSigned: (url, headers, body) =>
-          putByFetch(url, { ...headers, ...(capabilities.partsNeedMd5 === true && md5Of(body)) }, body),
+        putSigned: putByFetch,
         stop: async () => {
           await Promise.all(Object.values(stores).map((each) => each.close()));
           await server.stop();

@@ -7,7 +7,6 @@ import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../../src
 import { transportOf } from '../../src/store-access.js';
 import { buildApp } from '../../src/wiring.js';
 import type { RunningTarget } from '../conformance/conformance-target.js';
-import { md5Of } from '../conformance/put-by-fetch.js';
 import { silent, unmeasured } from '../support/silent.js';
 import { ScratchStore } from './scratch-store.js';
 
@@ -50,10 +49,9 @@ export async function openOwnStore(uri: string, env: NodeJS.ProcessEnv): Promise
   return {
     ...{ store, directory, bucket: directory.bucket, keyPrefix: `${directory.key}/` },
     probe: () => app.probes.get(root.store)!.run(undefined),
-    async putSigned(url, signed, body) {
+    async putSigned(url, headers, body) {
       const { origin } = new URL(url);
       const path = url.slice(url.indexOf('/', url.indexOf('//') + 2));
-      const headers = { ...signed, ...(store.capabilities.partsNeedMd5 && md5Of(body)) };
       const answer = await transport.send({ method: 'PUT', origin, path, headers, body }, undefined);
       return { status: answer.status, etag: headerOf(answer, 'etag') };
     },

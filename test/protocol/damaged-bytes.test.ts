@@ -3,9 +3,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/load.js';
 import { parseUri } from '../../src/core/uri.js';
 import { buildApp } from '../../src/wiring.js';
-import { md5Of, putByFetch } from '../conformance/put-by-fetch.js';
 import { FlippingProxy } from '../support/bit-flips/flipping-proxy.js';
-import { startServed, type Settings } from '../support/daemon/served-daemon.js';
+import { startServed } from '../support/daemon/served-daemon.js';
 import { fakeClouds, fakeS3, type FakeCloud } from '../support/fake-clouds.js';
 import { DaemonClient, expectError } from '../support/memory-daemon/index.js';
 import type { ClosedFile } from '../support/memory-daemon/wire.js';
@@ -14,7 +13,7 @@ import { silent, unmeasured } from '../support/silent.js';
 const rows = Buffer.from('the rows of a file');
 
 /** A job that is set up, on a daemon that reaches the store through the damaging proxy. */
-async function scene(cloud: FakeCloud, more: Settings = {}) {
+async function scene(cloud: FakeCloud) {
   const { root, endpoint, settings, stop } = await cloud.start();
   onTestFinished(stop);
   const proxy = await FlippingProxy.start(endpoint, [rows.toString()]);
@@ -22,7 +21,6 @@ async function scene(cloud: FakeCloud, more: Settings = {}) {
   const daemon = await startServed({
     ...settings,
     COMMITBRIDGE_STORES_MAIN_ENDPOINT: proxy.endpoint,
-    ...more,
   });
   const client = new DaemonClient(daemon.address);
   const { config } = loadConfig({ env: settings });
@@ -87,24 +85,5 @@ describe('an inline file with a CRC-32', () => {
     const damaged = { ...inline, content: Buffer.from('the rows of a fild') };
     await expectError(client.commitTask(names, [{ inline: damaged }]), 'STORE_UNAVAILABLE', /CRC-32 differs/);
     expect(await publish({ inline })).toBe(rows.toString());
-  });
-});
-
-describe('a signed part on S3', () => {
-  it('S3 rejects a presigned part with a bit flip, because the client must send Content-MD5', async () => {
-    const { client, names, uri, publish } = await scene(fakeS3([]));
-    const { file, signedParts } = await client.openFile({ ...names, uri, partsToSign: 1 });
-    const { url, headers, needsContentMd5 } = signedParts[0]!;
-    const send = () => putByFetch(url, { ...headers, ...(needsContentMd5 && md5Of(rows)) }, rows);
-    expect((await send()).status).toBe(400);
-    const parts = [{ partNumber: 1, etag: (await send()).etag!, sizeBytes: rows.length }];
-    expect(await publish({ pending: file, parts })).toBe(rows.toString());
-  });
-
-  it('a presigned part needs no Content-MD5 if the configuration turns the check off', async () => {
-    const off = { COMMITBRIDGE_STORES_MAIN_CAPABILITIES_VERIFIES_PART_MD5: 'false' };
-    const { client, names, uri } = await scene(fakeS3([]), off);
-    const { signedParts } = await client.openFile({ ...names, uri, partsToSign: 1 });
-    expect(signedParts[0]?.needsContentMd5).toBe(false);
   });
 });

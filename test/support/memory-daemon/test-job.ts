@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import { checksumOf } from '../../../src/core/part-checksum.js';
+import { decodeAlgorithm } from '../../../src/rpc/checksums.js';
 import type { DaemonClient } from './client.js';
 import { bucket, staging } from './memory-daemon.js';
 import type * as wire from './wire.js';
@@ -193,9 +195,15 @@ export class TestAttempt {
     return this.job.client.setupTask({ job: this.job.ref, attempt: this.ref });
   }
 
-  async open(name: string, partsToSign = 0): Promise<wire.OpenFileResponse__Output> {
+  async open(name: string, partsToSign = 0, sendsChecksums = false): Promise<wire.OpenFileResponse__Output> {
     const uri = `${this.job.destination}/${name}`;
-    const opened = await this.job.client.openFile({ job: this.job.ref, attempt: this.ref, uri, partsToSign });
+    const opened = await this.job.client.openFile({
+      job: this.job.ref,
+      attempt: this.ref,
+      uri,
+      partsToSign,
+      sendsChecksums,
+    });
     this.unfinished.push(opened.file!);
     return opened;
   }
@@ -203,20 +211,24 @@ export class TestAttempt {
   /** Opens a file, PUTs its parts to signed URLs, and closes it. */
   async write(name: string, content: string): Promise<wire.ClosedFile> {
     const bytes = Buffer.from(content);
-    const { file, signedParts } = await this.open(name, 1);
+    const { file, signedParts } = await this.open(name, 1, true);
+    const request = { job: this.job.ref, attempt: this.ref, file: file!, count: 1 };
+    const sign = async (firstPartNumber: number, checksums: wire.SignPartsRequest['checksums'] = []) =>
+      (await this.job.client.signParts({ ...request, firstPartNumber, checksums })).signedParts[0]!;
+    const algorithm = decodeAlgorithm(file!.partChecksum);
     const parts: wire.UploadedPart[] = [];
     let at = 0;
     let signed = signedParts[0]!;
     do {
       const body = bytes.subarray(at, at + Number(signed.sizeBytes));
+      if (algorithm !== undefined) {
+        const { value } = checksumOf(algorithm, body);
+        signed = await sign(signed.partNumber, [{ algorithm: file!.partChecksum, value }]);
+      }
       const { etag } = await this.job.sendPart(signed, body);
       parts.push({ partNumber: signed.partNumber, etag, sizeBytes: body.byteLength });
       at += body.byteLength;
-      if (at < bytes.length) {
-        const request = { job: this.job.ref, attempt: this.ref, file: file!, count: 1 };
-        const more = await this.job.client.signParts({ ...request, firstPartNumber: signed.partNumber + 1 });
-        signed = more.signedParts[0]!;
-      }
+      if (at < bytes.length) signed = await sign(signed.partNumber + 1);
     } while (at < bytes.length);
     const closed = { pending: file!, parts };
     this.unfinished.splice(this.unfinished.indexOf(file!), 1);

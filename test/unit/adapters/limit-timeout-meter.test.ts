@@ -140,13 +140,13 @@ describe('TimeoutStore', () => {
     expect(clock.sleeping).toBe(0);
   });
 
-  it('TimeoutStore uses a separate timeout for CompleteMultipartUpload, and longer timeouts for larger parts', async () => {
+  it('TimeoutStore uses a separate timeout for CompleteMultipartUpload', async () => {
     const clock = new VirtualClock();
     const store = new TimeoutStore(new ScriptedStore(['hang', 'hang']), times, clock);
     swallow(store.complete(upload, [], {}));
-    swallow(store.uploadPart(upload, 1, Buffer.alloc(1024 * 1024)));
+    swallow(store.head(object));
     await settle();
-    expect(clock.sleeps).toEqual([300_000, 34_000]);
+    expect(clock.sleeps).toEqual([300_000, 30_000]);
   });
 
   it('TimeoutStore reports a request that the caller cancels as cancelled, not as timed out', async () => {
