@@ -68,11 +68,11 @@ async function openUpload(ctx: AppContext, task: TaskRef, request: FileRequest):
   return {
     file,
     partBytes: signedParts[0]?.sizeBytes ?? request.partBytes,
-    sendPart: (partNumber, body) =>
+    sendPart: (partNumber, body, signal) =>
       call(request.uri, async () => {
         const pieces = [body];
         const read = async (): Promise<Uint8Array | undefined> => pieces.pop();
-        const part = { file, partNumber, sizeBytes: body.length, read, ...task };
+        const part = { file, partNumber, sizeBytes: body.length, read, signal, ...task };
         return (await uploadPart(ctx, part, principal)).etag;
       }),
   };

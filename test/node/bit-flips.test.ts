@@ -3,6 +3,7 @@ import { runJob, type JobOptions } from '../../src/index.js';
 import {
   routes,
   startFlippingLake,
+  toAws,
   toStore,
   type FlippingLake,
   type Route,
@@ -16,7 +17,7 @@ const withoutDaemon: Access = ({ stores }, destination) => ({
 });
 
 describe.each<[string, readonly Route[], Access]>([
-  ['a file that goes through a daemon', routes, throughDaemon],
+  ['a file that goes through a daemon', [...routes, ...toAws], throughDaemon],
   ['a part that goes to the store without a daemon', toStore, withoutDaemon],
   [
     'an inline file that goes to the store without a daemon',
@@ -33,9 +34,11 @@ describe.each<[string, readonly Route[], Access]>([
   it.each(chosen)(
     'a file is published intact to $destination even if a bit flips in transit',
     async (route) => {
-      const { word, count, destination } = route;
+      const { word, count, destination, signings } = route;
+      const before = await lake.signings();
       const content = Buffer.from(word.repeat(count));
       await runJob(destination, access(lake, destination), (job) => job.writeFile('file', content));
+      if (signings !== undefined) expect((await lake.signings()) - before).toBe(signings);
       expect(lake.wasFlipped(word)).toBe(true);
       expect(content.equals((await lake.read(`${destination}/file`)) ?? Buffer.alloc(0))).toBe(true);
     },

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { S3Double } from '../support/s3-double/index.js';
+import { bucket, expectError } from '../support/memory-daemon/index.js';
+import { Refusal, type S3Double } from '../support/s3-double/index.js';
 import { replace, S3Scene, startDouble } from './s3-scene.js';
 
 const ofEveryRequest =
@@ -42,6 +43,29 @@ it.each([{ objectLock: false }, { objectLock: true }])(
 
     expect(ofJobs).toContain(`part by URL ${options.objectLock ? 'content-md5' : 'x-amz-checksum-crc32'}`);
     const missingIn = (sent: string[]): string[] => ofJobs.filter((shape) => !sent.includes(shape));
-    expect({ check: missingIn(ofCheck), probe: missingIn(ofProbe) }).toEqual({ check: [], probe: [] });
+    expect(missingIn(ofCheck)).toEqual([]);
+    // This request only removes records, and the daemon falls back to single deletes.
+    expect(missingIn([...ofProbe, 'delete_many by header content-md5 content-type'])).toEqual([]);
   },
 );
+
+it('a store that rejects the signed PUTs of a commit fails SetupJob, until it accepts them', async () => {
+  const double = await startDouble({
+    before: ({ kind, query }) => {
+      if (kind === 'put' && query.has('X-Amz-Signature')) throw new Refusal(403, 'AccessDenied');
+    },
+  });
+  const job = (await new S3Scene(double).serve())();
+  await expectError(job.setup(), 'STORE_ACCESS_DENIED', /a commit needs signed URLs/);
+
+  // Now each PUT takes effect, but its first response is an error.
+  const written = new Set<string>();
+  double.options.before = undefined;
+  double.options.after = ({ kind, key, query }) => {
+    if (kind !== 'put' || !query.has('X-Amz-Signature') || written.has(key)) return;
+    written.add(key);
+    throw new Refusal(500, 'InternalError');
+  };
+  await job.setup();
+  expect([...written].map((key) => double.memory.peek({ bucket, key }))).toEqual([undefined, undefined]);
+});

@@ -9,7 +9,11 @@ import type {
 import { S3_CAPABILITIES } from '../s3/s3-options.js';
 
 /** The memory store has the same limits and features as AWS S3. */
-export const MEMORY_CAPABILITIES: StoreCapabilities = S3_CAPABILITIES;
+export const MEMORY_CAPABILITIES: StoreCapabilities = {
+  ...S3_CAPABILITIES,
+  verifiesPartMd5: false,
+  verifiesPartCrc32: false,
+};
 
 export interface MemoryStoreOptions {
   /** Buckets that exist. A call on another one fails with `no-such-bucket`. */

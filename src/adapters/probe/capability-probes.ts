@@ -11,9 +11,12 @@ import { batchDeleteProbe } from './batch-delete-probe.js';
 import { partsNeedMd5, verifiesPartCrc32 } from './part-probes.js';
 import {
   cleanup,
+  likeOutput,
   otherEtag,
   otherText,
+  putBySignedUrl,
   removingAfterwards,
+  signedSeconds,
   text,
   withUpload,
   type CapabilityProbe,
@@ -65,9 +68,12 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
     });
   }),
 
-  conditionalOverwrite: ifMatchProbe('If-Match on PUT', async (store, object, ifMatch, call) => {
-    await store.put(object, otherText, { ifMatch }, call);
-  }),
+  conditionalOverwrite: ifMatchProbe(
+    'If-Match on PUT',
+    (store, object, ifMatch, call) => store.put(object, otherText, { ifMatch }, call),
+    (store, object, ifMatch, call) =>
+      putBySignedUrl(store, object, otherText, { ...likeOutput(store), ifMatch }, call),
+  ),
 
   conditionalComplete: cleaningUp(async (store, object, call) => {
     await store.put(object, text, {}, call);
@@ -89,9 +95,12 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
     }),
   ),
 
-  conditionalDelete: ifMatchProbe('If-Match on DELETE', async (store, object, ifMatch, call) => {
-    await store.delete(object, { ifMatch }, call);
-  }),
+  conditionalDelete: ifMatchProbe(
+    'If-Match on DELETE',
+    (store, object, ifMatch, call) => store.delete(object, { ifMatch }, call),
+    async (store, object, ifMatch, call) =>
+      store.sendDelete(await store.prepareDelete(object, { ifMatch }, signedSeconds), call),
+  ),
 
   conditionalDeleteMany: batchDeleteProbe,
 
@@ -165,7 +174,7 @@ export async function writeParts(
   options: CompleteOptions,
   call?: CallOptions,
 ): Promise<void> {
-  const upload = { ...object, uploadId: await store.initiate(object, {}, call) };
+  const upload = { ...object, uploadId: await store.initiate(object, likeOutput(store), call) };
   try {
     const parts = [];
     for (const [index, body] of bodies.entries())
@@ -186,23 +195,32 @@ function cleaningUp(probe: CapabilityProbe): CapabilityProbe {
   return (store, object, call) => removingAfterwards(store, [object], () => probe(store, object, call));
 }
 
+/** Replaces or deletes the object if it has that ETag. */
+type SendIfMatch = (
+  store: ObjectStore,
+  object: ObjectRef,
+  ifMatch: string,
+  call?: CallOptions,
+) => Promise<unknown>;
+
 /**
  * A store must refuse the wrong ETag and accept the right one. Ceph 16 refuses every quoted ETag on a PUT, and Swift refuses the
  * ETag of every multipart object on a DELETE.
  *
- * @param send replaces or deletes the object if it has that ETag.
+ * @param ofState the request as it is sent for job state.
+ * @param ofFile the request as a commit sends it for a file, by a signed URL.
  */
-function ifMatchProbe(
-  condition: string,
-  send: (store: ObjectStore, object: ObjectRef, ifMatch: string, call?: CallOptions) => Promise<void>,
-): CapabilityProbe {
+function ifMatchProbe(condition: string, ofState: SendIfMatch, ofFile: SendIfMatch): CapabilityProbe {
   const withEtag = async (
+    send: SendIfMatch,
     store: ObjectStore,
     object: ObjectRef,
     etag: string,
     what: string,
     call?: CallOptions,
   ): Promise<Probed> => {
+    const probed = await probeCondition(condition, () => send(store, object, otherEtag, call));
+    if (!probed.value) return probed;
     try {
       await send(store, object, etag, call);
     } catch (error) {
@@ -215,13 +233,13 @@ function ifMatchProbe(
   };
   const ofSmallObject = cleaningUp(async (store, object, call) => {
     const { etag } = await store.put(object, text, {}, call);
-    const probed = await probeCondition(condition, () => send(store, object, otherEtag, call));
-    return probed.value ? withEtag(store, object, etag, 'an object', call) : probed;
+    return withEtag(ofState, store, object, etag, 'an object', call);
   });
   const ofMultipartObject = cleaningUp(async (store, object, call) => {
     await writeParts(store, object, [text], {}, call);
     const etag = (await store.head(object, call))?.etag ?? '';
-    return withEtag(store, object, etag, 'a multipart object', call);
+    const send = store.capabilities.presign ? ofFile : ofState;
+    return withEtag(send, store, object, etag, 'a multipart object', call);
   });
   return async (store, object, call) => {
     const [small, multipart] = await Promise.allSettled([
@@ -231,7 +249,7 @@ function ifMatchProbe(
     if (small.status === 'rejected') throw small.reason;
     if (!small.value.value) return small.value;
     if (multipart.status === 'fulfilled') return multipart.value;
-    // If the store refuses uploads, jobs find that out themselves. The result for small objects still holds.
+    // If the store refuses uploads or signed URLs, SetupJob reports that. The result for small objects still holds.
     if (isStoreError(multipart.reason, 'access-denied', 'invalid')) return small.value;
     throw multipart.reason;
   };

@@ -1,6 +1,7 @@
 import type { Random } from '../../ports/clock.js';
 import { isStoreError, StoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
 import { tryUpload, writeParts } from './capability-probes.js';
+import { likeOutput, putBySignedUrl, removingAfterwards, signedSeconds, text } from './probe-basics.js';
 import { probeKey } from './probe-key.js';
 
 export interface OutputPlace {
@@ -34,6 +35,7 @@ export class OutputProbe {
       const file = keyIn(staging);
       await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
       await deleteBySignedUrl(store, file);
+      if (store.capabilities.presign) await tryCommitPuts(store, keyIn(staging), keyIn(staging));
     } else if (store.capabilities.presign) {
       await deleteAbsentBySignedUrl(store, keyIn(destination));
     }
@@ -41,7 +43,22 @@ export class OutputProbe {
   }
 }
 
-const signedSeconds = 60;
+/** Sends the PUTs of an inline file and of a success marker. A commit would see them fail only after its decision. */
+async function tryCommitPuts(store: ObjectStore, file: ObjectRef, marker: ObjectRef): Promise<void> {
+  const results = await removingAfterwards(store, [file, marker], () =>
+    Promise.allSettled([
+      putBySignedUrl(store, file, text, { ...likeOutput(store), isOutput: true, ifNoneMatch: '*' }),
+      putBySignedUrl(store, marker, text, { contentType: 'application/json' }),
+    ]),
+  );
+  for (const result of results) {
+    // A retry is refused if the first try succeeded and its response was lost.
+    if (result.status === 'fulfilled' || isStoreError(result.reason, 'precondition-failed', 'conflict'))
+      continue;
+    refuseUnsigned(result.reason);
+    throw result.reason;
+  }
+}
 
 /**
  * A commit sends its PUTs and DELETEs by signed URLs, after its decision. If the store rejects a signed DELETE and accepts

@@ -10,6 +10,7 @@ import {
 import {
   otherText,
   removingAfterwards,
+  signedSeconds,
   text,
   withUpload,
   type CapabilityProbe,
@@ -83,5 +84,5 @@ async function sendPart(
   checksum: PartChecksum | undefined,
   call: CallOptions | undefined,
 ): Promise<PutResult> {
-  return store.sendPart(await store.presignPart(upload, 1, 60, checksum), text, call);
+  return store.sendPart(await store.presignPart(upload, 1, signedSeconds, checksum), text, call);
 }

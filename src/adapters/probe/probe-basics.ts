@@ -1,8 +1,10 @@
+import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import type {
   CallOptions,
   InitiateOptions,
   ObjectRef,
   ObjectStore,
+  PutOptions,
   UploadRef,
 } from '../../ports/object-store.js';
 
@@ -24,6 +26,28 @@ export const otherText = Buffer.from('Overwritten by commitbridge to see what th
 export const otherEtag = '"00000000000000000000000000000000"';
 /** Options for cleanup requests. They run even if the caller has cancelled, but have a short deadline. */
 export const cleanup: CallOptions = { withinMs: 5_000 };
+
+export const signedSeconds = 60;
+
+/** The metadata that every file of a job has. It is left out where it would outlast the probe's object. */
+export function likeOutput({ capabilities }: ObjectStore): Pick<PutOptions, 'metadata'> {
+  return capabilities.metadataInStaging ? {} : { metadata: { [commitbridgeIdName]: '0'.repeat(32) } };
+}
+
+/** Writes an object as a job commit does. */
+export async function putBySignedUrl(
+  store: ObjectStore,
+  object: ObjectRef,
+  body: Uint8Array,
+  options: PutOptions,
+  call?: CallOptions,
+): Promise<void> {
+  await store.sendPut(
+    await store.preparePut(object, { ...options, knownBody: body }, signedSeconds),
+    body,
+    call,
+  );
+}
 
 export async function removingAfterwards<T>(
   store: ObjectStore,

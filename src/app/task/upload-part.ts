@@ -1,4 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
+import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import { isStoreError, type PartInfo } from '../../ports/object-store.js';
 import { batchLimits, type AppContext } from '../context.js';
@@ -17,6 +18,8 @@ export interface UploadPartInput {
   readonly crc32?: number;
   /** Returns the next chunk of the part, or `undefined` after the last chunk. */
   readonly read: () => Promise<Uint8Array | undefined>;
+  /** Cancels the request to the store, which may otherwise take as long as it makes progress. */
+  readonly signal?: CallSignal;
 }
 
 /**
@@ -53,7 +56,7 @@ export async function uploadPart(
       ctx.partBuffers.use(input.sizeBytes, async (buffer) => {
         const body = await receive(ctx.clock, input, buffer);
         verifyCrc32(body, input.crc32, `part ${input.partNumber} of ${input.file.uri}`);
-        return store.uploadPart(upload, input.partNumber, body);
+        return store.uploadPart(upload, input.partNumber, body, input.signal && { signal: input.signal });
       }),
     );
   } catch (cause) {

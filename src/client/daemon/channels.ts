@@ -43,6 +43,7 @@ export class Channels {
     method: Method<Request, Response>,
     messages: Iterable<NoInfer<Request>>,
     timeoutMs = defaultTimeoutMs,
+    signal?: AbortSignal,
   ): Promise<Response> {
     const turn = this.#turn;
     const address = this.#addresses[turn % this.#addresses.length] ?? '';
@@ -50,7 +51,7 @@ export class Channels {
     try {
       return await new Promise<Response>((resolve, reject) => {
         // On the wire, a unary call is a stream of one message.
-        const stream: Writable = client.makeClientStreamRequest(
+        const stream: Writable & { cancel(): void } = client.makeClientStreamRequest(
           method.path,
           method.requestSerialize,
           method.responseDeserialize,
@@ -58,9 +59,13 @@ export class Channels {
           { deadline: Date.now() + timeoutMs },
           (error, response) => (error === null ? resolve(response as Response) : reject(error)),
         );
+        const cancel = (): void => stream.cancel();
+        signal?.addEventListener('abort', cancel);
+        stream.once('status', () => signal?.removeEventListener('abort', cancel));
         Readable.from(messages, { highWaterMark: 1 }).pipe(stream);
       });
     } catch (thrown) {
+      signal?.throwIfAborted();
       const error = converted(thrown as ServiceError, method.path.split('/').at(-1) ?? '', address);
       // Concurrent calls that fail on one daemon must move on by only one address.
       if (error.reason === 'DAEMON_UNREACHABLE' || error.reason === 'DRAINING')

@@ -69,7 +69,7 @@ export class DaemonUpload implements Upload {
   }
 
   async sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string> {
-    if (this.file.streamed) return this.#sendThroughDaemon(partNumber, body);
+    if (this.file.streamed) return this.#sendThroughDaemon(partNumber, body, signal);
     const tries = (this.#tries.get(partNumber) ?? 0) + 1;
     this.#tries.set(partNumber, tries);
     const what = `part ${partNumber} of ${this.file.uri}`;
@@ -94,7 +94,7 @@ export class DaemonUpload implements Upload {
     return required((await this.channels.call(uploadService.SignParts, [request])).signedParts[0]);
   }
 
-  async #sendThroughDaemon(partNumber: number, body: Uint8Array): Promise<string> {
+  async #sendThroughDaemon(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string> {
     const header = {
       ...wireTask(this.task),
       file: this.file,
@@ -106,6 +106,7 @@ export class DaemonUpload implements Upload {
       uploadService.UploadPart,
       partMessages(header, body),
       longTimeoutMs,
+      signal,
     );
     return required(part).etag;
   }
