@@ -1,22 +1,23 @@
 import { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { SystemClock } from '../../adapters/system/clock.js';
 import { caBundlesOf } from '../../config/ca-variables.js';
+import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
+import { decodeAlgorithm } from '../../rpc/checksums.js';
 import type { Daemon } from '../api.js';
 import type { Connection, Limits, Totals } from '../connection.js';
 import { failure } from '../errors.js';
 import { protocolVersion } from '../job-options.js';
-import { Channels } from './channels.js';
+import { Channels, longTimeoutMs } from './channels.js';
 import { DaemonUpload } from './daemon-upload.js';
 import { adminService, commitTaskMessages, jobService, wireJob, wireOptions, wireTask } from './wire.js';
-
-/** CommitJob and AbortJob respond only when all their work is done. */
-const jobTimeoutMs = 3_600_000;
 
 /** Calls a running daemon over gRPC. */
 export function connectToDaemon(daemon: Daemon): Connection {
   const channels = new Channels(daemon);
   const http = new LeanTransport({ caBundles: caBundlesOf('s3', process.env) }, new SystemClock());
+  let algorithm: ChecksumAlgorithm | undefined;
   return {
+    wantsWholeFiles: true,
     limits: (destination) => limitsOf(channels, destination),
     async setupJob(job, setup) {
       await channels.call(jobService.SetupJob, [
@@ -25,18 +26,18 @@ export function connectToDaemon(daemon: Daemon): Connection {
     },
     async commitJob(job, winners) {
       const request = { job: wireJob(job), exactWinners: { attempts: [...winners] } };
-      return totalsOf(await channels.call(jobService.CommitJob, [request], jobTimeoutMs));
+      return totalsOf(await channels.call(jobService.CommitJob, [request], longTimeoutMs));
     },
     async commitBlocker(job) {
       return (await channels.call(jobService.GetCommitStatus, [{ job: wireJob(job) }])).waitsFor;
     },
     async abortJob(job, reason) {
-      return (await channels.call(jobService.AbortJob, [{ job: wireJob(job), reason }], jobTimeoutMs))
+      return (await channels.call(jobService.AbortJob, [{ job: wireJob(job), reason }], longTimeoutMs))
         .published;
     },
     listFiles: (job, query) => channels.call(jobService.ListFiles, [{ job: wireJob(job), ...query }]),
     async setupTask(task) {
-      await channels.call(jobService.SetupTask, [wireTask(task)]);
+      algorithm = decodeAlgorithm((await channels.call(jobService.SetupTask, [wireTask(task)])).partChecksum);
     },
     async commitTask(task, files) {
       const timeoutMs = 60_000 + 10 * files.length;
@@ -45,7 +46,7 @@ export function connectToDaemon(daemon: Daemon): Connection {
     async abortTask(task, files) {
       await channels.call(jobService.AbortTask, [{ ...wireTask(task), files: [...files] }]);
     },
-    openFile: (task, file) => DaemonUpload.open(channels, http, task, file),
+    openFile: (task, file) => DaemonUpload.open(channels, http, task, file, algorithm),
     async close() {
       channels.close();
       http.close();

@@ -166,6 +166,7 @@ describe('check', () => {
       'upload ok',
       'file of a job ok',
       'presigned part skipped',
+      'checksum of parts ok',
       'conditional complete ok',
       'sizes of parts ok',
       'order of listings ok',

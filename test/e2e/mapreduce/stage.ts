@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
 import type { AwsSettings } from '../../support/aws-rules/index.js';
+import { callsAt } from '../../support/daemon/call-counts.js';
 import { DaemonProcess } from '../../support/daemon/index.js';
 import {
   Gateway,
@@ -254,14 +255,6 @@ async function startDaemon(store: S3Access, admin: string): Promise<DaemonProces
   // Some tests hold a request until the next application master has started, which is slow on a busy machine.
   const timeouts = { request: '45s' };
   return DaemonProcess.start({ store, bucket, config: { roots, timeouts, admin: { listen: admin } } });
-}
-
-async function callsAt(admin: string, rpc: string): Promise<number> {
-  const text = await (await fetch(`http://${admin}/metrics`)).text();
-  const lines = text.matchAll(
-    new RegExp(`^rpc_server_call_duration_seconds_count\\{[^}]*/${rpc}"[^}]*\\} (\\d+)$`, 'gm'),
-  );
-  return [...lines].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
 export function uri(destination: string): string {

@@ -111,7 +111,7 @@ describe('a probed store', () => {
     const store = probed(inner);
     await Promise.all([store.head(object), store.list('a', '', {}), store.delete(object, {})]);
     await store.head(object);
-    expect(initiate).toHaveBeenCalledTimes(9);
+    expect(initiate).toHaveBeenCalledTimes(8);
   });
 
   it('ProbedStore fails requests while the store is down, and probes its capabilities once the store is back', async () => {
