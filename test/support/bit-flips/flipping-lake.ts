@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { callsAt } from '../daemon/call-counts.js';
 import { DaemonProcess } from '../daemon/index.js';
 import { GcsDouble } from '../gcs-double/gcs-double.js';
@@ -115,12 +116,15 @@ export async function startFlippingLake(): Promise<FlippingLake> {
   const admin = { listen: `127.0.0.1:${await freePort()}` };
   const config = { stores, roots, admin, upload: { partSize: '5MiB' } };
   const daemon = await DaemonProcess.start({ store: s3, bucket, config });
+  const signings = (): Promise<number> => callsAt(admin.listen, 'SignParts');
+  // The admin port opens shortly after the gRPC port.
+  while (daemon.isRunning && (await signings().catch(() => undefined)) === undefined) await sleep(20);
   return {
     daemon: (await proxyFor(`http://${daemon.address}`, toDaemon)).address,
     s3,
     stores,
     wasFlipped: (word) => proxies.some(({ flipped }) => flipped.includes(word)),
-    signings: () => callsAt(admin.listen, 'SignParts'),
+    signings,
     async read(uri) {
       const { protocol, host, pathname } = new URL(uri);
       const key = pathname.slice(1);
