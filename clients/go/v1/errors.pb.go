@@ -103,7 +103,7 @@ const (
 	// UNAVAILABLE: the daemon is shutting down.
 	ErrorReason_ERROR_REASON_DRAINING ErrorReason = 61
 	// RESOURCE_EXHAUSTED: a message or a batch exceeds a limit. GetServerInfo
-	// reports the limits.
+	// reports the limits. Also: the store is full, or over its quota.
 	ErrorReason_ERROR_REASON_LIMIT_EXCEEDED ErrorReason = 70
 	// DATA_LOSS: a record in the staging root is missing, is unreadable or does
 	// not match the commit's plan. An operator must inspect it.

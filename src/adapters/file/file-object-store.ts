@@ -49,6 +49,7 @@ import { FILE_CAPABILITIES, type FileStoreOptions } from './file-options.js';
 import { FileTree } from './file-tree.js';
 import { FileUploads } from './file-uploads.js';
 import { Files, type StillWanted } from './files.js';
+import { Reserve } from './reserve.js';
 
 /** The number of files that `deleteMany` deletes concurrently. Concurrent deletions share directory flushes. */
 const deletionsAtOnce = 32;
@@ -81,7 +82,7 @@ export class FileObjectStore implements ObjectStore {
 
   async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
     checkKey(this.capabilities, object.key);
-    return this.#run(call, () => this.#uploads.initiate(object, options));
+    return this.#write(object, call, () => this.#uploads.initiate(object, options));
   }
 
   async uploadPart(
@@ -91,7 +92,7 @@ export class FileObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<PartInfo> {
     checkPartNumber(this.capabilities, number);
-    return this.#run(call, () => this.#uploads.uploadPart(upload, number, body));
+    return this.#write(upload, call, () => this.#uploads.uploadPart(upload, number, body));
   }
 
   async complete(
@@ -101,7 +102,9 @@ export class FileObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<PutResult> {
     checkComplete(this.capabilities, parts, options);
-    return this.#run(call, (stillWanted) => this.#uploads.complete(upload, parts, options, stillWanted));
+    return this.#write(upload, call, (stillWanted) =>
+      this.#uploads.complete(upload, parts, options, stillWanted),
+    );
   }
 
   abort(upload: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
@@ -180,7 +183,12 @@ export class FileObjectStore implements ObjectStore {
   }
 
   sendPut(prepared: PreparedPut, body: Uint8Array, call?: CallOptions): Promise<PutResult> {
-    return this.#run(call, (stillWanted) => this.#put(prepared, body, stillWanted), prepared.expiresAtMs);
+    return this.#write(
+      prepared.object,
+      call,
+      (stillWanted) => this.#put(prepared, body, stillWanted),
+      prepared.expiresAtMs,
+    );
   }
 
   prepareDelete(object: ObjectRef, options: DeleteOptions, seconds: number): Promise<PreparedDelete> {
@@ -248,6 +256,24 @@ export class FileObjectStore implements ObjectStore {
     const uploads = [];
     for (const key of prefixes) uploads.push(await this.#uploads.listed({ bucket, key }));
     return { uploads: uploads.filter((upload) => upload !== undefined), next };
+  }
+
+  /** Like `#run`, but job state and the probes of the store may use the reserve. Each new job refills it. */
+  #write<T>(
+    object: ObjectRef,
+    call: CallOptions | undefined,
+    work: (stillWanted: StillWanted) => Promise<T>,
+    expiresAtMs?: number,
+  ): Promise<T> {
+    const write = async (stillWanted: StillWanted): Promise<T> => {
+      if (!this.#tree.isState(object)) return work(stillWanted);
+      const reserve = new Reserve(this.#stagingOf(object));
+      if (!object.key.endsWith('/job.json')) return reserve.spendOn(object.key, () => work(stillWanted));
+      const result = await work(stillWanted);
+      await reserve.refill();
+      return result;
+    };
+    return this.#run(call, write, expiresAtMs);
   }
 
   async #run<T>(

@@ -57,10 +57,16 @@ export class FileUploads {
     const all = dirname(directory);
     await this.disk.inDirectory(all, () => this.tree.requireLinkable(all, object, options.mayReplaceParent));
     await mkdir(directory);
-    await writeFile(join(directory, dataName), '');
-    await this.disk.write(join(directory, descriptionName), 'wx', (file) =>
-      file.writeFile(encodeUpload(object, options)),
-    );
+    try {
+      await writeFile(join(directory, dataName), '');
+      await this.disk.write(join(directory, descriptionName), 'wx', (file) =>
+        file.writeFile(encodeUpload(object, options)),
+      );
+    } catch (error) {
+      // No caller learns the ID, so nothing else would remove the directory.
+      await remove(directory);
+      throw error;
+    }
     await this.disk.flush(all);
     return uploadId;
   }
@@ -114,7 +120,7 @@ export class FileUploads {
 
   /** Removes the upload's directory. After that, a concurrent Complete has no file left to publish. */
   async abort(upload: UploadRef): Promise<'aborted' | 'absent'> {
-    const directory = this.#directoryOf(upload);
+    const directory = await this.#find(upload);
     return (await remove(directory)) ? 'aborted' : 'absent';
   }
 
@@ -143,7 +149,7 @@ export class FileUploads {
     upload: UploadRef,
     use: (directory: string, description: UploadDescription) => Promise<T>,
   ): Promise<T> {
-    const directory = this.#directoryOf(upload);
+    const directory = await this.#find(upload);
     const description = await describe(directory);
     // An upload ID is returned only after its description is written. So a missing description means that a Complete or
     // an abort started to remove the directory. Finish the removal.
@@ -171,8 +177,17 @@ export class FileUploads {
     return whole;
   }
 
-  #directoryOf(upload: UploadRef): string {
-    return this.tree.pathOf(this.tree.places.ofUpload(upload).key);
+  /** An upload stays in the staging root in which it began. */
+  async #find(upload: UploadRef): Promise<string> {
+    for (const staging of this.tree.places.of(upload).formerStagings ?? []) {
+      const directory = this.#directoryOf(upload, staging);
+      if ((await statOf(directory)) !== undefined) return directory;
+    }
+    return this.#directoryOf(upload);
+  }
+
+  #directoryOf(upload: UploadRef, staging?: ObjectRef): string {
+    return this.tree.pathOf(this.tree.places.ofUpload(upload, staging).key);
   }
 }
 

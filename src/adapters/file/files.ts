@@ -16,6 +16,7 @@ import {
 import { headFromStats, type Disk } from './disk.js';
 import { fileFailureOf, hasCode, ifThere, refusal } from './file-errors.js';
 import type { FileTree } from './file-tree.js';
+import { inheritPermissions } from './permissions.js';
 
 /**
  * Throws if the call was cancelled or has expired. It is called immediately before the step that makes a change
@@ -76,6 +77,7 @@ export class Files {
     await this.#writeMetadata(object, etag, options.metadata ?? {});
     await this.disk
       .inDirectory(dirname(path), async () => {
+        if (!this.tree.isState(object)) await inheritPermissions(source, path, replaces);
         if (replaces) await this.#removeChecksums(object);
         stillWanted();
         await (replaces ? rename(source, path) : linkOnce(source, path, etag));
@@ -112,7 +114,9 @@ export class Files {
 
   async #headOf(object: ObjectRef, stats: BigIntStats): Promise<ObjectHead> {
     const head = headFromStats(stats);
-    const text = await ifThere(readlink(this.#metadataPath(object, head.etag)));
+    let text = await ifThere(readlink(this.#metadataPath(object, head.etag)));
+    for (const staging of this.tree.places.of(object).formerStagings ?? [])
+      text ??= await ifThere(readlink(this.#metadataPath(object, head.etag, staging)));
     return { ...head, metadata: Object.fromEntries(new URLSearchParams(text)) };
   }
 
@@ -134,9 +138,9 @@ export class Files {
     await this.disk.flush(dirname(path));
   }
 
-  #metadataPath(object: ObjectRef, etag: string): string {
+  #metadataPath(object: ObjectRef, etag: string, staging = this.tree.places.of(object).staging): string {
     const name = hash('sha256', `${etag} ${object.key}`).slice(0, 32);
-    return this.tree.pathOf(joinKey(this.tree.places.of(object).staging.key, metadataDirectory, name));
+    return this.tree.pathOf(joinKey(staging.key, metadataDirectory, name));
   }
 
   /**

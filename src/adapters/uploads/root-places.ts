@@ -6,6 +6,7 @@ import { StoreError, type ObjectRef, type UploadRef } from '../../ports/object-s
 export interface RootPlace {
   readonly location: ObjectRef;
   readonly staging: ObjectRef;
+  readonly formerStagings?: readonly ObjectRef[];
 }
 
 /**
@@ -17,7 +18,12 @@ export class RootPlaces {
   readonly stagings: readonly ObjectRef[];
   readonly #roots: readonly RootPlace[];
 
-  constructor(roots: readonly RootPlace[]) {
+  constructor(current: readonly RootPlace[]) {
+    const former = current.flatMap(({ location, formerStagings = [] }) =>
+      formerStagings.map((staging) => ({ location, staging })),
+    );
+    // The sort is stable, so a file belongs to the current staging root of its root.
+    const roots = [...current, ...former];
     const byName = new Map(roots.map(({ staging }) => [joinKey(staging.bucket, staging.key), staging]));
     this.stagings = [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, staging]) => staging);
     this.#roots = roots.toSorted((a, b) => b.location.key.length - a.location.key.length);
@@ -36,9 +42,8 @@ export class RootPlaces {
   }
 
   /** Returns the key in the staging root that represents an upload while it is open. */
-  ofUpload(upload: UploadRef): ObjectRef {
+  ofUpload(upload: UploadRef, { bucket, key } = this.of(upload).staging): ObjectRef {
     if (!isUploadId(upload.uploadId)) throw noSuchUpload();
-    const { bucket, key } = this.of(upload).staging;
     return { bucket, key: joinKey(key, uploadsDirectory, upload.uploadId) };
   }
 }

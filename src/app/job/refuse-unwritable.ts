@@ -6,6 +6,7 @@ import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
+import { isOutOfSpace } from '../support/store-errors.js';
 
 /**
  * Probes the destination, so that a job without write access fails at setup and not hours later. Only an explicit
@@ -55,7 +56,7 @@ async function refusalOf(
   try {
     await trial;
   } catch (error) {
-    if (!isStoreError(error)) throw error;
+    if (!isStoreError(error) || isOutOfSpace(error)) throw error;
     const { code, hasAdvice = false } = error.details;
     // A response without an error code may come from a proxy and not from the store.
     if (kinds.includes(error.kind) && (code !== undefined || hasAdvice))

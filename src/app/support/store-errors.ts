@@ -1,6 +1,18 @@
 import { CommitterError } from '../../core/errors.js';
 import { isStoreError, type StoreError } from '../../ports/object-store.js';
 
+/** The error codes with which a disk, Ceph and MinIO say that they are full or over a quota. */
+const noSpace: ReadonlySet<string | undefined> = new Set([
+  'ENOSPC',
+  'EDQUOT',
+  'QuotaExceeded',
+  'XMinioAdminBucketQuotaExceeded',
+]);
+
+export function isOutOfSpace({ details }: StoreError): boolean {
+  return noSpace.has(details.code);
+}
+
 /**
  * Converts any thrown value to the error that the client receives. The details of internal errors are not
  * exposed.
@@ -19,6 +31,12 @@ export function toError(error: unknown, where: string): CommitterError {
  */
 export function toCommitterError(error: StoreError, where: string): CommitterError {
   const options = { cause: error };
+  if (isOutOfSpace(error))
+    return new CommitterError(
+      'LIMIT_EXCEEDED',
+      `there is no space left for ${where}: ${error.message}; free some space or raise the quota, and try again`,
+      options,
+    );
   if (error.kind === 'access-denied' && error.details.hasNoCredentials === true)
     return new CommitterError(
       'STORE_ACCESS_DENIED',
