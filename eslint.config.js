@@ -13,6 +13,7 @@ const layers = {
   observability: ['core', 'ports'],
   rpc: ['core', 'ports', 'files', 'app', 'config'],
   page: ['core', 'ports', 'app', 'config', 'observability', 'rpc'],
+  staging: ['core', 'ports', 'app', 'adapters', 'config'],
   client: ['core', 'ports', 'app', 'adapters', 'config', 'rpc'],
 };
 /** The modules of src/app. Each may import only the modules that follow it in this list. */

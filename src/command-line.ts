@@ -1,3 +1,4 @@
+import { json } from 'node:stream/consumers';
 import { exitCodes } from './cli/exit-codes.js';
 import { runCli } from './cli/run.js';
 import { onStopSignal } from './cli/stop-signals.js';
@@ -14,6 +15,12 @@ export async function main(onListening?: () => void): Promise<void> {
   process.stderr.on('error', () => undefined);
 
   process.exitCode = exitCodes.failed; // in case the event loop empties before the command finishes
+  if (process.argv[2] === 'internal-describe-root') {
+    const { describeRoot } = await import('./staging/describe-root.js');
+    const answer = await describeRoot(await json(process.stdin), process.env, buildApp);
+    process.stdout.write(JSON.stringify(answer), () => process.exit(exitCodes.ok));
+    return;
+  }
   process.exitCode = await runCli(process.argv.slice(2), {
     io: {
       ...{ env: process.env, stdout: process.stdout, stderr: process.stderr },

@@ -2,35 +2,22 @@ import type { Connection } from './client/connection.js';
 import { connectToEngine } from './client/engine-connection.js';
 import { messageOf } from './client/errors.js';
 import type { Environment } from './config/credentials.js';
-import type { StoreKeys } from './config/destination/cloud-stores.js';
-import { deriveKeys } from './config/destination/derive.js';
 import { parseDestination } from './config/destination/destination.js';
-import { loadConfig } from './config/load.js';
-import { envPrefix } from './config/sources.js';
+import { libraryConfig, type LibraryOptions } from './config/destination/library-config.js';
 import type { LogFields, Logger } from './ports/logger.js';
 import { noMetrics } from './ports/metrics.js';
+import { resolveStagings } from './staging/resolve-stagings.js';
 import { buildApp } from './wiring.js';
 
 /** Starts the engine for a library job that has no daemon. @throws ConfigError */
 export async function startEngine(
   destination: string,
-  store: StoreKeys,
+  options: LibraryOptions,
   variables: Environment,
 ): Promise<Connection> {
-  // These variables configure daemons and commands. A program's jobs must not depend on them.
-  const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith(envPrefix)));
-  const endpoint = typeof store['endpoint'] === 'string' ? store['endpoint'] : undefined;
-  const { config } = loadConfig({
-    env,
-    derive: () => deriveKeys(parseDestination(destination, env), env, { endpoint }),
-    flags: [
-      {
-        path: 'stores.main',
-        value: JSON.stringify({ ...store, endpoint: undefined }),
-        origin: 'option store',
-      },
-    ],
-  });
+  const uri = parseDestination(destination, variables);
+  const loaded = libraryConfig(uri, options, variables).config;
+  const config = await resolveStagings(loaded, { buildApp, logger, destination: uri });
   return connectToEngine(await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid }));
 }
 

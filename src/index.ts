@@ -3,12 +3,13 @@ import { types } from 'node:util';
 import type * as api from './client/api.js';
 import type { Connection } from './client/connection.js';
 import { chooseDaemon } from './client/daemon/daemon-options.js';
-import { CommitbridgeError as ErrorClass, failure } from './client/errors.js';
+import { CommitbridgeError as ErrorClass, engineFailure, failure } from './client/errors.js';
 import { checkJobOptions } from './client/job-options.js';
 import { runJobOn } from './client/job.js';
 import { runTaskOn } from './client/task.js';
 import { ConfigError } from './config/config.js';
-import { parseDestination, spellDestination } from './config/destination/destination.js';
+import { chosenStaging, parseDestination, spellDestination } from './config/destination/destination.js';
+import { isCommitterError } from './core/errors.js';
 
 export type * from './client/api.js';
 
@@ -31,8 +32,9 @@ export const runJob: typeof api.runJob = async (
   );
   // Tasks go to other processes, so they must not carry the keys that can hold secrets.
   const { credentials, proxy, ...store } = options.store ?? {};
-  const access = daemon === undefined ? { store } : { daemon };
-  return withConnection(uri, daemon, options.store, (connection) =>
+  const staging = await configured(() => chosenStaging(options.staging, process.env));
+  const access = daemon === undefined ? { store, ...(staging !== undefined && { staging }) } : { daemon };
+  return withConnection(uri, daemon, { store: options.store, staging }, (connection) =>
     runJobOn(connection, { destination: uri, options, client: 'node', access }, work),
   );
 };
@@ -47,8 +49,11 @@ export const runTask: typeof api.runTask = async (
       'INVALID_FIELD',
       'the value is not a task: pass the result of job.task, parsed if it was sent as JSON',
     );
-  return withConnection(task.destination, task.daemon, { ...task.store, ...store }, (connection) =>
-    runTaskOn(connection, task, signal, work),
+  return withConnection(
+    task.destination,
+    task.daemon,
+    { store: { ...task.store, ...store }, staging: task.staging },
+    (connection) => runTaskOn(connection, task, signal, work),
   );
 };
 
@@ -70,18 +75,18 @@ function withOptions<Options, Work>(given: Arguments<Options, Work>): [Partial<O
 async function withConnection<T>(
   destination: string,
   daemon: api.Daemon | undefined,
-  store: api.TaskOptions['store'] = {},
+  { store = {}, staging }: Pick<api.JobOptions, 'store' | 'staging'>,
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  if (daemon !== undefined && Object.keys(store).length > 0) {
+  if (daemon !== undefined && (Object.keys(store).length > 0 || staging !== undefined)) {
     throw failure(
       'INVALID_FIELD',
-      `the daemon at ${daemon.endpoints} uses its own store settings: remove the "store" option, or do not use a daemon`,
+      `the daemon at ${daemon.endpoints} uses its own store settings: remove the "${staging === undefined ? 'store' : 'staging'}" option, or do not use a daemon`,
     );
   }
   const connection = await configured(async () =>
     daemon === undefined
-      ? (await import('./embedded-engine.js')).startEngine(destination, store, process.env)
+      ? (await import('./embedded-engine.js')).startEngine(destination, { store, staging }, process.env)
       : (await import('./client/daemon/daemon-connection.js')).connectToDaemon(daemon),
   );
   try {
@@ -95,6 +100,7 @@ async function configured<T>(read: () => T | Promise<T>): Promise<T> {
   try {
     return await read();
   } catch (error) {
+    if (isCommitterError(error)) throw engineFailure(error.reason, error.message, error);
     throw error instanceof ConfigError ? failure('INVALID_FIELD', error.message, error) : error;
   }
 }

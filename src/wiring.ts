@@ -28,6 +28,7 @@ import type { Tracer } from './ports/tracer.js';
 import { createServices } from './rpc/services.js';
 import { countedStatusOf } from './rpc/status.js';
 import { traced } from './rpc/traced-service.js';
+import { OtherStagings } from './staging/other-stagings.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
 import { buildProbe } from './store-probes.js';
@@ -72,14 +73,17 @@ export const buildApp: BuildApp = async ({
   }
   const outputProbe = new OutputProbe(random);
   const attributeProbe = new AttributeProbe(random);
+  const otherStagings = new OtherStagings(config.roots, stores);
   const committer = new CommitterApp({
     roots: buildRoots(config, stores, probes),
-    tryOutput: ({ uri, store, staging }, destination) =>
-      outputProbe.run(formatUri(uri), {
-        store,
-        destination,
-        staging: staging.scheme === undefined ? staging : undefined,
-      }),
+    tryOutput: async ({ uri, store, staging }, destination) => {
+      const trial = { store, destination, staging: staging.scheme === undefined ? staging : undefined };
+      const [warnings] = await Promise.all([
+        otherStagings.warningsForJob(destination),
+        outputProbe.run(formatUri(uri), trial),
+      ]);
+      for (const why of warnings) logger.warn('staging root needs attention', { why });
+    },
     tryAttributes: ({ uri, store, staging }, directory, attributes) => {
       const scratch = staging.scheme === undefined && staging.bucket === uri.bucket ? staging : uri;
       return attributeProbe.run(formatUri(uri), { store, directory, scratch }, attributes);
@@ -171,6 +175,7 @@ function buildRoots(
       principals: root.principals,
       dataPlane: root.dataPlane,
       listing: root.listing,
+      formerStagings: root.formerStagings,
     };
     if (stagingStore === undefined)
       return { ...common, store: storeOf(root.store), staging: { bucket: staging.bucket, key: staging.key } };

@@ -16,8 +16,9 @@ const nothingConfigured = `No root was given. Add a bucket or a directory as the
 export function loadCommandConfig(parsed: ParsedCommand, { io: { env } }: CommandDeps): LoadedConfig {
   const { configFile: file, configFlags: flags, root } = parsed;
   const endpoint = parsed.values['endpoint-url']?.toString();
+  const staging = parsed.values['staging']?.toString();
   const derive: ConfigSources['derive'] = (hasStores) => {
-    if (root !== undefined) return deriveKeys(root.location, env, { endpoint, isExact: root.isExact });
+    if (root !== undefined) return deriveKeys(root.location, env, { ...root, endpoint, staging });
     if (file === undefined && !hasStores) throw new ConfigError([nothingConfigured]);
     return undefined;
   };
@@ -34,6 +35,10 @@ export function loadCommandConfig(parsed: ParsedCommand, { io: { env } }: Comman
 function refuseIgnoredArguments({ root, values }: ParsedCommand): void {
   if (root?.isExact === true)
     throw new ConfigError(['The configuration already has roots. Remove them, or remove the root argument.']);
+  if (values['staging'] !== undefined)
+    throw new ConfigError([
+      'The configuration already has roots, so --staging does not apply. Set roots[].staging instead.',
+    ]);
   if (values['endpoint-url'] !== undefined) {
     throw new ConfigError([
       'The configuration already has roots, so --endpoint-url does not apply. Set stores.NAME.endpoint instead.',

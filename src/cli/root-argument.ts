@@ -12,6 +12,11 @@ export const endpointOption: Options = {
     placeholder: 'URL',
     doc: 'The URL of the store, such as an S3-compatible server, if there is no configuration file. Env: AWS_ENDPOINT_URL.',
   },
+  staging: {
+    type: 'string',
+    placeholder: 'URI',
+    doc: 'Where job state is kept, if there is no configuration file. Default: the nearest staging root above the destination.',
+  },
 };
 
 /**

@@ -11,6 +11,7 @@ import { bindError } from '../rpc/server/bind.js';
 import { type RunningServer, startServer } from '../rpc/server/server.js';
 import { StartError } from '../rpc/server/start-error.js';
 import { tryToStart } from '../rpc/server/try-to-start.js';
+import { resolveStagings } from '../staging/resolve-stagings.js';
 import type { App } from './app.js';
 import { explain } from './check/findings.js';
 import type { Command, CommandDeps } from './command.js';
@@ -75,7 +76,7 @@ export const serveCommand: Command = {
 };
 
 async function serve(
-  config: Config,
+  loaded: Config,
   logger: Logger,
   deps: CommandDeps,
   onServing: (server: RunningServer) => void,
@@ -85,7 +86,8 @@ async function serve(
   const metrics = new PrometheusMetrics(logger);
   metrics.gauge('commitbridge_build_info', 1, { version: deps.version });
   logger.info('starting', { version: deps.version, pid: process.pid });
-  await asCommandError(() => tryToStart(config));
+  await asCommandError(() => tryToStart(loaded));
+  const config = await resolveStagings(loaded, { buildApp: deps.buildApp, logger, mustStart: true });
   const tracer = await startTracing(deps.io.env, deps.version, logger);
   // Python and the Spark plugin set this for their private daemons. Earlier releases reject unknown COMMITBRIDGE_ names.
   const driverPid = Number(deps.io.env['_COMMITBRIDGE_DRIVER_PID']) || undefined;

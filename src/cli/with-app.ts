@@ -3,6 +3,7 @@ import { type ErrorReasonName, isCommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
 import { printable } from '../core/printable.js';
 import { isStoreError } from '../ports/object-store.js';
+import { resolveStagings } from '../staging/resolve-stagings.js';
 import type { App } from './app.js';
 import type { CommandDeps } from './command.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
@@ -18,11 +19,19 @@ export async function withApp<T>(
   work: (app: App, config: Config) => Promise<T>,
   { isReadOnly }: { readonly isReadOnly: boolean },
 ): Promise<T> {
-  const { config } = loadCommandConfig(parsed, deps);
-  const logger = openLogger(config, deps.io);
+  const { config: loaded } = loadCommandConfig(parsed, deps);
+  const logger = openLogger(loaded, deps.io);
   const progress = new Progress(deps.io);
-  const app = await deps.buildApp({ config, logger, metrics: progress, isReadOnly });
+  let app: App | undefined;
   try {
+    const destination = parsed.root?.location;
+    const config = await resolveStagings(loaded, {
+      buildApp: deps.buildApp,
+      logger,
+      destination,
+      isReadOnly,
+    });
+    app = await deps.buildApp({ config, logger, metrics: progress, isReadOnly });
     return await work(app, config);
   } catch (thrown) {
     const error = isStoreError(thrown) ? toCommitterError(thrown, 'the configured roots') : thrown;
@@ -30,7 +39,7 @@ export async function withApp<T>(
     throw new CommandError(exitCodeOf(error.reason), `${printable(error.message)} (${error.reason})`);
   } finally {
     progress.end();
-    await app.close();
+    await app?.close();
     await logger.close();
   }
 }

@@ -25,6 +25,7 @@ const choices: Readonly<Record<keyof JobOptions, readonly unknown[] | undefined>
   description: undefined,
   daemon: undefined,
   store: undefined,
+  staging: undefined,
   signal: undefined,
 };
 

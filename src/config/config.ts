@@ -183,6 +183,10 @@ export interface RootConfig {
   readonly store: string;
   /** The prefix that holds job state. Its key is never empty. */
   readonly staging: StoreUri;
+  /** `staging` is only the default, until a search in the store has found a better one. */
+  readonly searchesStaging?: boolean;
+  /** Staging roots on {@link store} whose jobs are still found and ended. New jobs do not use them. */
+  readonly formerStagings?: readonly StoreUri[];
   /** Name of the store that holds the staging root, if that is not {@link store}. */
   readonly stagingStore?: string;
   /** The principals that may use this root. An empty list allows all callers. */

@@ -1,11 +1,9 @@
 import { isCommitterError } from '../core/errors.js';
-import { canonicalScheme, formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../core/uri.js';
+import { canonicalScheme, formatUri, isWithin, parseUri, type StoreUri } from '../core/uri.js';
 import type { RootConfig, StoreConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
-import { stagingsOn } from './staging.js';
+import { defaultStagingOf, searchedStaging, stagingsOn } from './staging.js';
 import { store as storeSchema } from './store-schema.js';
-
-const defaultStagingKey = '.commitbridge/jobs';
 
 /** The name of the store that is added for a staging root on a disk. */
 const implicitDisk = 'staging-disk';
@@ -26,7 +24,7 @@ const schemesOf = {
 export function withStagingStores(values: SchemaValues, problems: string[]): SchemaValues {
   const stores = { ...values.stores };
   const roots = values.roots.map((root, index) => {
-    if (root.staging === undefined || root.stagingStore !== undefined) return root;
+    if (!isUri(root.staging) || root.stagingStore !== undefined) return root;
     const scheme = canonicalScheme(root.staging.split(':')[0] ?? '');
     const takesScheme = (name: string): boolean => {
       const type = stores[name]?.type;
@@ -50,7 +48,7 @@ export function withStagingStores(values: SchemaValues, problems: string[]): Sch
 export function urisOf(store: string, { roots }: SchemaValues): string[] {
   return roots.flatMap((root) => [
     ...(root.store === store ? [root.uri] : []),
-    ...(root.staging !== undefined && (root.stagingStore ?? root.store) === store ? [root.staging] : []),
+    ...(isUri(root.staging) && (root.stagingStore ?? root.store) === store ? [root.staging] : []),
   ]);
 }
 
@@ -69,7 +67,7 @@ export function rootsOf(
     const stagingStore = root.stagingStore === root.store ? undefined : root.stagingStore;
     const stateStore =
       stagingStore === undefined ? store : storeNamed(stagingStore, `${path}.stagingStore`, stores, problems);
-    if (stagingStore !== undefined && root.staging === undefined)
+    if (stagingStore !== undefined && !isUri(root.staging))
       problems.push(
         `${path}.stagingStore is set without ${path}.staging: set ${path}.staging to a URI on that store.`,
       );
@@ -80,10 +78,18 @@ export function rootsOf(
     }
     const location = uriOf(root.uri, `${path}.uri`, store, problems);
     if (location === undefined) continue;
-    const staging =
-      root.staging === undefined
-        ? { ...location, key: joinKey(location.scheme === 'file' ? location.key : '', defaultStagingKey) }
-        : uriOf(root.staging, `${path}.staging`, stateStore, problems);
+    const searchesStaging = root.staging === searchedStaging;
+    if (searchesStaging && location.scheme === 'file')
+      problems.push(
+        `${path}.staging cannot be ${searchedStaging} on a disk: remove it, or name a directory.`,
+      );
+    const peers = values.roots
+      .filter((other) => other.store === root.store && other.staging === undefined)
+      .flatMap((other) => uriOf(other.uri, path, store, []) ?? []);
+    const staging = isUri(root.staging)
+      ? uriOf(root.staging, `${path}.staging`, stateStore, problems)
+      : defaultStagingOf(location, peers);
+    const formerStagings = formerStagingsOf(root.formerStaging, `${path}.formerStaging`, store, problems);
     if (staging === undefined) continue;
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
     if (twin !== undefined) problems.push(`${path}.uri ("${root.uri}") duplicates roots[${twin.index}].`);
@@ -94,6 +100,8 @@ export function rootsOf(
       location,
       store: root.store,
       staging,
+      ...(searchesStaging && { searchesStaging }),
+      ...(formerStagings.length > 0 && { formerStagings }),
       ...(stagingStore !== undefined && { stagingStore }),
       principals,
       dataPlane,
@@ -104,6 +112,23 @@ export function rootsOf(
   refuseSharedStagings(roots, problems);
   refuseOtherBuckets(roots, stores, problems);
   return roots.sort((a, b) => b.location.key.length - a.location.key.length || a.index - b.index);
+}
+
+function isUri(staging: string | undefined): staging is string {
+  return staging !== undefined && staging !== searchedStaging;
+}
+
+function formerStagingsOf(
+  texts: readonly string[] | undefined,
+  field: string,
+  store: StoreConfig | undefined,
+  problems: string[],
+): StoreUri[] {
+  const uris = (texts ?? []).flatMap((text) => uriOf(text, field, store, problems) ?? []);
+  if (uris.length > 0 && store?.type === 'azure')
+    problems.push(`${field} is not supported on Azure: end all jobs before you move the staging root.`);
+  if (uris.some(({ key }) => key === '')) problems.push(`${field} must name prefixes, not a whole bucket.`);
+  return uris;
 }
 
 function storeNamed(

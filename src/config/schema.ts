@@ -10,8 +10,12 @@ const root = section('A URI prefix that jobs may write to. If roots are nested, 
   store: text('Name of the entry in `stores` that holds this root.'),
   staging: text(
     'URI prefix for job state. It must be on a disk, or on a store with an atomic conditional PUT. Default: ' +
-      '`.commitbridge/jobs/` at the top of the bucket of `uri`, or inside `uri` for a `file:` root.',
+      '`.commitbridge/jobs/` at the top of the bucket of `uri`, or inside `uri` for a `file:` root. In a bucket, `auto` [searches for one](staging.md) at the start.',
   ).optional(),
+  formerStaging: z.array(text('A URI prefix.')).optional().meta({
+    description:
+      'Earlier staging roots on the same store as `uri`. Their jobs are still served, repaired and collected. Not on Azure.',
+  }),
   stagingStore: text(
     'Name of the entry of `stores` that holds `staging`. Default: `store` if it takes the scheme of `staging`, otherwise the ' +
       'only store that does. A `file:` URI needs no entry.',

@@ -1,4 +1,27 @@
+import { defaultStagingIn } from '../core/staging-layout.js';
+import { isWithin, type StoreUri } from '../core/uri.js';
 import type { RootConfig } from './config.js';
+import { isDirectory, isSameMount } from './destination/local-paths.js';
+
+/** The value of `roots[].staging` that asks for a search in the store. */
+export const searchedStaging = 'auto';
+
+/**
+ * The staging root of a root that names none. Nested roots on one mount share the outer one's, and so its commit queue.
+ * An inner root keeps a staging root that it has already, because running jobs and other writers use it.
+ *
+ * @param peers the roots on the same store that name no staging root either.
+ */
+export function defaultStagingOf(location: StoreUri, peers: readonly StoreUri[]): StoreUri {
+  if (location.scheme !== 'file') return defaultStagingIn({ ...location, key: '' });
+  const own = defaultStagingIn(location);
+  const [outer] = peers
+    .filter((peer) => isWithin(peer, location) && peer.key !== location.key)
+    .sort((a, b) => b.key.length - a.key.length);
+  const path = `/${location.key}`;
+  if (outer === undefined || isDirectory(`/${own.key}`) || !isDirectory(path)) return own;
+  return isSameMount(path, `/${outer.key}`) ? defaultStagingOf(outer, peers) : own;
+}
 
 /**
  * Returns a copy of the root whose `store` and `location` are those of its staging root. If the staging root is on the

@@ -3,6 +3,7 @@ import type { Metrics } from '../../ports/metrics.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 import type { Tracer } from '../../ports/tracer.js';
 import { AdvancingStore } from './advancing-store.js';
+import { DenialNamingStore } from './denial-naming-store.js';
 import { LimitedStore } from './limited-store.js';
 import type { LimitOptions } from './limited-store.js';
 import { MeteredStore } from './metered-store.js';
@@ -26,17 +27,17 @@ export interface DecorateOptions {
 
 /**
  * Wraps an adapter in the layers that the engine needs:
- * advance ( retry ( limit ( trace ( meter ( timeout ( adapter ) ) ) ) ) ).
+ * advance ( retry ( limit ( trace ( meter ( timeout ( name denials ( adapter ) ) ) ) ) ) ).
  *
  * - Retry is outside the limit, so a request holds no slot while it waits to be retried. It then queues again.
  * - The limit is outside the timeout, so time in the queue does not count. The protocol relies on the timeout to bound
  *   how long a request is in flight at the store. A caller that needs to bound the total time uses `withinMs`.
  * - Metrics and tracing see each attempt separately, without its time in the queue. They record a timeout as `timeout`.
- * - The timeout is innermost, so that its signal reaches the adapter and cancels the request.
+ * - The timeout is inside these layers, so that its signal reaches the adapter and cancels the request.
  */
 export function decorate(adapter: ObjectStore, options: DecorateOptions): ObjectStore {
   const { name: store, clock, random, metrics, tracer } = options;
-  const timed = new TimeoutStore(adapter, options.timeout, clock);
+  const timed = new TimeoutStore(new DenialNamingStore(adapter), options.timeout, clock);
   const metered = new MeteredStore(timed, { store, clock, metrics });
   const traced = tracer === undefined ? metered : new TracedStore(metered, store, tracer);
   const limited = new LimitedStore(traced, options.limit);

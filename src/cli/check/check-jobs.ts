@@ -26,7 +26,7 @@ export async function checkJobs(
   const state = { ...root.staging, key: probeKey(root.staging.key, random) };
   const stateStore = stores.get(stagingSideOf(root).store);
   const [principal = anonymousPrincipal] = root.principals;
-  const daemon = await buildDaemon({ ...root, staging: state });
+  const daemon = await buildDaemon({ ...root, staging: state, formerStagings: [] });
   const runJobs = async (): Promise<void> => {
     // A staging directory on a disk must exist before the first job.
     if (state.scheme === 'file')

@@ -2,6 +2,8 @@ import type { Config, RootConfig } from '../../config/config.js';
 import { stagingSideOf } from '../../config/staging.js';
 import { PrometheusMetrics } from '../../observability/prometheus-metrics.js';
 import { problemsOfFiles } from '../../rpc/server/identity-files.js';
+import { OtherStagings } from '../../staging/other-stagings.js';
+import { resolveStagings } from '../../staging/resolve-stagings.js';
 import { checkDaemon } from './check-daemon.js';
 import { checkJobs } from './check-jobs.js';
 import { checkRoot, type Side } from './check-root.js';
@@ -55,7 +57,10 @@ export const checkCommand: Command = {
 const attempts = 3;
 
 async function checkAll(parsed: ParsedCommand, deps: CommandDeps): Promise<Finding[]> {
-  const { config } = loadCommandConfig(parsed, deps);
+  const loaded = loadCommandConfig(parsed, deps).config;
+  const logger = openQuietLogger(loaded, deps.io);
+  const config = await resolveStagings(loaded, { buildApp: deps.buildApp, logger, mustStart: true });
+  await logger.close();
   const findings = await checkRoots(config, config.roots, deps);
   const passes = (found: readonly Finding[], root: RootConfig): boolean =>
     exitCodeOf(found.filter(({ subject }) => subject === subjectOf(root))) === exitCodes.ok;
@@ -108,6 +113,9 @@ async function checkRoots(
           )
         : { status: 'skipped', message: 'no job was run, because of the findings above.' };
       const isReached = found.every(({ check, status }) => check !== 'reach' || status === 'ok');
+      const others = new OtherStagings(config.roots, app.stores);
+      for (const message of isReached ? await others.warningsFor(root.location, true) : [])
+        found.push({ subject: subjectOf(root), check: 'other writers', status: 'warn', message });
       findings.push(...found, ...(isReached ? [{ subject: subjectOf(root), check: 'jobs', ...jobs }] : []));
     }
     return findings;

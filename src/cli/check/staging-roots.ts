@@ -2,6 +2,7 @@ import type { ProbedCapability } from '../../adapters/probe/capability-probes.js
 import type { StagingProperty } from '../../adapters/probe/staging-probes.js';
 import type { RootConfig } from '../../config/config.js';
 import { stagingSideOf } from '../../config/staging.js';
+import { stagingOptions } from '../../core/staging-layout.js';
 import { formatUri, isKeyWithin } from '../../core/uri.js';
 import { ok, type Outcome } from './findings.js';
 
@@ -42,7 +43,7 @@ export function unfitStaging(
   return (
     `roots[${index}].staging (${formatUri(staging)}) is on store ${store}, which ${seen}: ${needs[lacking].risk}. ` +
     `Put the staging root in ${needs[lacking].instead}. It may be on another store (roots[${index}].stagingStore), or in ` +
-    `a directory that all daemons share (roots[${index}].staging: file:///DIRECTORY).`
+    `a directory that all daemons share (roots[${index}].staging: file:///DIRECTORY). ${stagingOptions}.`
   );
 }
 

@@ -76,12 +76,13 @@ function daemonOf(
   const isConfigured =
     values['config'] !== undefined ||
     values['endpoint-url'] !== undefined ||
+    values['staging'] !== undefined ||
     configFlags.some(({ path }) => /^(?:stores|roots)\b/.test(path));
   if (!isConfigured) return chooseDaemon(address, destination, env);
   if (address === undefined) return undefined;
   throw new CommandError(
     exitCodes.usage,
-    'A daemon uses its own configuration. Remove --daemon, or remove --config, --endpoint-url and the keys of stores and roots.',
+    'A daemon uses its own configuration. Remove --daemon, or remove --config, --endpoint-url, --staging and the keys of stores and roots.',
   );
 }
 

@@ -2,17 +2,30 @@ import { mkdirSync } from 'node:fs';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
+import { searchedStaging } from '../staging.js';
 import { cloudStoreOf, type StoreKeys } from './cloud-stores.js';
-import { localRootOf } from './local-root.js';
+import { chosenStaging } from './destination.js';
+import { highestWritable, localRootOf, UnwritableError } from './local-root.js';
 
 /** The keys `stores` and `roots` of a configuration. */
 export interface DerivedKeys {
   readonly stores: { readonly main: StoreKeys };
-  readonly roots: readonly [{ readonly uri: string; readonly store: 'main'; readonly staging?: string }];
+  readonly roots: readonly [DerivedRoot];
+}
+
+interface DerivedRoot {
+  readonly uri: string;
+  readonly store: 'main';
+  readonly staging: string;
+  readonly formerStaging?: readonly string[];
 }
 
 export interface DeriveOptions {
   readonly endpoint?: string | undefined;
+  /** The staging root that the user chose, written like a destination. */
+  readonly staging?: string | undefined;
+  /** A job is about to write a table at the location. */
+  readonly isWritten?: boolean | undefined;
   /**
    * Makes the location itself the root, and creates it on a disk. A daemon needs this, because its callers may write
    * anywhere below its root. Otherwise the root is the whole bucket or directory tree, and the location need not exist.
@@ -21,18 +34,19 @@ export interface DeriveOptions {
 }
 
 /**
- * Configures one store and one root for a location. The staging root depends only on the bucket or the directory tree, so
- * all commands and libraries share one commit queue for a table.
+ * Configures one store and one root for a location. Every entry point without a configuration comes here, so they all
+ * share one commit queue for a table.
  *
  * @throws ConfigError
  */
 export function deriveKeys(location: StoreUri, env: Environment, options: DeriveOptions = {}): DerivedKeys {
-  const { endpoint, isExact = false } = options;
+  const { endpoint, isExact = false, isWritten = false } = options;
+  const chosen = chosenStaging(options.staging, env);
   if (location.scheme !== 'file') {
     const uri = formatUri(isExact ? location : { ...location, key: '' });
     return {
       stores: { main: cloudStoreOf(location.scheme, env, endpoint) },
-      roots: [{ uri, store: 'main' }],
+      roots: [{ uri, store: 'main', staging: chosen ?? searchedStaging }],
     };
   }
   const path = `/${location.key}`;
@@ -41,14 +55,26 @@ export function deriveKeys(location: StoreUri, env: Environment, options: Derive
       `An endpoint was given for the local directory ${path}: remove the endpoint, or use a store URI as the destination.`,
     ]);
   try {
-    const { root, staging } = localRootOf(path, env);
+    const root =
+      chosen === undefined
+        ? foundRoot(path, env, isWritten)
+        : { uri: fileUri(highestWritable(path)), staging: chosen };
     if (isExact) mkdirSync(path, { recursive: true });
     return {
       stores: { main: { type: 'file' } },
-      roots: [{ uri: `file://${isExact ? path : root}`, store: 'main', staging: `file://${staging}` }],
+      roots: [{ ...root, uri: isExact ? fileUri(path) : root.uri, store: 'main' }],
     };
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    throw new ConfigError([`Cannot write to ${path}: ${(error as Error).message}.`]);
+    throw new UnwritableError([`Cannot write to ${path}: ${(error as Error).message}.`]);
   }
+}
+
+function foundRoot(path: string, env: Environment, isWritten: boolean): Omit<DerivedRoot, 'store'> {
+  const { root, staging, former } = localRootOf(path, env, isWritten);
+  return { uri: fileUri(root), staging: fileUri(staging), formerStaging: former.map(fileUri) };
+}
+
+function fileUri(path: string): string {
+  return `file://${path}`;
 }

@@ -3,8 +3,9 @@ import { isCommitterError } from '../../core/errors.js';
 import { canonicalScheme, formatUri, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
+import { searchedStaging } from '../staging.js';
 import { azureAccountOf } from './cloud-stores.js';
-import { realPathOf } from './local-root.js';
+import { realPathOf } from './local-paths.js';
 
 /** The names that fsspec gives to some schemes. The Python package takes them too. */
 const aliases: Readonly<Record<string, string>> = { az: 'abfss', gcs: 'gs', local: 'file' };
@@ -32,6 +33,17 @@ export function parseDestination(text: string, env: Environment, isLocal = true)
     if (isCommitterError(error)) throw new ConfigError([`${error.message}.`]);
     if (error instanceof ConfigError) throw error;
     throw new ConfigError([`Cannot use ${quote(text)} as a destination: ${(error as Error).message}.`]);
+  }
+}
+
+/** Reads a staging option as a URI. Returns `undefined` if it leaves the choice to the search. @throws ConfigError */
+export function chosenStaging(text: string | undefined, env: Environment): string | undefined {
+  if (text === undefined || text === searchedStaging) return undefined;
+  try {
+    return formatUri(parseDestination(text, env));
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    throw new ConfigError([`The staging root must be written like a destination. ${error.message}`]);
   }
 }
 

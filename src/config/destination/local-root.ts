@@ -1,111 +1,108 @@
 import { createHash } from 'node:crypto';
-import {
-  accessSync,
-  constants,
-  lstatSync,
-  mkdirSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  statSync,
-} from 'node:fs';
-import { homedir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { chmodSync, lstatSync, mkdirSync, statSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
+import { ancestry, isDirectory, isSameMount, mayWrite, realPathOf } from './local-paths.js';
+import {
+  createStagingIn,
+  hasUsableStaging,
+  isInTable,
+  stagingIn,
+  teamDirectoryOf,
+} from './shared-staging.js';
 
 export interface LocalRoot {
-  /** The highest directory above the destination that is on its mount and that the user may write to. */
   readonly root: string;
   readonly staging: string;
+  /** Existing staging roots that writers of the destination used before `staging` appeared. */
+  readonly former: readonly string[];
 }
 
 /**
- * Returns the same pair for all destinations of a user in one directory tree, and creates the staging root's parent.
+ * Chooses the nearest usable staging root at or above the destination, or else the user's private one for that tree.
  *
  * Jobs on one table must share a staging root to see each other. It must be on the destination's mount, because a file is
  * published by a hard link. It should be outside every table, because some readers do not skip hidden files.
  *
- * The Python package makes the same choice in `_local.py`, so that its jobs share the commit queue. Change both together.
- *
  * @param destination a real path, which need not exist.
+ * @param isWritten whether a job is about to write a table there.
  */
-export function localRootOf(destination: string, env: Environment): LocalRoot {
-  const candidates = ancestry(destination);
-  const top = candidates.at(-1);
+export function localRootOf(destination: string, env: Environment, isWritten: boolean): LocalRoot {
+  const top = highestWritable(destination);
+  const directories = directoriesOnMount(destination);
+  if (isWritten && !directories.some(hasUsableStaging)) {
+    const team = teamDirectoryOf(destination, directories.filter(mayWrite));
+    if (team !== undefined) createStagingIn(team);
+  }
+  const inHome = stagingInHome(top, env);
+  const hidden = join(top, `.commitbridge-${process.getuid?.() ?? 0}`);
+  const own = inHome ?? join(hidden, 'jobs');
+  const [nearest, ...higher] = directories.filter(hasUsableStaging);
+  if (nearest !== undefined) {
+    const wasUsed = isDirectory(own) && (inHome !== undefined || !isPlanted(hidden));
+    return {
+      root: nearest,
+      staging: stagingIn(nearest),
+      former: [...higher.map(stagingIn), ...(wasUsed ? [own] : [])],
+    };
+  }
+  if (inHome === undefined) createHidden(hidden, isWritten && isInTable(top, destination));
+  return { root: top, staging: own, former: [] };
+}
+
+/** The highest directory at or above the destination that is on its mount and that the user may write to. */
+export function highestWritable(destination: string): string {
+  const top = ancestry(destination).at(-1);
   // The directory `/` is never a root, so a new top-level directory has to exist first.
   if (top !== undefined && mayWrite('/') && !isDirectory(top)) mkdirSync(top);
-  const nearest = candidates.find(isDirectory) ?? '/';
-  const root = ancestry(nearest).findLast((path) => mayWrite(path) && isSameMount(path, nearest));
-  if (root === undefined)
-    throw new ConfigError([
-      `Cannot write to ${destination}: choose a directory for which you have write permission.`,
-    ]);
+  const highest = directoriesOnMount(destination).findLast(mayWrite);
+  if (highest !== undefined) return highest;
+  throw new UnwritableError([
+    `Cannot write to ${destination}: choose a directory for which you have write permission.`,
+  ]);
+}
 
-  const state = stateDirectory(env);
-  if (state !== undefined && mayWrite(state) && isSameMount(state, root))
-    return { root, staging: join(state, createHash('sha256').update(root).digest('hex').slice(0, 16)) };
+export class UnwritableError extends ConfigError {}
 
-  const user = process.getuid?.() ?? 0;
-  const hidden = join(root, `.commitbridge-${user}`);
+/** The existing directories at and above the destination that are on its mount, nearest first. */
+export function directoriesOnMount(destination: string): string[] {
+  const nearest = ancestry(destination).find(isDirectory) ?? '/';
+  return ancestry(nearest).filter((path) => isSameMount(path, nearest));
+}
+
+function createHidden(hidden: string, isInsideTable: boolean): void {
   mkdirSync(hidden, { recursive: true, mode: 0o700 });
-  // In a directory such as /tmp, another user could have created it to plant job records.
+  if (isPlanted(hidden)) throw new UnwritableError([`${hidden} belongs to another user: remove it.`]);
+  // PyArrow lists hidden directories before it skips them, and fails if it may not.
+  const table = dirname(hidden);
+  const { uid, mode } = statSync(hidden);
+  // A temporary directory also holds the private tables of this user, whose uploads must stay unreadable.
+  if (
+    isInsideTable &&
+    ![tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].includes(table) &&
+    uid === process.getuid?.()
+  )
+    chmodSync(hidden, mode | (statSync(table).mode & 0o055));
+}
+
+/** In a directory such as /tmp, another user could have created it to plant job records. */
+function isPlanted(hidden: string): boolean {
   const stats = lstatSync(hidden);
-  if (stats.isSymbolicLink() || (stats.uid !== user && stats.uid !== statSync(root).uid))
-    throw new ConfigError([`${hidden} belongs to another user: remove it.`]);
-  return { root, staging: join(hidden, 'jobs') };
+  const owners = [process.getuid?.() ?? 0, statSync(dirname(hidden)).uid];
+  return stats.isSymbolicLink() || !owners.includes(stats.uid);
 }
 
-/** Resolves symbolic links in a path whose last parts need not exist. */
-export function realPathOf(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error;
-  }
-  const parent = realPathOf(dirname(path));
-  const child = join(parent, basename(path));
-  const isLink = lstatSync(child, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  return isLink ? realPathOf(resolve(parent, readlinkSync(child))) : child;
-}
-
-/** Returns `undefined` if the user has no usable home directory. */
-function stateDirectory({ XDG_STATE_HOME: home = '' }: Environment): string | undefined {
+/** Returns `undefined` if the user has no usable home directory on the root's mount. */
+function stagingInHome(root: string, { XDG_STATE_HOME: home = '' }: Environment): string | undefined {
   try {
     const state = realPathOf(join(home === '' ? join(homedir(), '.local/state') : home, 'commitbridge'));
     mkdirSync(dirname(state), { recursive: true });
     mkdirSync(state, { recursive: true, mode: 0o700 });
-    return state;
+    if (!mayWrite(state) || !isSameMount(state, root)) return undefined;
+    return join(state, createHash('sha256').update(root).digest('hex').slice(0, 16));
   } catch {
     return undefined;
   }
-}
-
-/** The path and its parents, without `/`. */
-function ancestry(path: string): string[] {
-  return dirname(path) === path ? [] : [path, ...ancestry(dirname(path))];
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-}
-
-function mayWrite(directory: string): boolean {
-  try {
-    accessSync(directory, constants.W_OK | constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Two bind mounts can share a device. Linux compares the mounts of a rename before it looks for the file. */
-function isSameMount(a: string, b: string): boolean {
-  const absent = `.commitbridge-absent-${process.pid}`;
-  try {
-    renameSync(join(a, absent), join(b, absent));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EXDEV') return false;
-  }
-  return statSync(a).dev === statSync(b).dev;
 }

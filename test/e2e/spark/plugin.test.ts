@@ -1,26 +1,29 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { startCommand } from '../../node/lakes.js';
+import { prefixPolicy, type AwsSettings } from '../../support/aws-rules/index.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { freePort, listens, repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
 import { SparkRun } from '../../support/spark/index.js';
 import { Gate } from './gate.js';
-import { KillableDaemon } from './killable-daemon.js';
 
 const bucket = 'lake';
+const aws: AwsSettings = {};
 const write = { do: 'write', format: 'parquet', rows: 60, tasks: 2 } as const;
 
-describe('a Spark application with BridgePlugin and no external daemon', () => {
+describe('a Spark application with BridgePlugin and rights on one prefix', () => {
   let server: S3Server;
   let observer: Observer;
   let reader: StoreReader;
   let spark: SparkRun;
   let port: number;
   beforeAll(async () => {
-    server = await startS3Proxy();
+    server = await startS3Proxy({ aws });
     observer = await Observer.start({ endpoint: server.endpoint });
     reader = new StoreReader(server, bucket);
     await reader.createBucket();
+    aws.policy = prefixPolicy(bucket, 'team/');
     port = await freePort();
     spark = await SparkRun.start({
       steps: [],
@@ -29,7 +32,7 @@ describe('a Spark application with BridgePlugin and no external daemon', () => {
       bundleJar,
       conf: {
         'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
-        'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/`,
+        'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/team/`,
         'spark.hadoop.commitbridge.daemon.executable': join(repoRoot, 'dist/main.js'),
         'spark.hadoop.commitbridge.daemon.port': String(port),
         'spark.hadoop.commitbridge.inline-limit': '0',
@@ -45,33 +48,38 @@ describe('a Spark application with BridgePlugin and no external daemon', () => {
   });
 
   it('BridgePlugin starts a daemon for the Spark application and commits the output through that daemon', async () => {
-    const written = await spark.step({ ...write, path: `s3a://${bucket}/a` });
+    const written = await spark.step({ ...write, path: `s3a://${bucket}/team/a` });
     expect(written.error, spark.log).toBeUndefined();
-    const read = await spark.step({ do: 'read', path: `s3a://${bucket}/a`, format: 'parquet' });
+    const read = await spark.step({ do: 'read', path: `s3a://${bucket}/team/a`, format: 'parquet' });
     expect(read, read.error).toMatchObject({ rows: 60, distinct_ids: 60, wrong_values: 0 });
     expect(observer.counts({ kind: 'copy' })).toEqual({});
     expect(await listens(port)).toBe(true);
   });
 
   it('if the driver is killed, BridgePlugin’s daemon exits, no files are visible, and gc can abort the job', async () => {
-    const gate = new Gate(observer, { kind: 'part', key: /^b\// });
-    const writing = spark.step({ ...write, path: `s3a://${bucket}/b` });
+    const gate = new Gate(observer, { kind: 'part', key: /^team\/b\// });
+    const writing = spark.step({ ...write, path: `s3a://${bucket}/team/b` });
     writing.catch(() => undefined);
     await gate.reached;
     spark.kill();
     gate.open();
     await spark.result;
     await expect.poll(() => listens(port)).toBe(false);
-    expect(await reader.listObjects('b/')).toEqual([]);
+    expect(await reader.listObjects('team/b/')).toEqual([]);
 
-    const daemon = await KillableDaemon.start({ store: server, root: `s3a://${bucket}/` });
-    try {
-      const { code, output } = await daemon.command('gc', '--older-than', '0s', '--yes');
-      expect(code, output).toBe(0);
-    } finally {
-      await daemon.stop();
-    }
+    const { code, stderr } = await startCommand(
+      ['gc', `s3://${bucket}/team`, '--older-than', '0s', '--yes'],
+      {
+        AWS_ENDPOINT_URL: server.endpoint,
+        AWS_REGION: server.region,
+        AWS_ACCESS_KEY_ID: server.accessKey,
+        AWS_SECRET_ACCESS_KEY: server.secretKey,
+        AWS_EC2_METADATA_DISABLED: 'true',
+      },
+    ).result;
+    expect(code, stderr).toBe(0);
+    aws.policy = undefined;
     expect(await reader.listUploads()).toEqual([]);
-    expect(await reader.listObjects('b/')).toEqual([]);
+    expect(await reader.listObjects('team/b/')).toEqual([]);
   });
 });

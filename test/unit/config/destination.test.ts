@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { deriveKeys } from '../../../src/config/destination/derive.js';
 import { parseDestination } from '../../../src/config/destination/destination.js';
@@ -9,6 +10,13 @@ type Variables = Record<string, string>;
 function configOf(destination: string, env: Variables) {
   return loadConfig({ env, derive: () => deriveKeys(parseDestination(destination, env), env) }).config;
 }
+
+it('parseDestination tells paths from mistyped URIs as the Python package does', () => {
+  const text = readFileSync(new URL('../../clients/plain-paths.json', import.meta.url), 'utf8');
+  const { mistyped, accepted } = JSON.parse(text) as Record<'mistyped' | 'accepted', string[]>;
+  for (const path of mistyped) expect(() => parseDestination(path, {}), path).toThrow(/mistyped URI/);
+  for (const path of accepted) expect(parseDestination(path, {}).scheme, path).toBe('file');
+});
 
 describe('the configuration that is derived from a destination', () => {
   it.each<[string, Variables, string, object]>([

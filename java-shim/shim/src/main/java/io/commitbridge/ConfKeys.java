@@ -258,6 +258,12 @@ public final class ConfKeys {
   public static final String DAEMON_ROOTS = "commitbridge.daemon.roots";
 
   /**
+   * The URI under which the daemon of {@link #DAEMON_ROOTS} keeps job state. By default the daemon
+   * uses the nearest staging root above each root, or creates one as high up as it may write.
+   */
+  public static final String DAEMON_STAGING = "commitbridge.daemon.staging";
+
+  /**
    * Configuration file on the driver's host for the daemon that
    * {@link io.commitbridge.spark.BridgePlugin} starts. Default: one made of {@link #DAEMON_ROOTS}.
    */

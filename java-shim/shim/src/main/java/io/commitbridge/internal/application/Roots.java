@@ -27,6 +27,9 @@ final class Roots {
     if (destinations.isEmpty()) {
       throw refused("The application's daemon has no roots that jobs may write to");
     }
+    String staging = conf.getTrimmed(ConfKeys.DAEMON_STAGING, "");
+    // The daemon validates the URI, and searches if there is none.
+    String quoted = staging.isEmpty() ? "auto" : staging.replace("\\", "\\\\").replace("\"", "\\\"");
     Map<String, String> stores = new LinkedHashMap<>();
     Map<String, String> variables = new LinkedHashMap<>();
     List<String> roots = new ArrayList<>();
@@ -36,7 +39,8 @@ final class Roots {
         throw refused(ConfKeys.DAEMON_ROOTS + " has '" + destination + "', which is not an S3 URI");
       }
       String store = stores.computeIfAbsent(matcher.group(1), bucket -> "bucket" + stores.size());
-      roots.add("{\"uri\":\"" + destination + "\",\"store\":\"" + store + "\"}");
+      roots.add("{\"uri\":\"" + destination + "\",\"store\":\"" + store
+          + "\",\"staging\":\"" + quoted + "\"}");
     }
     variables.put("ROOTS", "[" + String.join(",", roots) + "]");
     for (Map.Entry<String, String> store : stores.entrySet()) {

@@ -33,9 +33,18 @@ class RootsTest {
   void awsNeedsNothingButTheRoots() throws IOException {
     conf.set("fs.s3a.endpoint", "s3.eu-west-1.amazonaws.com");
     assertEquals(map(
-        "ROOTS", "[{\"uri\":\"s3a://lake/\",\"store\":\"bucket0\"},{\"uri\":\"s3://lake/x\",\"store\":\"bucket0\"}]",
+        "ROOTS", "[{\"uri\":\"s3a://lake/\",\"store\":\"bucket0\",\"staging\":\"auto\"},"
+            + "{\"uri\":\"s3://lake/x\",\"store\":\"bucket0\",\"staging\":\"auto\"}]",
         "STORES_BUCKET0_TYPE", "s3",
         "STORES_BUCKET0_REGION", "eu-west-1"), variables("s3a://lake/, s3://lake/x"));
+  }
+
+  @Test
+  void passesTheStagingRootOn() throws IOException {
+    conf.set(ConfKeys.DAEMON_STAGING, " s3a://state/a\"b ");
+    assertEquals(
+        "[{\"uri\":\"s3a://lake/\",\"store\":\"bucket0\",\"staging\":\"s3a://state/a\\\"b\"}]",
+        variables("s3a://lake/").get("ROOTS"));
   }
 
   @Test
@@ -48,7 +57,8 @@ class RootsTest {
     conf.set("fs.s3a.bucket.other.endpoint.region", "us-west-2");
     conf.set("fs.s3a.bucket.other.access.key", "another");
     assertEquals(map(
-        "ROOTS", "[{\"uri\":\"s3a://lake/\",\"store\":\"bucket0\"},{\"uri\":\"s3a://other/\",\"store\":\"bucket1\"}]",
+        "ROOTS", "[{\"uri\":\"s3a://lake/\",\"store\":\"bucket0\",\"staging\":\"auto\"},"
+            + "{\"uri\":\"s3a://other/\",\"store\":\"bucket1\",\"staging\":\"auto\"}]",
         "STORES_BUCKET0_TYPE", "s3",
         "STORES_BUCKET0_ENDPOINT", "https://minio:9000",
         "STORES_BUCKET0_PATH_STYLE", "true",

@@ -1,0 +1,25 @@
+import { defaultStagingKey, stagingOptions } from '../../core/staging-layout.js';
+import { isStoreError, StoreError, type CallOptions } from '../../ports/object-store.js';
+import { InterceptedStore, type Send, type StoreRequest } from './intercepted-store.js';
+
+const stagingAdvice = `, which holds job state. Allow it, or move it with roots[].staging. ${stagingOptions}`;
+
+/** Adds the key to a denial. Most stores do not name it, and it may be far from the job's destination. */
+export class DenialNamingStore extends InterceptedStore {
+  protected around<T>({ at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+    return send(call).catch((error: unknown) => {
+      // The errors of a disk have no status, and name their path already.
+      if (at === undefined || !isStoreError(error, 'access-denied') || error.details.status !== 403)
+        throw error;
+      const isPolicy = /^(?:AccessDenied|AuthorizationPermissionMismatch)$/.test(
+        error.details.code ?? 'AccessDenied',
+      );
+      const advice = isPolicy && at.key.includes(`${defaultStagingKey}/`) ? stagingAdvice : '';
+      throw new StoreError(
+        error.kind,
+        `${error.message} (denied: ${at.bucket}/${at.key}${advice})`,
+        error.details,
+      );
+    });
+  }
+}

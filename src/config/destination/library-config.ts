@@ -1,0 +1,27 @@
+import type { StoreUri } from '../../core/uri.js';
+import type { Config } from '../config.js';
+import type { Environment } from '../credentials.js';
+import { loadConfig } from '../load.js';
+import { envPrefix } from '../sources.js';
+import type { StoreKeys } from './cloud-stores.js';
+import { deriveKeys, type DerivedKeys } from './derive.js';
+
+export interface LibraryOptions {
+  readonly store?: StoreKeys | undefined;
+  readonly staging?: string | undefined;
+}
+
+/** The configuration for a job of the Node or Python library that has no shared daemon. @throws ConfigError */
+export function libraryConfig(
+  destination: StoreUri,
+  { store = {}, staging }: LibraryOptions,
+  variables: Environment,
+): { readonly config: Config; readonly derived: DerivedKeys } {
+  // These variables configure daemons and commands. A program's jobs must not depend on them.
+  const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith(envPrefix)));
+  const endpoint = typeof store['endpoint'] === 'string' ? store['endpoint'] : undefined;
+  const derived = deriveKeys(destination, env, { endpoint, staging, isWritten: true });
+  const value = JSON.stringify({ ...store, endpoint: undefined });
+  const flags = [{ path: 'stores.main', value, origin: 'option store' }];
+  return { config: loadConfig({ env, derive: () => derived, flags }).config, derived };
+}

@@ -1,0 +1,71 @@
+import { randomUUID } from 'node:crypto';
+import { lstatSync, mkdirSync, rmdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { defaultStagingKey, probePrefix } from '../../core/staging-layout.js';
+import { ancestry, isDirectory, mayWrite } from './local-paths.js';
+
+/** Staging roots on a disk that every writer below them can find (docs/decisions/0039). */
+
+const setgid = 0o2000;
+const sticky = 0o1000;
+const groupAccess = 0o070;
+
+export function stagingIn(directory: string): string {
+  return join(directory, defaultStagingKey);
+}
+
+export function createStagingIn(directory: string): void {
+  const parent = dirname(stagingIn(directory));
+  // Another user's daemon may have created the parent for itself alone.
+  if (!isDirectory(parent) || mayWrite(parent)) mkdirSync(stagingIn(directory), { recursive: true });
+}
+
+/** Whether the directory has a staging root that this process can use without locking its other users out. */
+export function hasUsableStaging(directory: string): boolean {
+  const staging = stagingIn(directory);
+  if (!isDirectory(staging) || !mayWrite(staging)) return false;
+  const levels = [dirname(staging), staging].map((path) => lstatSync(path));
+  if (levels.some((stats) => stats.isSymbolicLink())) return false;
+  const isOwn = levels.every(({ uid }) => uid === process.getuid?.());
+  if (!isTeamDirectory(staging)) return isOwn;
+  // In a directory such as /tmp, any user could have created it to plant job records.
+  return (isOwn || !isPublic(directory)) && sharesWithGroup(staging);
+}
+
+/**
+ * Chooses the directory in which the users of a group get a common staging root.
+ *
+ * @param directories the writable directories at and above the destination, nearest first.
+ */
+export function teamDirectoryOf(destination: string, directories: readonly string[]): string | undefined {
+  const team = directories.findLast((path) => isTeamDirectory(path) && !isPublic(path));
+  return team !== undefined && !isInTable(team, destination) && sharesWithGroup(team) ? team : undefined;
+}
+
+/** Whether a directory at or above a destination belongs to its table. The destination may be a partition. */
+export function isInTable(directory: string, destination: string): boolean {
+  const table = ancestry(destination).find((path) => !basename(path).includes('=')) ?? destination;
+  return directory.length >= table.length;
+}
+
+function isPublic(directory: string): boolean {
+  return (statSync(directory).mode & (sticky | 0o002)) !== 0;
+}
+
+function isTeamDirectory(directory: string): boolean {
+  return (statSync(directory).mode & (setgid | groupAccess)) === (setgid | groupAccess);
+}
+
+/** Creates a directory to find out, because a default ACL takes precedence over the umask. */
+function sharesWithGroup(directory: string): boolean {
+  const probe = join(directory, `${probePrefix}${randomUUID()}`);
+  try {
+    mkdirSync(probe);
+  } catch {
+    // On a full disk, the commands that free space must still find the staging root.
+    return true;
+  }
+  const { mode } = statSync(probe);
+  rmdirSync(probe);
+  return (mode & groupAccess) === groupAccess;
+}

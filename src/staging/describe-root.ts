@@ -1,0 +1,55 @@
+import * as z from 'zod';
+import { ConfigError } from '../config/config.js';
+import type { Environment } from '../config/credentials.js';
+import { chosenStaging, parseDestination, spellDestination } from '../config/destination/destination.js';
+import { libraryConfig } from '../config/destination/library-config.js';
+import { UnwritableError } from '../config/destination/local-root.js';
+import { isCommitterError } from '../core/errors.js';
+import { formatUri } from '../core/uri.js';
+import type { Logger } from '../ports/logger.js';
+import { OtherStagings } from './other-stagings.js';
+import { resolveStagings, type BuildStores } from './resolve-stagings.js';
+
+const ignore = (): void => undefined;
+const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+
+const questionSchema = z.object({
+  destination: z.string(),
+  staging: z.string().nullable(),
+  store: z.record(z.string(), z.unknown()),
+});
+
+/**
+ * Tells the Python package how to configure its private daemon for a destination. The package ships this very build, so
+ * the exchange is no public interface. It goes through pipes, because both sides can hold secrets.
+ */
+export async function describeRoot(
+  question: unknown,
+  env: Environment,
+  buildApp: BuildStores,
+): Promise<object> {
+  const { destination: written, staging, store } = questionSchema.parse(question);
+  let invalid = 'argument';
+  try {
+    const destination = parseDestination(written, env);
+    const options = { store, staging: chosenStaging(staging ?? undefined, env) };
+    invalid = 'configuration';
+    const { config, derived } = libraryConfig(destination, options, env);
+    const { roots } = await resolveStagings(config, { buildApp, logger: silentLogger, destination });
+    return {
+      destination: spellDestination(destination, written),
+      store: derived.stores.main,
+      roots: roots.map((root) => ({
+        uri: root.uri,
+        staging: formatUri(root.staging),
+        formerStaging: (root.formerStagings ?? []).map(formatUri),
+      })),
+      warnings: await new OtherStagings(roots, new Map()).warningsForJob(destination),
+    };
+  } catch (error) {
+    if (error instanceof UnwritableError) return { reason: 'STORE_ACCESS_DENIED', message: error.message };
+    if (error instanceof ConfigError) return { reason: `invalid ${invalid}`, message: error.message };
+    if (isCommitterError(error)) return { reason: error.reason, message: error.message };
+    throw error;
+  }
+}

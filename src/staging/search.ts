@@ -1,0 +1,101 @@
+import { probeKey } from '../adapters/probe/probe-key.js';
+import type { RootConfig } from '../config/config.js';
+import { defaultStagingIn, stagingMarkerName } from '../core/staging-layout.js';
+import { joinKey, parentKey, type StoreUri } from '../core/uri.js';
+import type { Random } from '../ports/clock.js';
+import { isStoreError, type CallOptions, type ObjectStore } from '../ports/object-store.js';
+
+export interface Search {
+  readonly store: ObjectStore;
+  readonly random: Pick<Random, 'bytes'>;
+  /** A search that may not write takes the permission to read for the permission to write. */
+  readonly isReadOnly: boolean;
+  readonly call: CallOptions;
+}
+
+export type Found = Pick<RootConfig, 'staging' | 'formerStagings'> & {
+  /** The directory that holds the staging root. */
+  readonly directory: StoreUri;
+};
+
+/**
+ * Finds the staging root for a location in a bucket: the nearest usable one at or above it, or else a new one as high up
+ * as the credentials allow. So writers with the same permissions agree even if they start at the same moment.
+ *
+ * @returns `undefined` if the store refuses every candidate.
+ * @throws StoreError if the store does not answer. A guess could put the job into another queue than its rivals.
+ */
+export async function searchStaging(search: Search, location: StoreUri): Promise<Found | undefined> {
+  const directories = ancestorsOf(location);
+  const states = await Promise.all(directories.map((directory) => inspect(search, directory)));
+  const usable = directories.filter((_, index) => states[index] === 'usable');
+  // Azure's adapter looks for an upload in one staging root only, so it could not end the jobs of a former one.
+  const [nearest, ...higher] = location.scheme === 'abfss' ? usable.slice(-1) : usable;
+  if (nearest !== undefined)
+    return {
+      directory: nearest,
+      staging: defaultStagingIn(nearest),
+      formerStagings: higher.map(defaultStagingIn),
+    };
+  for (const directory of directories.filter((_, index) => states[index] === 'absent').reverse()) {
+    if (await isAllowed(create(search, directory)))
+      return { directory, staging: defaultStagingIn(directory) };
+  }
+  return undefined;
+}
+
+/** The location and its parents up to the top of the bucket, nearest first. */
+export function ancestorsOf(location: StoreUri): StoreUri[] {
+  return location.key === ''
+    ? [location]
+    : [location, ...ancestorsOf({ ...location, key: parentKey(location.key) })];
+}
+
+export async function holdsObjects(
+  store: ObjectStore,
+  { bucket, key }: StoreUri,
+  call?: CallOptions,
+): Promise<boolean> {
+  const { objects, next } = await store.list(bucket, `${key}/`, { maxKeys: 1, etagsOptional: true }, call);
+  // On a versioned bucket, delete markers can use up a page.
+  return objects.length > 0 || next !== undefined;
+}
+
+async function inspect(search: Search, directory: StoreUri): Promise<'usable' | 'absent' | 'refused'> {
+  const staging = defaultStagingIn(directory);
+  const exists = holdsObjects(search.store, staging, search.call);
+  if (!(await isAllowed(exists))) return 'refused';
+  if (!(await exists)) return 'absent';
+  return (await isAllowed(probe(search, staging))) ? 'usable' : 'refused';
+}
+
+/** Many policies allow listing or reading a whole bucket, but writing only below one prefix. */
+async function probe({ store, random, isReadOnly, call }: Search, { bucket, key }: StoreUri): Promise<void> {
+  const object = { bucket, key: probeKey(key, random) };
+  if (isReadOnly) {
+    await store.head(object, call);
+    return;
+  }
+  await store.put(object, new Uint8Array(), {}, call);
+  // gc removes a probe that stays.
+  await store.delete(object, {}, call).catch(() => undefined);
+}
+
+/** The top of a bucket needs no marker, because it is the first choice of every writer that finds nothing. */
+async function create(search: Search, directory: StoreUri): Promise<void> {
+  const staging = defaultStagingIn(directory);
+  if (search.isReadOnly || directory.key === '') return probe(search, staging);
+  const marker = { bucket: staging.bucket, key: joinKey(staging.key, stagingMarkerName) };
+  await search.store.put(marker, new Uint8Array(), {}, search.call);
+}
+
+async function isAllowed(request: Promise<unknown>): Promise<boolean> {
+  try {
+    await request;
+    return true;
+  } catch (error) {
+    // A server that keeps objects as files rejects a prefix that leads through a file as invalid.
+    if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid')) return false;
+    throw error;
+  }
+}
