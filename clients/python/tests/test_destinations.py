@@ -13,7 +13,8 @@ from conftest import files_in
 from servers import REPOSITORY
 
 import commitbridge
-from commitbridge._stores import root_of
+from commitbridge._destination import is_plain_path
+from commitbridge._root import find_root
 
 LARGE = b"x" * 100_000
 
@@ -74,16 +75,57 @@ def test_jobs_on_azure_gcs_and_oss_accept_fsspec_storage_options(
             "oss://b/t",
             {"endpoint": "oss-cn-hangzhou-internal.aliyuncs.com"},
             {
-                **{"type": "oss", "region": "cn-hangzhou", "pathStyle": False},
+                "type": "oss",
+                "pathStyle": False,
                 "endpoint": "https://oss-cn-hangzhou-internal.aliyuncs.com",
             },
         ),
     ],
 )
 def test_storage_options_are_translated_into_the_daemons_store_configuration(
-    destination: str, options: Any, store: Any
+    destination: str, options: Any, store: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    assert root_of(destination, options).store == store
+    monkeypatch.setenv("OSS_ACCESS_KEY_ID", "id")
+    monkeypatch.setenv("OSS_ACCESS_KEY_SECRET", "secret")
+    # With a staging root there is no search, and so no request to these stores.
+    _, root = find_root(destination, options, staging=f"{destination}-state")
+    assert {key: value for key, value in root.store.items() if value != {}} == store
+
+
+def test_a_mistyped_uri_is_not_taken_for_a_directory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    cases = json.loads((REPOSITORY / "test/clients/plain-paths.json").read_bytes())
+    for text in cases["mistyped"]:
+        with pytest.raises(ValueError, match="looks like a URI"):
+            commitbridge.job(text)
+    assert all(is_plain_path(text) for text in cases["accepted"])
+
+
+def test_a_job_needs_rights_on_one_prefix_only(stores: dict[str, Any]) -> None:
+    destination = "s3://lake/team/table"
+    options = stores[destination]
+    with commitbridge.job(destination, storage_options=options) as job:
+        job.filesystem.pipe("old", LARGE)
+    with commitbridge.job(destination, conflict_mode="replace", storage_options=options) as job:
+        job.filesystem.pipe({"small": b"a", "large": LARGE})
+    job = commitbridge.job(destination, storage_options=options, staging="s3://lake/team/.state")
+    assert job.filesystem.du("", total=False) == {"small": 1, "large": len(LARGE)}
+    job.abort()
+    with pytest.raises(commitbridge.AccessDeniedError, match="denied: lake/elsewhere/"):
+        commitbridge.job(destination, storage_options=options, staging="s3://lake/elsewhere")
+
+
+def test_an_open_job_survives_the_appearance_of_a_nearer_staging_root(tmp_path: Path) -> None:
+    staging = tmp_path / ".commitbridge/jobs"
+    with commitbridge.job(tmp_path / "t") as first:
+        first.filesystem.pipe("a", LARGE)
+        staging.mkdir(parents=True)
+        with commitbridge.job(tmp_path / "t") as second:
+            second.filesystem.pipe("b", LARGE)
+    assert files_in(tmp_path / "t") == {"a": LARGE, "b": LARGE}
+    assert [(staging / each.token).exists() for each in (first, second)] == [False, True]
 
 
 @pytest.mark.parametrize(

@@ -1,31 +1,50 @@
-"""Converts a destination given by the user into the URI that the daemon expects."""
+"""What a client must know about a destination, because a shared daemon takes only URIs."""
 
 from __future__ import annotations
 
 import os
 import re
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import Any
 
-from commitbridge._paths import StrPath, split_uri
+from commitbridge._paths import split_uri
 from commitbridge._stores import azure_account
 
-_MISTYPED_URI = re.compile(r"[a-z][a-z0-9]+:/|(file|s3[an]?|gs|gcs|abfss?|az|oss):", re.IGNORECASE)
+# A client of a shared daemon may have no Node.js to ask. Both this pattern and the daemon's are
+# tested against test/clients/plain-paths.json.
+_MISTYPED_URI = re.compile(
+    r"://|^\s*(file:|[a-z][a-z0-9]+:/|(s3[an]?|gs|gcs|abfss?|wasbs?|az|oss)(:|[^\w/]?//))",
+    re.IGNORECASE,
+)
 
 
-class Destination(NamedTuple):
-    uri: str
-    spellings: tuple[str, ...] = ()
-    """For a plain local path: other paths that name the same directory."""
+def is_plain_path(text: str) -> bool:
+    """Raises ValueError for a mistyped URI, which would name a local directory such as `s3:`."""
+    if split_uri(text) is not None or text.startswith("file:/"):
+        return False
+    if text == "":
+        raise ValueError('the destination is empty: write "." for the current directory')
+    if _MISTYPED_URI.search(text):
+        raise ValueError(
+            f"{text!r} looks like a URI with a typing error. Because pathlib.Path drops one of its"
+            " slashes, pass a URI as a string. For a local directory, pass its absolute path"
+        )
+    return True
 
 
-def parse_destination(destination: StrPath, storage_options: Mapping[str, Any]) -> Destination:
-    text = os.fspath(destination)
+def spellings_of(text: str) -> tuple[str, ...]:
+    """The paths by which a program may refer to a destination on this machine."""
+    path = re.sub(r"^(file|local):(//(localhost)?)?(?=/)", "", text, flags=re.IGNORECASE)
+    absolute = os.path.abspath(os.path.expanduser(path))
+    return tuple({absolute, os.path.normpath(path), path.rstrip("/")} - {".", ""})
+
+
+def uri_for_shared_daemon(text: str, storage_options: Mapping[str, Any]) -> str:
+    if is_plain_path(text):
+        return f"file://{os.path.realpath(os.path.expanduser(text))}"
     uri = split_uri(text)
-    if uri is None and not text.startswith("file:/"):
-        return _local(text)
     if uri is None:
-        return Destination(f"file://{text.removeprefix('file:').rstrip('/')}")
+        return f"file://{text.removeprefix('file:').rstrip('/')}"
     scheme, place = uri
     container, slash, key = place.rstrip("/").partition("/")
     if scheme == "abfss" and "@" not in container:
@@ -33,26 +52,4 @@ def parse_destination(destination: StrPath, storage_options: Mapping[str, Any]) 
     written = text.partition(":")[0].lower()
     # These aliases are fsspec's own, and the daemon does not know them.
     known = scheme if written in ("az", "gcs", "local") else written
-    return Destination(f"{known}://{container}{slash}{key}")
-
-
-def _local(path: str) -> Destination:
-    if path == "":
-        raise ValueError('the destination is empty: write "." for the current directory')
-    # Without this check, the job would publish to a local directory called `s3:` or `dbfs:`.
-    if _MISTYPED_URI.match(path):
-        raise ValueError(
-            f"{path} looks like a URI without its two slashes. Because pathlib.Path drops one of"
-            " them, pass a URI as a string. For a local directory, pass its absolute path"
-        )
-    expanded = os.path.expanduser(path)
-    spellings = {os.path.abspath(expanded), os.path.normpath(path), path.rstrip("/")} - {".", ""}
-    return Destination(f"file://{os.path.realpath(expanded)}", tuple(spellings))
-
-
-def without_links(destination: Destination) -> Destination:
-    """A daemon follows no symbolic link below its root, so a private one needs the real path."""
-    scheme, path = split_uri(destination.uri) or ("", "")
-    if scheme != "file" or destination.spellings:
-        return destination
-    return _local(path.removeprefix("localhost"))
+    return f"{known}://{container}{slash}{key}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import os
 import threading
 import uuid
 from collections.abc import Callable, Mapping, Sequence
@@ -15,7 +16,7 @@ from commitbridge._attributes import ATTRIBUTES_VERSION, object_attributes
 from commitbridge._client import JobClient
 from commitbridge._commit_checks import check_other_writers, check_receipts
 from commitbridge._daemon import ENDPOINTS, Daemon
-from commitbridge._destination import parse_destination, without_links
+from commitbridge._destination import is_plain_path, spellings_of, uri_for_shared_daemon
 from commitbridge._errors import CommitbridgeError, OutdatedDaemonError
 from commitbridge._existing import RemovableFiles
 from commitbridge._opening import OpensFiles
@@ -23,7 +24,7 @@ from commitbridge._owner import Owner
 from commitbridge._paths import Paths, StrPath
 from commitbridge._private import lease
 from commitbridge._receipt import Receipt
-from commitbridge._stores import root_of
+from commitbridge._root import find_root, refuse_staging
 from commitbridge._task import Task, task_name
 from commitbridge.v1.common_pb2 import TaskAttemptRef
 from commitbridge.v1.job_service_pb2 import (
@@ -68,6 +69,7 @@ def job(
     daemon: Daemon | str | None = None,
     description: str = "",
     storage_options: Mapping[str, Any] | None = None,
+    staging: StrPath | None = None,
     ignore_other_writers: bool = False,
     content_type: str = "",
     content_encoding: str = "",
@@ -92,6 +94,8 @@ def job(
             path, the process starts a private daemon.
         description: free text that is shown to operators who inspect the job.
         storage_options: credentials and settings of the store, as for s3fs, gcsfs, adlfs or ossfs.
+        staging: where the private daemon keeps job state. The default is the nearest staging root
+            above the destination. All writers of a table must use the same one.
         ignore_other_writers: whether to commit even if that deletes a file that was written during
             the job without Commitbridge. By default such a commit is refused.
         content_type: the Content-Type of each file that is opened without one.
@@ -115,24 +119,29 @@ def job(
             content_type, content_encoding, cache_control, tags, metadata
         ),
     )
-    place = parse_destination(destination, storage_options or {})
+    text = os.fspath(destination)
+    is_local = is_plain_path(text)
     # A shared daemon may run on another machine, where a plain path means something else.
-    daemon = daemon or (None if place.spellings else Daemon.from_environment())
+    daemon = daemon or (None if is_local else Daemon.from_environment())
     release: Callable[[], object] = _nothing
     if daemon is None:
-        place = without_links(place)
-        private = lease(root_of(place.uri, storage_options or {}))
+        uri, root = find_root(text, storage_options or {}, staging)
+        is_local = uri.startswith("file:")
+        private = lease(root)
         daemon, release = private.daemon, private.release
-    elif storage_options:
-        _log.warning(
-            "storage_options apply only to reads. The daemon from `daemon` or %s writes with its"
-            " own settings",
-            ENDPOINTS,
-        )
+    else:
+        refuse_staging(daemon, staging)
+        uri = uri_for_shared_daemon(text, storage_options or {})
+        if storage_options:
+            _log.warning(
+                "storage_options apply only to reads. The daemon from `daemon` or %s writes with"
+                " its own settings",
+                ENDPOINTS,
+            )
     try:
         return Job(
-            *(daemon, place.uri, options, description, release),
-            spellings=place.spellings,
+            *(daemon, uri, options, description, release),
+            spellings=spellings_of(text) if is_local else (),
             storage_options=storage_options,
             ignore_other_writers=ignore_other_writers,
         )

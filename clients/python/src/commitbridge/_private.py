@@ -18,9 +18,12 @@ from pathlib import Path
 
 from commitbridge._daemon import Daemon
 from commitbridge._daemon_process import DaemonProcess, daemon_environment
-from commitbridge._stores import Root, configuration
+from commitbridge._root import Root, configuration
 
-_STORE_VARIABLES = ("AWS_", "AZURE_", "GOOGLE_", "OSS_", "ALIBABA_", "NODE_", "HOME", "HTTPS_PROXY")
+_STORE_VARIABLES = (
+    *("AWS_", "AZURE_", "GOOGLE_", "OSS_", "ALIBABA_", "NODE_", "HOME", "HTTPS_PROXY"),
+    *("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"),
+)
 """If one of these changes, the next job must not use a daemon that has the old value."""
 _MAX_SOCKET_PATH = 100
 
@@ -56,15 +59,16 @@ class _PrivateDaemon:
     def is_compatible(self, root: Root, environment: Mapping[str, str]) -> bool:
         if _store_variables(environment) != _store_variables(self._environment):
             return False
-        return all(lease.root == root for lease in self.leases if lease.root.uri == root.uri)
+        return not any(root.conflicts_with(lease.root) for lease in self.leases)
 
     def serve(self, root: Root, environment: Mapping[str, str]) -> None:
         if not self.is_compatible(root, environment):
             self._roots = {}
         elif self._roots.get(root.uri) == root and self._process and self._process.is_running:
             return
+        kept = {uri: each for uri, each in self._roots.items() if not root.conflicts_with(each)}
         try:
-            self._start({**self._roots, root.uri: root}, environment)
+            self._start({**kept, root.uri: root}, environment)
         except BaseException:
             # The new root may be misconfigured. The running jobs still need their daemon.
             self._roots = {lease.root.uri: lease.root for lease in self.leases}

@@ -1,17 +1,14 @@
-"""Translates a destination and its fsspec `storage_options` into a daemon's configuration."""
+"""Translates fsspec's `storage_options` into the keys of a daemon's store."""
 
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 from commitbridge._daemon import ENDPOINTS
-from commitbridge._local import root_and_staging
 from commitbridge._paths import split_uri
 
 Options = Mapping[str, Any]
@@ -39,13 +36,20 @@ _S3 = {
     "s3_additional_kwargs.StorageClass": "storageClass",
 }
 _GCS = {**_KEYS, "token": "credentials.file", "endpoint_url": "endpoint"}
-_OSS = {**_KEYS, "token": "credentials.sessionToken", "endpoint": "endpoint", "region": "region"}
+_OSS = {
+    **_KEYS,
+    "token": "credentials.sessionToken",
+    "endpoint": "endpoint",
+    "region": "region",
+    "cname": "cname",
+}
 _AZURE = {"account_key": "credentials.accountKey"}
 _AZURE_VARIABLES = {
     "tenant_id": "AZURE_TENANT_ID",
     "client_id": "AZURE_CLIENT_ID",
     "client_secret": "AZURE_CLIENT_SECRET",
 }
+_CONNECTION_STRING = "AZURE_STORAGE_CONNECTION_STRING"
 _TUNING = re.compile(
     r"default_\w+|\w*block_?size|\w*cache\w*|listings_expiry_time|max_concurrency|max_paths"
     r"|\w*timeout|version_aware|auto_mkdir"
@@ -55,58 +59,42 @@ _TUNING = re.compile(
 _DEFAULTS = {"anon": False, "use_ssl": True, "client_kwargs.verify": True, "requester_pays": False}
 
 
-@dataclass(frozen=True)
-class Root:
-    """A root of a daemon, with its store."""
+@dataclass(frozen=True, repr=False)
+class StoreSettings:
+    keys: Mapping[str, Any]
+    """These override the keys of `stores.NAME` that the daemon derives from its environment."""
+    variables: Mapping[str, str] = field(default_factory=dict)
+    """Environment variables that the daemon needs while it runs."""
+    account: Mapping[str, str] = field(default_factory=dict)
+    """Environment variables from which the daemon derives the keys of an Azure store."""
 
-    uri: str
-    store: Mapping[str, Any] = field(repr=False)
-    staging: str | None = None
-    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
-    """Environment variables that the daemon needs for this store."""
 
-
-def root_of(destination: str, storage_options: Options) -> Root:
-    scheme, place = split_uri(destination) or ("", destination)
+def store_settings(destination: str, storage_options: Options) -> StoreSettings:
+    scheme, place = split_uri(destination) or ("file", "")
     options = {
         name: value
         for name, value in _flatten(storage_options)
         if value not in (None, _DEFAULTS.get(name)) and not _TUNING.fullmatch(name)
     }
-    uri = f"{scheme}://{place.partition('/')[0]}/"
     match scheme:
         case "file":
-            store = _store("file", options, {})
-            root, staging = root_and_staging(Path(place))
-            return Root(f"file://{root}", store, f"file://{staging}")
+            return StoreSettings(_store(options, {}))
         case "s3":
-            return Root(uri, _s3(options))
+            return StoreSettings(_s3(options))
         case "gs":
-            return Root(uri, _gcs(options))
+            return StoreSettings(_gcs(options))
         case "oss":
-            return Root(uri, _oss(options))
+            return StoreSettings(_store(options, _OSS))
         case "abfss":
-            variables = {v: options.pop(k) for k, v in _AZURE_VARIABLES.items() if k in options}
-            return Root(uri, _azure(options), variables=variables)
+            return _azure(options, names_account="@" in place.partition("/")[0])
     raise ValueError(
         f"cannot write to {destination}: use a local path, s3://, gs://, abfs:// or oss://"
     )
 
 
-def configuration(roots: Sequence[Root]) -> dict[str, object]:
-    """Returns the daemon's `stores` and `roots`. The first store is `main`, as in the manual."""
-    names = ["main", *(f"store-{number}" for number in range(2, len(roots) + 1))]
-    return {
-        "stores": {name: root.store for name, root in zip(names, roots, strict=True)},
-        "roots": [
-            {"uri": root.uri, "store": name, **({"staging": root.staging} if root.staging else {})}
-            for name, root in zip(names, roots, strict=True)
-        ],
-    }
-
-
 def azure_account(options: Options) -> str:
-    account = options.get("account_name") or _connection_string(options).get("AccountName")
+    fields = dict(pair.partition("=")[::2] for pair in _connection_string(options).split(";"))
+    account = options.get("account_name") or fields.get("AccountName")
     account = account or os.environ.get("AZURE_STORAGE_ACCOUNT_NAME")
     if not account:
         raise ValueError(
@@ -120,10 +108,9 @@ def _s3(options: dict[str, Any]) -> dict[str, Any]:
     style = options.pop("config_kwargs.s3.addressing_style", "auto")
     if style != "auto":
         options["config_kwargs.s3.addressing_style"] = style == "path"
-    endpoint = os.environ.get("AWS_ENDPOINT_URL_S3") or os.environ.get("AWS_ENDPOINT_URL")
     if "://" in str(options.get("endpoint_url") or options.get("client_kwargs.endpoint_url")):
         options.pop("use_ssl", None)  # The endpoint's scheme takes precedence in s3fs too.
-    return {**({"endpoint": endpoint} if endpoint else {}), **_store("s3", options, _S3)}
+    return _store(options, _S3)
 
 
 def _gcs(options: dict[str, Any]) -> dict[str, Any]:
@@ -139,49 +126,30 @@ def _gcs(options: dict[str, Any]) -> dict[str, Any]:
         )
     if token is not None:
         options["token"] = os.path.abspath(token)
-    store = _store("gcs", options, _GCS)
+    store = _store(options, _GCS)
     if payer:
         store["userProject"] = project if payer is True else payer
-    if "credentials" not in store:
-        # Send parts through the daemon. User credentials cannot sign URLs, and a machine's service
-        # account often lacks the permission to do so.
-        store["capabilities"] = {"presign": False}
+    if "credentials" in store:
+        store["capabilities"] = {}  # Unlike the default credentials, these can sign URLs.
     return store
 
 
-def _oss(options: dict[str, Any]) -> dict[str, Any]:
-    endpoint = options.get("endpoint") or os.environ.get("OSS_ENDPOINT")
-    if not endpoint:
-        return _store("oss", options, _OSS)
-    options["endpoint"] = endpoint if "://" in endpoint else f"https://{endpoint}"
-    host = urlsplit(options["endpoint"]).hostname or ""
-    if named := re.fullmatch(r"oss-([a-z]+-[a-z0-9-]+?)(-internal)?\.aliyuncs\.com", host):
-        options.setdefault("region", named[1])
-    return {**_store("oss", options, _OSS), "pathStyle": re.fullmatch(r"[\d.]+", host) is not None}
-
-
-def _azure(options: dict[str, Any]) -> dict[str, Any]:
-    fields = _connection_string(options)
-    if "SharedAccessSignature" in fields:
-        raise ValueError("the daemon cannot use a SAS token: pass the storage option account_key")
+def _azure(options: dict[str, Any], *, names_account: bool) -> StoreSettings:
+    variables = {v: options.pop(k) for k, v in _AZURE_VARIABLES.items() if k in options}
+    text = _connection_string(options)
+    if not names_account:
+        text += f";AccountName={azure_account(options)}"
     options.pop("connection_string", None)
     options.pop("account_name", None)
-    if key := fields.get("AccountKey") or os.environ.get("AZURE_STORAGE_ACCOUNT_KEY"):
-        options.setdefault("account_key", key)
-    store = _store("azure", options, _AZURE)
-    if "BlobEndpoint" in fields:
-        url = urlsplit(fields["BlobEndpoint"])
-        store.update(endpoint=f"{url.scheme}://{url.netloc}", pathStyle=url.path.strip("/") != "")
-    return store
+    return StoreSettings(_store(options, _AZURE), variables, {_CONNECTION_STRING: text})
 
 
-def _connection_string(options: Options) -> dict[str, str]:
-    text = options.get("connection_string") or os.environ.get("AZURE_STORAGE_CONNECTION_STRING", "")
-    return dict(pair.partition("=")[::2] for pair in text.split(";"))
+def _connection_string(options: Options) -> str:
+    return str(options.get("connection_string") or os.environ.get(_CONNECTION_STRING, ""))
 
 
-def _store(kind: str, options: Options, keys: Mapping[str, str]) -> dict[str, Any]:
-    store: dict[str, Any] = {"type": kind}
+def _store(options: Options, keys: Mapping[str, str]) -> dict[str, Any]:
+    store: dict[str, Any] = {}
     for name, value in options.items():
         if name not in keys:
             raise ValueError(

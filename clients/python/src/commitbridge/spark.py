@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from commitbridge._daemon import ENDPOINTS, Daemon
 from commitbridge._private import Lease, lease
-from commitbridge._stores import root_of
+from commitbridge._root import find_root, refuse_staging
 
 if TYPE_CHECKING:
     from pyspark.sql import SparkSession
@@ -27,20 +27,27 @@ def configure(
     *destinations: str,
     daemon: Daemon | str | None = None,
     extra_jars: Sequence[str] = (),
+    staging: str | None = None,
 ) -> SparkSession.Builder:
     """Lets all DataFrame and SQL writes of a session go through Commitbridge.
 
     Args:
         builder: the builder of a session that has not been created yet.
         destinations: the URIs that the session writes to, such as `s3a://lake/`. If no daemon is
-            configured, a private daemon serves their buckets until this process ends.
+            configured, a private daemon serves them until this process ends.
         daemon: the daemon to use, such as `127.0.0.1:7420`. The default is taken from
             `COMMITBRIDGE_ENDPOINTS`.
         extra_jars: more jars for `spark.jars`, because this function overwrites that setting.
+        staging: where the private daemon keeps job state. The default is the nearest staging root
+            above each destination.
     """
     if isinstance(daemon, str):
         daemon = Daemon(daemon)
-    daemon = daemon or Daemon.from_environment() or _own_daemon(destinations)
+    daemon = daemon or Daemon.from_environment()
+    if daemon is None:
+        daemon = _own_daemon(destinations, staging)
+    else:
+        refuse_staging(daemon, staging)
     settings = {
         "spark.jars": ",".join([jar(), *extra_jars]),
         "spark.sql.sources.commitProtocolClass": f"{_CLASSES}.BridgeCommitProtocol",
@@ -80,7 +87,7 @@ def jar() -> str:
     return str(found[-1])
 
 
-def _own_daemon(destinations: Sequence[str]) -> Daemon:
+def _own_daemon(destinations: Sequence[str], staging: str | None) -> Daemon:
     if not destinations:
         raise ValueError(
             "neither a destination nor a daemon was given: pass the session's destinations, as in"
@@ -91,7 +98,7 @@ def _own_daemon(destinations: Sequence[str]) -> Daemon:
             raise ValueError(
                 f"{destination} is not on S3: run a daemon for it, and set {ENDPOINTS}"
             )
-    leases = [lease(root_of(destination, {})) for destination in destinations]
+    leases = [lease(find_root(destination, {}, staging)[1]) for destination in destinations]
     if len({each.daemon for each in leases}) > 1:
         raise ValueError(
             "a running job uses one of these buckets with other settings: configure the session"

@@ -1,0 +1,139 @@
+"""Asks the bundled daemon which root and staging root a destination needs."""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import subprocess
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import Any
+
+from commitbridge._backoff import Backoff
+from commitbridge._daemon import Daemon
+from commitbridge._daemon_process import daemon_command, daemon_environment
+from commitbridge._errors import AccessDeniedError, CommitbridgeError, DaemonUnreachableError
+from commitbridge._paths import StrPath, split_uri
+from commitbridge._rpc import PATIENCE_SECONDS
+from commitbridge._stores import Options, store_settings
+
+_ANSWER_SECONDS = 60
+"""How long the answer for a bucket is reused. Another writer may create a nearer staging root."""
+_log = logging.getLogger("commitbridge")
+
+
+class _ConfigurationError(DaemonUnreachableError, ValueError):
+    """The private daemon cannot start, because a setting of its store is invalid."""
+
+
+@dataclass(frozen=True)
+class Root:
+    """A root of a daemon, with its store."""
+
+    uri: str
+    staging: str
+    former_staging: Sequence[str] = field(compare=False)
+    is_staging_chosen: bool
+    store: Mapping[str, Any] = field(repr=False)
+    variables: Mapping[str, str] = field(repr=False)
+    """Environment variables that the daemon needs for this store."""
+
+    def conflicts_with(self, other: Root) -> bool:
+        """Whether a daemon with both roots would give the jobs of one the settings of the other."""
+        outer, inner = sorted((f"{self.uri}/", f"{other.uri}/"), key=len)
+        if self == other or not inner.startswith(outer):
+            return False
+        is_chosen = self.is_staging_chosen or other.is_staging_chosen
+        return outer == inner or is_chosen or self.store != other.store
+
+
+def find_root(
+    destination: StrPath, storage_options: Options, staging: StrPath | None = None
+) -> tuple[str, Root]:
+    """Returns the destination's URI and its root."""
+    text = os.path.expanduser(destination)
+    scheme, _ = split_uri(text) or ("file", "")
+    settings = store_settings(text, storage_options)
+    chosen = None if staging is None else os.path.expanduser(staging)
+    question = json.dumps({"destination": text, "staging": chosen, "store": settings.keys})
+    variables = {**daemon_environment(), **settings.variables, **settings.account}
+    # A path can mean something else for each job, because links and directories change.
+    if scheme == "file" or (chosen is not None and split_uri(chosen) is None):
+        answer = _ask(question, variables)
+    else:
+        period = time.monotonic() // _ANSWER_SECONDS
+        answer = _ask_once(question, tuple(variables.items()), period)
+    for warning in answer["warnings"]:
+        _log.warning("%s", warning)
+    (root,) = answer["roots"]
+    # The daemon has completed the endpoint, which may have lacked its scheme.
+    given = {key: value for key, value in settings.keys.items() if key != "endpoint"}
+    return answer["destination"], Root(
+        uri=root["uri"],
+        staging=root["staging"],
+        former_staging=root["formerStaging"],
+        is_staging_chosen=staging is not None,
+        store={**answer["store"], **given},
+        variables=settings.variables,
+    )
+
+
+def refuse_staging(shared: Daemon, staging: StrPath | None) -> None:
+    if staging is not None:
+        raise ValueError(
+            f"the daemon at {shared.endpoints} has its own staging root: remove the argument"
+            " staging, or do not use a shared daemon"
+        )
+
+
+def configuration(roots: Sequence[Root]) -> dict[str, object]:
+    """Returns the daemon's `stores` and `roots`. The first store is `main`, as in the manual."""
+    names = ["main", *(f"store-{number}" for number in range(2, len(roots) + 1))]
+    return {
+        "stores": {name: root.store for name, root in zip(names, roots, strict=True)},
+        "roots": [
+            {
+                "uri": root.uri,
+                "store": name,
+                "staging": root.staging,
+                "formerStaging": root.former_staging,
+            }
+            for name, root in zip(names, roots, strict=True)
+        ],
+    }
+
+
+@lru_cache(maxsize=256)
+def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: float) -> Any:
+    return _ask(question, dict(variables))
+
+
+def _ask(question: str, variables: Mapping[str, str]) -> Any:
+    command = [*daemon_command(), "internal-describe-root"]
+    backoff = Backoff(PATIENCE_SECONDS)
+    while True:
+        result = subprocess.run(
+            command, input=question.encode(), env=variables, capture_output=True, check=False
+        )
+        if result.returncode != 0:
+            said = result.stderr.decode(errors="replace").strip()
+            raise DaemonUnreachableError(f"the private daemon did not start: {said}")
+        answer = json.loads(result.stdout)
+        if "reason" not in answer:
+            return answer
+        if answer["reason"] != "STORE_UNAVAILABLE" or not backoff.wait():
+            raise _error(answer["reason"], answer["message"])
+
+
+def _error(reason: str, message: str) -> Exception:
+    match reason:
+        case "invalid argument":
+            return ValueError(message)
+        case "invalid configuration":
+            return _ConfigurationError(f"the private daemon did not start: {message}")
+        case "STORE_ACCESS_DENIED":
+            return AccessDeniedError(message, reason)
+    return CommitbridgeError(message, reason)
