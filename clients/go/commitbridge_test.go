@@ -63,10 +63,13 @@ func TestExample(t *testing.T) {
 	for end, wanted := range map[string]int{"commit": 100, "abort": 0} {
 		t.Run(end, func(t *testing.T) {
 			key, destination := folder(t)
-			command := exec.Command(program, "-kill", fmt.Sprintf("-abort=%t", end == "abort"), destination)
-			said, err := command.CombinedOutput()
-			if err != nil || !strings.Contains(string(said), "retrying task 5: signal: killed") {
-				t.Fatalf("%v\n%s", err, said)
+			// The second run meets an existing table.
+			for range 2 {
+				command := exec.Command(program, "-kill", fmt.Sprintf("-abort=%t", end == "abort"), destination)
+				said, err := command.CombinedOutput()
+				if err != nil || !strings.Contains(string(said), "retrying task 5: signal: killed") {
+					t.Fatalf("%v\n%s", err, said)
+				}
 			}
 			files := map[string]string{}
 			for number := range wanted {

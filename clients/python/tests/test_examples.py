@@ -17,7 +17,9 @@ ROWS = [(1, 10), (1, 20), (2, 30)]
 
 
 def run(example: str, destination: str) -> None:
-    subprocess.run([sys.executable, EXAMPLES / example, destination], check=True)
+    """Runs the example twice, because the second run meets an existing table."""
+    for _ in range(2):
+        subprocess.run([sys.executable, EXAMPLES / example, destination], check=True)
 
 
 def test_the_plain_example_publishes_100_files(lake: Lake, destination: str) -> None:
@@ -47,7 +49,9 @@ def test_each_library_example_publishes_its_rows(
     lake: Lake, destination: str, example: str
 ) -> None:
     run(example, destination)
-    assert lake.query(destination, "SELECT day, count FROM rows ORDER BY ALL") == ROWS
+    # Only the Polars example uses the same file names in each run.
+    rows = ROWS if example == "polars_files.py" else sorted(2 * ROWS)
+    assert lake.query(destination, "SELECT day, count FROM rows ORDER BY ALL") == rows
 
 
 def test_the_pyarrow_example_replaces_only_the_partitions_it_writes(

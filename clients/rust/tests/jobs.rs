@@ -38,7 +38,8 @@ fn one(name: &str, content: &str) -> BTreeMap<String, String> {
 fn example() {
     let tests = std::env::current_exe().unwrap();
     let program = tests.parent().unwrap().parent().unwrap().join("examples/processes");
-    for (end, files) in [("commit", 100), ("abort", 0)] {
+    // The second commit meets an existing table.
+    for (end, files) in [("commit", 100), ("commit", 100), ("abort", 0)] {
         let folder = format!("example-{end}");
         let output = Command::new(&program).args([&format!("s3://lake/{folder}"), "kill", end]).output().unwrap();
         let said = String::from_utf8(output.stderr).unwrap();

@@ -1,0 +1,4 @@
+stores:
+  main: { type: file }
+roots:
+  - { uri: "file:///data/lake", store: main }

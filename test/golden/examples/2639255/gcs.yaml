@@ -1,0 +1,4 @@
+stores:
+  main: { type: gcs }
+roots:
+  - { uri: "gs://my-bucket/", store: main }

@@ -1,0 +1,6 @@
+stores:
+  main:
+    type: oss
+    region: cn-hangzhou
+roots:
+  - { uri: "oss://my-bucket/", store: main }
