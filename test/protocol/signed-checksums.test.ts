@@ -41,7 +41,8 @@ describe('a client that sends checksums', () => {
     const { job, names, open } = await scene(options);
     expect((await job.client.setupTask(names)).partChecksum).toBe(checksum.algorithm);
     const { file, signedParts } = await open({ sendsChecksums: true, firstPartChecksums: [checksum] });
-    const { url, headers } = signedParts[0]!;
+    const { url, headers, needsContentMd5 } = signedParts[0]!;
+    expect(needsContentMd5).toBe(false);
     expect((await putByFetch(url, headers, Buffer.from('123456788'))).status).toBe(400);
     const etag = (await putByFetch(url, headers, rows)).etag!;
     await job.client.commitTask(names, [{ pending: file, parts: [{ partNumber: 1, etag, sizeBytes: 9 }] }]);
@@ -81,11 +82,11 @@ describe('a client that predates signed checksums', () => {
     expect((await putByFetch(url, headers, rows)).status).toBe(200);
   });
 
-  it('with Object Lock, an older client streams its parts, or is told what to change', async () => {
+  it('with Object Lock, an older client streams its parts, and adds an MD5 only if it cannot', async () => {
     const { open } = await scene({ objectLock: true });
     expect((await open({ dataPlanes: ['DATA_PLANE_DIRECT', 'DATA_PLANE_STREAM'] })).file?.streamed).toBe(
       true,
     );
-    await expectError(open({}), 'UNSUPPORTED', /Object Lock.*upgrade the client, or allow DATA_PLANE_STREAM/);
+    expect((await open({})).signedParts[0]?.needsContentMd5).toBe(true);
   });
 });

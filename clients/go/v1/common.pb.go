@@ -607,8 +607,8 @@ type SignedPart struct {
 	// daemon's credentials expire. After that, the client calls SignParts again.
 	ExpireTime *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
 	// If true, the PUT must carry Content-MD5, the Base64-encoded MD5 digest of
-	// its body. Only daemons that predate PartChecksum set it. Otherwise a client
-	// MUST NOT add the header, because AWS rejects it unless it is signed.
+	// its body. It is never set together with PendingFile.part_checksum. If false,
+	// a client MUST NOT add the header, because AWS rejects it unless it is signed.
 	NeedsContentMd5 bool `protobuf:"varint,6,opt,name=needs_content_md5,json=needsContentMd5,proto3" json:"needs_content_md5,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache

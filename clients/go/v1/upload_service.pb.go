@@ -60,8 +60,8 @@ type OpenFileRequest struct {
 	// all of them again.
 	MoreUris []string `protobuf:"bytes,8,rep,name=more_uris,json=moreUris,proto3" json:"more_uris,omitempty"`
 	// OPTIONAL. True if the client follows PendingFile.part_checksum. Otherwise
-	// its direct parts have no checksum, and DATA_PLANE_DIRECT is not supported on
-	// a store that requires one.
+	// its direct parts have no checksum. If the store requires one, the daemon
+	// prefers DATA_PLANE_STREAM, or else sets SignedPart.needs_content_md5.
 	SendsChecksums bool `protobuf:"varint,9,opt,name=sends_checksums,json=sendsChecksums,proto3" json:"sends_checksums,omitempty"`
 	// OPTIONAL. The checksum of part 1 of `uri`, followed by those of `more_uris`,
 	// so that a file of one part needs no SignParts call. Use the algorithm in

@@ -19,11 +19,16 @@ export interface PartRoute {
   readonly partChecksum: ChecksumAlgorithm | undefined;
 }
 
+const uncheckedWarning =
+  'an older client uploads parts without checksums, so the store cannot detect damage in transit; upgrade the client, or set roots[].dataPlane to stream';
+const unsignedWarning =
+  'the store requires checksums, and an older client can send only unsigned ones, which AWS rejects; upgrade the client, or allow DATA_PLANE_STREAM (in Hadoop commitbridge.data-plane=auto)';
 const warnedRoots = new WeakSet<Root>();
 
 /**
  * AWS rejects a checksum that the signature does not cover. So if a client cannot have its checksums signed, its parts
- * either have none or go through the daemon.
+ * either have none or go through the daemon. If neither is possible, it is asked for an unsigned MD5, which many other
+ * S3 servers accept.
  *
  * @throws CommitterError UNSUPPORTED if the root has no route for this client.
  */
@@ -37,20 +42,11 @@ export function chooseRoute(
   if (stream === 'always' || (stream === 'where needed' && (lacksChecksum || !isDirect(root))))
     return { streamed: true, partChecksum: undefined };
   requireDirect(root);
-  if (lacksChecksum) {
-    throw new CommitterError(
-      'UNSUPPORTED',
-      `parts under ${formatUri(root.uri)} need a signed checksum, as in a bucket with Object Lock, and this client sends none: upgrade the client, or allow DATA_PLANE_STREAM (data_planes; in Hadoop commitbridge.data-plane=auto)`,
-    );
-  }
   const partChecksum = partChecksumOf(capabilities);
   if (sendsChecksums) return { streamed: false, partChecksum };
   if (partChecksum !== undefined && !warnedRoots.has(root)) {
     warnedRoots.add(root);
-    logger.warn(
-      'an older client uploads parts without checksums, so the store cannot detect damage in transit; upgrade the client, or set roots[].dataPlane to stream',
-      { root: formatUri(root.uri) },
-    );
+    logger.warn(lacksChecksum ? unsignedWarning : uncheckedWarning, { root: formatUri(root.uri) });
   }
   return { streamed: false, partChecksum: undefined };
 }

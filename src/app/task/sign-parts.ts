@@ -17,6 +17,8 @@ export interface SignedPart {
   /** The size that this part must have, unless it is the last part of the file. */
   readonly sizeBytes: number;
   readonly expiresAtMs: number;
+  /** The last resort for an older client; see `chooseRoute`. */
+  readonly needsContentMd5: boolean;
 }
 
 export interface SignPartsInput {
@@ -95,6 +97,7 @@ export function signParts(
   count: number,
   checksums: readonly (PartChecksum | undefined)[],
 ): Promise<SignedPart[]> {
+  const needsContentMd5 = store.capabilities.partsNeedMd5 && !streamed && partChecksum === undefined;
   const numbers = Array.from({ length: count }, (_, index) => first + index);
   return mapLimit(numbers, 16, async (partNumber) => {
     const checksum = partChecksum && checksums[partNumber - first];
@@ -103,6 +106,6 @@ export function signParts(
         ? { url: '', headers: {}, expiresAtMs: ctx.clock.nowMs() + ctx.options.signedUrlSeconds * 1_000 }
         : await store.presignPart(upload, partNumber, ctx.options.signedUrlSeconds, checksum);
     const sizeBytes = plan.sizeOf(partNumber);
-    return { partNumber, url, headers, sizeBytes, expiresAtMs };
+    return { partNumber, url, headers, sizeBytes, expiresAtMs, needsContentMd5 };
   });
 }
