@@ -14,6 +14,7 @@ import { abortUploadsOfEndedJob } from './cleanup/ended-job-uploads.js';
 import { clearLateGroups } from './cleanup/late-groups.js';
 import { JobAdmin } from './operator/job-admin.js';
 import { filesOf } from './records/files-of.js';
+import { DestinationGates } from './records/destination-gates.js';
 import { JobDirectory } from './records/job-directory.js';
 import type { Job } from './records/job.js';
 import { DeferredEndChecks } from './records/deferred-end-checks.js';
@@ -93,6 +94,7 @@ export class CommitterApp {
       throttle: new CommitThrottle(clock, options.commitRateBesideCalls),
       partBuffers: new PartBuffers(),
       partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
+      gates: new DestinationGates(),
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),
       host: dependencies.host,

@@ -19,6 +19,7 @@ import type { CommitThrottle } from './support/commit-throttle.js';
 import type { RunningCommits } from './support/running-commits.js';
 import type { SingleFlight } from './support/single-flight.js';
 import type { DeferredEndChecks } from './records/deferred-end-checks.js';
+import type { DestinationGates } from './records/destination-gates.js';
 import type { Ledger } from './records/ledger.js';
 import type { Root, Roots } from './records/roots.js';
 import type { WrittenRecords } from './records/written-records.js';
@@ -32,6 +33,7 @@ export interface AppContext {
   readonly metrics: Metrics;
   readonly options: AppOptions;
   readonly jobs: JobDirectory;
+  readonly gates: DestinationGates;
   readonly ledger: Ledger;
   readonly written: WrittenRecords;
   readonly groups: RecordGroups;

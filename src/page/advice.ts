@@ -4,9 +4,9 @@ export const advice: Readonly<Record<string, string>> = {
     'Run commitbridge check. Clients retry their calls for two minutes, and job commits retry for retry.patience.',
   'staging root not checked': 'Run commitbridge check to test the store.',
   'job repaired':
-    'The job’s daemon and driver died during its commit. Unless the result is finish, run the job again.',
+    'The job’s daemon and driver died during its commit. Unless the result is finish, run the job again. The result leave means that its visible files were kept.',
   'job not repaired':
-    'Conflicting commits cannot proceed until this job has ended. Fix the cause, then run commitbridge jobs commit or jobs abort.',
+    'Conflicting commits cannot proceed until this job has ended. Fix the cause, or run the command that the error names.',
   'commit queue not read': 'Dead jobs are not repaired while this lasts. Run commitbridge check.',
   'could not update the ledger of open uploads':
     'The daemon could not record its open uploads for later cleanup. It keeps retrying until the store responds.',

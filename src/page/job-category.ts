@@ -15,11 +15,14 @@ export interface Classification {
 
 export interface Step {
   /** The action of the `commitbridge jobs` command. */
-  readonly action: 'show' | 'commit' | 'abort';
+  readonly action: 'show' | 'abort' | 'repair';
   readonly does: string;
 }
 
 export const showJob: Step = { action: 'show', does: 'Show the job’s state' };
+
+/** The page cannot know what the table will hold when the command runs, so the command chooses the ending. */
+const repairJob: Step = { action: 'repair', does: 'If the driver is dead, end the job safely' };
 
 /**
  * A commit counts as stuck after this long without activity. Repair normally takes over within five minutes, but a
@@ -31,6 +34,7 @@ export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number
   const silentMs = Math.max(0, nowMs - job.lastSignMs);
   switch (job.state) {
     case 'done':
+      if (job.reason !== undefined) return { standing: 'failed', why: job.reason, next: [showJob] };
       return { standing: 'done', why: '', next: [] };
     case 'aborted':
     case 'rolled-back':
@@ -39,7 +43,7 @@ export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number
       return {
         standing: 'stuck',
         why: `One of the job’s records cannot be read: ${job.description}`,
-        next: [showJob],
+        next: [repairJob],
       };
     case 'undecided':
     case 'superseded':
@@ -76,33 +80,26 @@ export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number
 interface Phase {
   readonly doing: string;
   readonly left: string;
-  readonly next: readonly Step[];
 }
 
 const phases: Readonly<Record<'publishing' | 'published' | 'rolling-back', Phase>> = {
   publishing: {
     doing: 'publishing the job’s files',
     left: 'The job may be only partly published',
-    next: [
-      { action: 'commit', does: 'Publish the remaining files' },
-      { action: 'abort', does: 'Or, if you will rerun the job, roll it back' },
-    ],
   },
   published: {
     doing: 'deleting the replaced files and cleaning up',
     left: 'All of the job’s files are visible, but the files that it replaces may still exist',
-    next: [{ action: 'commit', does: 'Finish the commit' }],
   },
   'rolling-back': {
     doing: 'rolling the job back',
     left: 'The rollback is incomplete, so some of the job’s files may still be visible',
-    next: [{ action: 'abort', does: 'Finish the rollback' }],
   },
 };
 
 function classifyDecided(
   { committingSinceMs, lastSignMs }: WatchedJob,
-  { doing, left, next }: Phase,
+  { doing, left }: Phase,
   nowMs: number,
   stuckAfterMs: number,
 ): Classification {
@@ -119,7 +116,7 @@ function classifyDecided(
   return {
     standing: 'stuck',
     why: `${left}. No daemon has shown any progress for ${showAge(silentMs)}.`,
-    next: [showJob, ...next],
+    next: [showJob, repairJob],
   };
 }
 

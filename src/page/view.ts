@@ -1,5 +1,6 @@
 import type { WatchedJob, WatchedRoot } from '../app/operator/job-watch.js';
 import { isoTime } from '../core/iso-time.js';
+import { jobCommand } from '../core/job-command.js';
 import type { RecentError } from '../observability/recent-errors.js';
 import { adviceOn } from './advice.js';
 import {
@@ -154,7 +155,7 @@ function cardOf(
     ...{ token, jobAttempt, state, destination },
     ...withoutRepetition(why, lastError ?? ''),
     description: state === 'unreadable' ? '' : description,
-    next: next.map((step) => nextStep(step, token, configFile)),
+    next: next.map((step) => nextStep(step, job, configFile)),
     ...(createdAt === '' ? {} : { setUpAt: createdAt }),
     lastSignAt: isoTime(job.lastSignMs),
     ...(files === undefined ? {} : { files }),
@@ -174,23 +175,23 @@ function errorView(
   { configFile, roots }: Sources,
 ): ErrorView {
   // A rejected call may name a job that was never set up, and `jobs show` would fail for that job.
-  const exists = (token: string): boolean =>
-    roots.some(({ jobs }) => jobs.some((each) => each.token === token));
+  const find = (token: string): WatchedJob[] =>
+    roots.flatMap(({ jobs }) => jobs.find((each) => each.token === token) ?? []);
   const advice = adviceOn(message);
   return {
     ...{ message, why, times, at: isoTime(atMs) },
     ...(about === undefined ? {} : { about }),
     ...(advice === undefined ? {} : { advice }),
-    next: (job?.split(',') ?? []).filter(exists).map((token) => nextStep(showJob, token, configFile)),
+    next: (job?.split(',') ?? []).flatMap(find).map((each) => nextStep(showJob, each, configFile)),
   };
 }
 
-function nextStep({ action, does }: Step, token: string, configFile: string | undefined): NextStep {
-  const config = configFile === undefined ? '' : ` --config ${quoted(configFile)}`;
-  return { does, command: `commitbridge jobs ${action} ${quoted(token)}${config}` };
-}
-
-/** Quotes a word for a shell, because operators copy these commands. */
-function quoted(word: string): string {
-  return /^[\w./:@%+=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+function nextStep(
+  { action, does }: Step,
+  { token, destination }: WatchedJob,
+  configFile: string | undefined,
+): NextStep {
+  const where =
+    configFile === undefined ? [destination].filter((uri) => uri !== '') : ['--config', configFile];
+  return { does, command: jobCommand(action, token, where) };
 }

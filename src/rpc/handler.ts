@@ -20,6 +20,7 @@ type CallReports = Pick<AppContext, 'logger' | 'metrics' | 'throttle'>;
 
 export interface Cancellable {
   readonly cancelled: boolean;
+  getDeadline(): Date | number;
   once(event: 'cancelled', listener: () => void): unknown;
 }
 

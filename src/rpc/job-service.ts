@@ -25,7 +25,9 @@ import type { CallContext } from './server/call-context.js';
 
 export function jobService(ctx: AppContext): JobServiceHandlers {
   return {
-    SetupJob: unary(ctx, (request, { principal }) => {
+    SetupJob: unary(ctx, (request, { principal }, call) => {
+      // grpc-js also marks a call as cancelled once it has been answered.
+      let isAnswered = false;
       const { job, setupId, options, description, protocolVersion, mayGroupRecords } = request;
       const input = {
         job: decode.jobRef(job),
@@ -34,8 +36,11 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         description: decode.shortText(description, 'description'),
         protocolVersion: protocolVersion === 0 ? 1 : protocolVersion,
         mayGroupRecords,
+        // The last quarter of the caller's time is for the setup itself.
+        patienceMs: 0.75 * (Number(call.getDeadline()) - Date.now()),
+        isCancelled: () => call.cancelled && !isAnswered,
       };
-      return setupJob(ctx, input, principal);
+      return setupJob(ctx, input, principal).finally(() => (isAnswered = true));
     }),
 
     SetupTask: unary(ctx, async ({ job, attempt }, { principal }) => {

@@ -92,7 +92,7 @@ it('the status page lists stuck jobs first, each with the reason and the command
   expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Stuck (2)');
   const text = await page.getByRole('main').getByRole('listitem').first().innerText();
   expect(text).toContain('The job may be only partly published.');
-  expect(text).toContain('commitbridge jobs commit 20260102-orders --config /etc/commitbridge/config.yaml');
+  expect(text).toContain('commitbridge jobs repair 20260102-orders --config /etc/commitbridge/config.yaml');
   expect(text).toContain(names.markup);
   await page.close();
 });

@@ -3,6 +3,7 @@ import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { impatientName } from './impatient/impatient-user.js';
 import { mutations, type Mutation } from './mutations/index.js';
 import { scenarios } from './scenarios/index.js';
 
@@ -60,7 +61,7 @@ async function judge(mutation: Mutation, triesAll: boolean): Promise<Verdict> {
         text.replace(find, () => replace),
       );
     }
-    const names = scenarios.map(({ name }) => name);
+    const names = [...scenarios.map(({ name }) => name), impatientName];
     const unknown = mutation.tryFirst.filter((name) => !names.includes(name));
     if (unknown.length > 0)
       return { by: `there is no scenario ${unknown.join()}`, isCaught: false, isBroken: true };

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
+import { impatientName } from './impatient/impatient-user.js';
 import { mutations } from './mutations/index.js';
 import { scenarios } from './scenarios/index.js';
 
@@ -13,6 +14,8 @@ it.each(mutations)(
       const mutated = text.replace(find, () => replace);
       expect(() => transformSync(mutated, { loader: 'ts' })).not.toThrow();
     }
-    expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining([...tryFirst]));
+    expect([...scenarios.map(({ name }) => name), impatientName]).toEqual(
+      expect.arrayContaining([...tryFirst]),
+    );
   },
 );

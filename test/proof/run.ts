@@ -1,16 +1,18 @@
 import { availableParallelism } from 'node:os';
 import { missingRows } from './design-rows.js';
 import { Enumeration, modelName, runModel, type Extent, type Unit, type UnitResult } from './enumerate.js';
+import { impatientName, replayImpatient, runImpatient } from './impatient/impatient-user.js';
 import { mutate } from './mutate.js';
 import { answerAll, serveQuestions } from './pool.js';
 import { parseReplay } from './replay.js';
 import { scenarios } from './scenarios/index.js';
-import { nameAndStore, onStore, storeNames } from './scenarios/stores.js';
-import { Stage, type Scenario } from './stage.js';
+import { capabilitiesOf, nameAndStore, onStore, storeNames } from './scenarios/stores.js';
+import { Stage, type RunResult, type Scenario } from './stage.js';
 
 const usage = `Usage: npm run proof [-- OPTION …]
 
 Injects a fault at every store request of every scenario, runs the recovery, and checks the contents of the store.
+In the scenario 'impatient user', a user reruns the job or changes the table before the recovery.
 
   --only NAME        run the scenarios whose name starts with NAME, or equals it with =NAME; repeatable
   --except NAME      skip these scenarios; takes names like --only
@@ -138,6 +140,7 @@ function isNamed(name: string, prefix: string): boolean {
 function enumerate(unit: Unit, options: Options): Promise<UnitResult> {
   const { name, store } = nameAndStore(unit.scenario);
   if (name === modelName) return runModel(unit, options.histories, options.stops, store);
+  if (name === impatientName) return runImpatient(unit, options.extent, options.stops, capabilitiesOf(store));
   const found = scenarios.find((each) => each.name === name);
   if (found === undefined) throw new Error(`there is no scenario ${unit.scenario}`);
   const scenario = onStore(found, store);
@@ -145,7 +148,7 @@ function enumerate(unit: Unit, options: Options): Promise<UnitResult> {
 }
 
 async function prove(options: Options, args: readonly string[]): Promise<number> {
-  const names = [...scenarios.map(({ name }) => name), modelName];
+  const names = [...scenarios.map(({ name }) => name), modelName, impatientName];
   const unknown = [...options.only, ...options.except].find(
     (prefix) => !names.some((name) => isNamed(name, prefix)),
   );
@@ -214,10 +217,17 @@ function report(
   }
 }
 
-async function replayOne(text: string): Promise<number> {
+function replayRun(text: string): Promise<Pick<RunResult, 'triggered' | 'violations'>> {
+  const [first = '', ...story] = text.split('|');
+  const { name, store } = nameAndStore(first);
+  if (name === impatientName) return replayImpatient(story, capabilitiesOf(store));
   const { scenario, plan } = parseReplay(text, scenarios);
-  const result = await Stage.run(scenario, plan);
   print(`${scenario.name}: ${scenario.about}`);
+  return Stage.run(scenario, plan);
+}
+
+async function replayOne(text: string): Promise<number> {
+  const result = await replayRun(text);
   print(`  ${result.triggered.join(', then ') || 'no failure'}`);
   for (const violation of result.violations) print(`  ${violation}`);
   const isClean = result.violations.length === 0;

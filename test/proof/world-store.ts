@@ -1,5 +1,6 @@
 import type { RequestKind } from '../../src/adapters/decorators/intercepted-store.js';
 import { MemoryObjectStore } from '../../src/adapters/memory/memory-object-store.js';
+import type { MemoryStoreOptions } from '../../src/adapters/memory/memory-options.js';
 import type { ObjectRef, ObjectStore, StoreCapabilities, UploadRef } from '../../src/ports/object-store.js';
 import type { FaultMode } from './faults.js';
 import { SeededRandom } from './seeded-random.js';
@@ -58,10 +59,20 @@ export interface WorldStoreSettings {
 export type MakeWorldStore = (settings: WorldStoreSettings) => WorldStore;
 
 /** An in-memory store that runs entirely in virtual time, so the seed determines everything that happens. */
-export const memoryStore: MakeWorldStore = ({ bucket, seed, capabilities, nowMs, partPause }) => {
+export const memoryStore: MakeWorldStore = (settings) => inMemory(settings, {});
+
+/** Like {@link memoryStore}, but it ranks and dates uploads by their start, as AWS does. */
+export const rankingStore: MakeWorldStore = (settings) =>
+  inMemory(settings, { startOrder: 'versioned', datesUploadsBy: 'initiate' });
+
+function inMemory(
+  { bucket, seed, capabilities, nowMs, partPause }: WorldStoreSettings,
+  options: Partial<MemoryStoreOptions>,
+): WorldStore {
   let touches = 0;
   const schedule = new SeededRandom(seed ^ 0x5eed);
   const raw = new MemoryObjectStore({
+    ...options,
     buckets: [bucket],
     clock: { nowMs },
     capabilities: { minPartBytes: 1, ...capabilities },
@@ -73,4 +84,4 @@ export const memoryStore: MakeWorldStore = ({ bucket, seed, capabilities, nowMs,
     },
   });
   return { raw, inFlight: () => 0, touches: () => touches, turn: () => Promise.resolve() };
-};
+}

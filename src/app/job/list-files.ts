@@ -35,6 +35,7 @@ export async function listFiles(
   if (pageSize < 0) throw new CommitterError('INVALID_FIELD', `page_size must not be negative: ${pageSize}`);
   const job = await ctx.jobs.find(ref, principal);
   const uri = parseRelativePath(ctx.roots, job, path, 'path');
+  for (const gate of ctx.gates.of(job)) await gate.beforeReading();
   const store = ctx.roots.storeOf(uri);
   const [file, page] = await allDone(
     path !== '' && pageToken === '' ? headFile(store, uri) : undefined,

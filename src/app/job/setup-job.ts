@@ -12,12 +12,15 @@ import { listAttempts, refuseOthersJob, type JobAddress, type JobRef } from '../
 import { Job } from '../records/job.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
 import type { Root, Roots } from '../records/roots.js';
+import { Predecessors } from '../repair/repair-first.js';
 import { allDone } from '../support/map-limit.js';
 import { checkThenDelete } from '../support/fenced-requests.js';
+import { repairCommand } from '../support/repair-command.js';
 import { headFile } from '../requests/head-file.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { refuseEarlyAbort } from './early-abort.js';
 import { refuseUnwritable } from './refuse-unwritable.js';
+import { endPredecessors } from './repair-destination.js';
 import { supersedeEarlierAttempts } from './supersede-earlier-attempts.js';
 
 export interface SetupJobInput {
@@ -27,6 +30,10 @@ export interface SetupJobInput {
   readonly description: string;
   readonly protocolVersion: number;
   readonly mayGroupRecords?: boolean | undefined;
+  /** How long the call may wait for the repair of other jobs. */
+  readonly patienceMs?: number;
+  /** Ends the job's waits for such a repair, in this call and in later ones. */
+  readonly isCancelled?: () => boolean;
 }
 
 export async function setupJob(
@@ -48,9 +55,10 @@ export async function setupJob(
   // Only an append checks for a file at the destination. At commit, `replace` deletes such a file and `fail` rejects
   // it.
   const isAppended = input.options.conflictMode === 'append';
-  const [known, file] = await allDone(
-    listAttempts(attempt),
-    isAppended ? headFile(root.store, address.destination) : undefined,
+  const newcomer = { root, token, destination: address.destination, isCancelled: input.isCancelled };
+  const [[known, file], predecessors] = await allDone(
+    allDone(listAttempts(attempt), isAppended ? headFile(root.store, address.destination) : undefined),
+    Predecessors.find(ctx, newcomer),
   );
   refuseUnfitStaging(root);
   refuseUnsafeManifest(root, input.options);
@@ -66,6 +74,7 @@ export async function setupJob(
   if (!known.includes(jobAttempt))
     await requireAttributes(ctx, root, address.destination, input.options.attributes);
 
+  await endPredecessors(ctx, predecessors, input.options, input.patienceMs);
   const adopts = await supersedeEarlierAttempts(ctx, attempt);
   // Read the marker before writing job.json. A marker that appears later may be this job's own and must be kept.
   const oldMarker = adopts === undefined ? await root.store.head(markerOf({ destination })) : undefined;
@@ -86,13 +95,14 @@ export async function setupJob(
   };
   const created = await attempt.createJob(record);
   if (created.status === 'exists') {
-    refuseOtherDriver(created.value, record);
+    refuseOtherDriver(ctx, created.value, record);
     refuseUsedToken(token, await attempt.readState());
   }
   await refuseEarlyAbort(ctx, attempt, principal);
   const job = new Job(root, created.value);
   if (oldMarker !== undefined && job.record.adopts === undefined) await deleteMarker(ctx, job, oldMarker);
 
+  ctx.gates.set(job, predecessors);
   ctx.jobs.remember(address, job);
   ctx.logger.info('job set up', {
     job: token,
@@ -215,12 +225,12 @@ function checkConflictPaths(
   }
 }
 
-function refuseOtherDriver(existing: JobRecord, asked: JobRecord): void {
+function refuseOtherDriver(ctx: AppContext, existing: JobRecord, asked: JobRecord): void {
   if (existing.setupId === asked.setupId && existing.fingerprint === asked.fingerprint) return;
   const why = existing.setupId === asked.setupId ? 'with other arguments' : 'by another driver';
   throw new CommitterError(
     'JOB_EXISTS',
-    `job ${asked.token}, job attempt ${asked.jobAttempt}, was already set up ${why} at ${existing.createdAt} for ${existing.destination}. Use another token (job.tokens; in Hadoop commitbridge.job.token), or end that job with \`commitbridge jobs abort ${asked.token}\``,
+    `job ${asked.token}, job attempt ${asked.jobAttempt}, was already set up ${why} at ${existing.createdAt} for ${existing.destination}. Use another token (job.tokens; in Hadoop commitbridge.job.token), or, if that driver is dead, end its job with ${repairCommand(ctx, existing)}`,
   );
 }
 

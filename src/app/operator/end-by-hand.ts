@@ -54,7 +54,8 @@ export async function endByHand(
     return { ...ended, unreadable: [...unreadable].sort() };
   } catch (error) {
     leaveOutUnreadable(ctx, error);
-    if (!(await evict(ctx, attempts, request.reason))) throw error;
+    const wasQueued = await evict(ctx, attempts, request.reason);
+    if (!wasQueued && request.wish === 'force') throw error;
     return { published: false, keys: [], unreadable: [...unreadable].sort() };
   }
 }

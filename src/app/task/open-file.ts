@@ -89,6 +89,7 @@ export async function openFile(
   const plan = planParts(ctx, store, streamed, input.partBytes);
   if (ctx.ledger.hasEnded(job)) refuseUsedToken(job.token, await job.readState());
   await requireAttributesAt(ctx, job, [uri]);
+  for (const gate of ctx.gates.of(job)) await gate.beforeWriting([uri]);
 
   const commitbridgeId = datedId(randomHex(ctx.random, randomIdBytes), ctx.clock.nowMs());
   const uploadId = await store.initiate(uri, {

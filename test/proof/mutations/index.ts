@@ -1,4 +1,5 @@
 import { carriedMutations } from './carried.js';
+import { deadJobMutations } from './dead-jobs.js';
 import { endingMutations } from './endings.js';
 import { fewerConditionsMutations } from './fewer-conditions.js';
 import type { Mutation } from './mutation.js';
@@ -12,4 +13,5 @@ export const mutations: readonly Mutation[] = [
   ...carriedMutations,
   ...fewerConditionsMutations,
   ...turnMutations,
+  ...deadJobMutations,
 ];

@@ -18,15 +18,19 @@ const stores: Readonly<Record<string, StoreCapabilities>> = {
 };
 export const storeNames = Object.keys(stores);
 
+export function capabilitiesOf(store: string | undefined): Partial<StoreCapabilities> {
+  const capabilities = store === undefined ? {} : stores[store];
+  if (capabilities === undefined) throw new Error(`there is no store ${store}`);
+  return capabilities;
+}
+
 /** Returns the scenario with a store's capabilities, and with the store in its name, such as `one job @oss`. */
 export function onStore(scenario: Scenario, store: string | undefined): Scenario {
-  const capabilities = store === undefined ? undefined : stores[store];
   if (store === undefined) return scenario;
-  if (capabilities === undefined) throw new Error(`there is no store ${store}`);
   return {
     ...scenario,
     name: `${scenario.name} @${store}`,
-    capabilities: { ...capabilities, ...scenario.capabilities },
+    capabilities: { ...capabilitiesOf(store), ...scenario.capabilities },
   };
 }
 

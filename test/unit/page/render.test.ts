@@ -116,7 +116,7 @@ describe('the status page', () => {
   it('the status page suggests `jobs show` for an error only if the job exists', () => {
     const errors = [{ message: 'rpc refused', why: '', job: 'never-set-up,a', times: 1, atMs: nowMs }];
     expect(viewWith([job('a', 'undecided')], { errors }).errors).toMatchObject([
-      { next: [{ command: 'commitbridge jobs show a' }] },
+      { next: [{ command: 'commitbridge jobs show a s3a://lake/a' }] },
     ]);
   });
 

@@ -1,0 +1,49 @@
+import { parseToken } from '../../core/ids.js';
+import type { JobOptions } from '../../core/records/job-record.js';
+import type { AppContext } from '../context.js';
+import type { JobRef } from '../records/job-directory.js';
+import { Predecessors } from '../repair/repair-first.js';
+
+/**
+ * Ends the dead jobs that SetupJob has found.
+ *
+ * @param patienceMs after this time the job is set up anyway. The repair goes on, and the job's gates wait for it.
+ */
+export async function endPredecessors(
+  ctx: AppContext,
+  found: readonly Predecessors[],
+  { conflictMode, conflictScope }: JobOptions,
+  patienceMs = Infinity,
+): Promise<void> {
+  if (found.length === 0) return;
+  let cancelTimer = (): void => undefined;
+  await new Promise<unknown>((resolve, reject) => {
+    if (patienceMs < longestTimerMs)
+      cancelTimer = ctx.clock.after(Math.max(0, patienceMs), () => resolve(undefined));
+    ctx.background.start('repair the destination', async () => {
+      await Promise.all(found.map((each) => each.endDead())).then(resolve, reject);
+    });
+  }).finally(() => cancelTimer());
+  // Such a job conflicts with every other, so its commit would fail after all its tasks have run.
+  if (conflictMode !== 'append' && conflictScope === 'destination')
+    for (const each of found) each.refuseUnrepaired();
+}
+
+const longestTimerMs = 2 ** 31;
+
+/** For a client in this process that reads the destination before it sets up its job. */
+export async function repairDestination(
+  ctx: AppContext,
+  ref: JobRef,
+  principal: string,
+  isCancelled: () => boolean,
+): Promise<void> {
+  const { root, destination, tokens } = ctx.jobs.address(ref, principal);
+  const found = await Predecessors.find(ctx, {
+    root,
+    destination,
+    token: parseToken(tokens[0] ?? ''),
+    isCancelled,
+  });
+  await Promise.all(found.map((each) => each.beforeReading()));
+}

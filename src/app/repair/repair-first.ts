@@ -1,0 +1,175 @@
+import { CommitterError, isCommitterError } from '../../core/errors.js';
+import type { JobToken } from '../../core/ids.js';
+import { intentFor } from '../../core/queue/layout.js';
+import { areasOverlap } from '../../core/queue/order.js';
+import { Scope } from '../../core/queue/scope.js';
+import { formatUri, type StoreUri } from '../../core/uri.js';
+import type { AppContext } from '../context.js';
+import { idOf, listQueue, readTicket, type QueuedJob } from '../queue/list-queue.js';
+import { isAbandoned, livenessOf, waitFor } from '../queue/liveness.js';
+import { Poller } from '../queue/poller.js';
+import { renewalDueMs } from '../queue/renewal.js';
+import { reportingWaits } from '../queue/waits.js';
+import { JobAttempt } from '../records/job-attempt.js';
+import type { DestinationGate } from '../records/destination-gates.js';
+import type { Root } from '../records/roots.js';
+import { stagingRoots } from '../records/staging-roots.js';
+import { storeNowMs } from '../records/store-clock.js';
+import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { SingleFlight } from '../support/single-flight.js';
+import { repairJob } from './repair-job.js';
+import { isOpenCommit } from './survey.js';
+
+/** A job that is about to use its destination. */
+export interface Newcomer {
+  readonly root: Root;
+  readonly token: JobToken;
+  readonly destination: StoreUri;
+  /** True once the caller has given up. */
+  readonly isCancelled?: (() => boolean) | undefined;
+}
+
+/**
+ * The commits that were under way in a job's destination when the job was set up (docs/decisions/0037). The job may be
+ * the rerun of one of them. A later rollback would delete files that the job has seen, and on S3 it would also
+ * invalidate the job's uploads to the same keys.
+ */
+export class Predecessors implements DestinationGate {
+  /** The jobs that have neither ended nor shown that they are alive, keyed by {@link idOf}. */
+  readonly #suspects: Map<string, QueuedJob>;
+  readonly #failures = new Map<string, CommitterError>();
+  readonly #flights = new SingleFlight();
+  #listedMs: number;
+
+  private constructor(
+    private readonly ctx: AppContext,
+    private readonly newcomer: Newcomer,
+    jobs: readonly QueuedJob[],
+  ) {
+    this.#suspects = new Map(jobs.map((job) => [idOf(job), job]));
+    this.#listedMs = ctx.clock.monotonicMs();
+  }
+
+  /** Lists the queue of each staging root of the destination, and returns an instance for each that has such commits. */
+  static async find(ctx: AppContext, newcomer: Newcomer): Promise<Predecessors[]> {
+    if (!ctx.options.recovery.enabled) return [];
+    const area = [intentFor(newcomer.destination, false)];
+    const found = await mapLimit(
+      stagingRoots([newcomer.root]),
+      ctx.options.recordConcurrency,
+      async (root) => {
+        const { jobs } = await listQueue(root);
+        const near = jobs.filter(
+          ({ token, intents }) => token !== newcomer.token && areasOverlap(area, intents),
+        );
+        return near.length === 0 ? [] : [new Predecessors(ctx, { ...newcomer, root }, near)];
+      },
+    );
+    return found.flat();
+  }
+
+  /** Ends the dead jobs, and waits for those that have missed their renewals. It does not wait for the others. */
+  async endDead(): Promise<void> {
+    const { ctx } = this;
+    // Reading the store's clock takes three requests. An entry that the local clock dates to this moment is not worth them.
+    const nowMs = ctx.clock.nowMs();
+    const isFresh = (job: QueuedJob): boolean =>
+      job.renewedMs < nowMs + renewalDueMs(ctx.options.recovery) && livenessOf(ctx, job, nowMs) === 'alive';
+    if (![...this.#suspects.values()].every(isFresh)) await this.#resolve({ trustsFresh: true });
+  }
+
+  /** @throws CommitterError JOB_ABORTED if a dead job could not be ended. */
+  refuseUnrepaired(): void {
+    for (const error of this.#failures.values()) throw error;
+  }
+
+  async beforeReading(): Promise<void> {
+    if (this.#suspects.size === 0) return;
+    await this.#flights.run('resolve', async () => {
+      await this.#listAgain();
+      await this.#resolve({ trustsFresh: false });
+    });
+    this.refuseUnrepaired();
+  }
+
+  async beforeWriting(files: readonly StoreUri[]): Promise<void> {
+    const { clock, options, roots } = this.ctx;
+    if (this.#suspects.size > 0 && clock.monotonicMs() > this.#listedMs + renewalDueMs(options.recovery))
+      await this.#flights.run('list', () => this.#listAgain());
+    if (this.#suspects.size === 0) return;
+    const found = await mapLimit(files, options.completeConcurrency, (file) =>
+      roots.storeOf(file).head(file),
+    );
+    if (found.some((object) => object !== undefined)) await this.beforeReading();
+  }
+
+  async #resolve({ trustsFresh }: { readonly trustsFresh: boolean }): Promise<void> {
+    if (this.#suspects.size === 0) return;
+    const { root, token, isCancelled } = this.newcomer;
+    await reportingWaits(this.ctx, token, async (ctx) => {
+      const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
+      for (const poller = new Poller(ctx); ; await this.#listAgain()) {
+        const nowMs = ctx.clock.monotonicMs() + offsetMs;
+        const isAwaited = (job: QueuedJob): boolean =>
+          !this.#failures.has(idOf(job)) && !(trustsFresh && livenessOf(ctx, job, nowMs) === 'alive');
+        const due = [...this.#suspects.values()].filter(isAwaited);
+        await eachLimit(due, ctx.options.recordConcurrency, (job) => this.#examine(ctx, job, nowMs));
+        if (isCancelled?.() === true)
+          throw new CommitterError(
+            'JOB_ABORTED',
+            `job ${token} was cancelled while it waited for another job`,
+          );
+        const awaited = [...this.#suspects.values()].find(isAwaited);
+        if (awaited === undefined) return;
+        ctx.onWait?.(waitFor(ctx, awaited, nowMs));
+        await poller.pause();
+      }
+    });
+  }
+
+  async #examine(ctx: AppContext, job: QueuedJob, nowMs: number): Promise<void> {
+    const { root, destination } = this.newcomer;
+    try {
+      if (isAbandoned(ctx, job, nowMs)) await repairJob(ctx, root, job, nowMs, formatUri(destination));
+      else if (await this.#hasFilesHere(job)) return;
+    } catch (cause) {
+      if (!isCommitterError(cause) || cause.code === 'UNAVAILABLE') throw cause;
+      if (await this.#hasFilesHere(job)) {
+        const message = `job ${job.token} died during its commit to ${formatUri(destination)}, and its repair failed: ${cause.message}`;
+        this.#failures.set(idOf(job), new CommitterError('JOB_ABORTED', message, { cause }));
+        return;
+      }
+    }
+    this.#suspects.delete(idOf(job));
+  }
+
+  /** True if the job's repair may still change files in the destination. */
+  async #hasFilesHere(job: QueuedJob): Promise<boolean> {
+    const { root, destination } = this.newcomer;
+    try {
+      const ticket = await readTicket(root, job);
+      if (ticket?.scope.overlaps(new Scope([{ uri: destination, isShallow: false }])) === false) return false;
+      return isOpenCommit(await new JobAttempt(root, job.token, job.jobAttempt).readState());
+    } catch (error) {
+      if (isCommitterError(error, 'RECORD_UNREADABLE')) return true;
+      throw error;
+    }
+  }
+
+  /** Forgets the jobs that have left the queue, or that were alive after the newcomer began. */
+  async #listAgain(): Promise<void> {
+    const listed = new Map((await listQueue(this.newcomer.root)).jobs.map((job) => [idOf(job), job]));
+    this.#listedMs = this.ctx.clock.monotonicMs();
+    for (const [id, before] of this.#suspects) {
+      const job = listed.get(id);
+      // A daemon whose driver has died goes on renewing, so a renewal alone is no sign of life.
+      if (
+        job === undefined ||
+        (job.renewedMs > before.renewedMs && livenessOf(this.ctx, job, job.renewedMs) === 'alive')
+      ) {
+        this.#suspects.delete(id);
+        this.#failures.delete(id);
+      } else this.#suspects.set(id, job);
+    }
+  }
+}
