@@ -9,10 +9,13 @@ import type { JobOptions } from '../core/records/job-record.js';
  * `CommitbridgeError`. Every call may be repeated.
  */
 export interface Connection {
+  /** The options with which a `commitbridge` command reaches the same stores, if they are known. */
+  readonly commandOptions?: readonly string[] | undefined;
   /** Opening a file with {@link FileRequest.whole} saves a call. */
   readonly wantsWholeFiles?: true;
   limits(destination: string): Promise<Limits>;
-  setupJob(job: JobRef, setup: JobSetup): Promise<void>;
+  /** @param signal ends the job's waits for the repair of other jobs. */
+  setupJob(job: JobRef, setup: JobSetup, signal?: AbortSignal): Promise<void>;
   commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Totals>;
   /** The token of the job that a running commit waits for, or an empty string. */
   commitBlocker(job: JobRef): Promise<string>;
@@ -23,6 +26,8 @@ export interface Connection {
   commitTask(task: TaskRef, files: readonly ClosedFileRef[]): Promise<Totals>;
   abortTask(task: TaskRef, files: readonly FileRef[]): Promise<void>;
   openFile(task: TaskRef, file: FileRequest): Promise<Upload>;
+  /** Ends the dead jobs of a destination without setting up a job. A daemon has no such call. */
+  repairDestination?(job: JobRef, signal: AbortSignal): Promise<void>;
   /** Lists the data files of a destination without setting up a job. A daemon has no such call. */
   dataFiles?(destination: string): AsyncIterable<string>;
   /** Rejects if a read-only check shows that `setupJob` would. A daemon has no such call. */

@@ -3,6 +3,7 @@ import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
 import { listFiles } from '../app/job/list-files.js';
+import { repairDestination } from '../app/job/repair-destination.js';
 import { previewSetup, setupJob } from '../app/job/setup-job.js';
 import { serverInfo } from '../app/server-info.js';
 import { listAll } from '../app/support/list-all.js';
@@ -26,10 +27,11 @@ const principal = 'local';
 export function connectToEngine(app: { readonly engine: AppContext; close(): Promise<void> }): Connection {
   const ctx = app.engine;
   return {
+    commandOptions: ctx.options.commandOptions,
     limits: (destination) => call(destination, async () => serverInfo(ctx, destination, principal).limits),
-    setupJob: (job, setup) =>
+    setupJob: (job, setup, signal) =>
       call(job.destination, async () => {
-        await setupJob(ctx, { job, ...setup }, principal);
+        await setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal);
       }),
     commitJob: (job, exactWinners) =>
       call(job.destination, () => commitJob(ctx, { job, exactWinners }, principal)),
@@ -54,6 +56,8 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
     abortTask: (task, files) =>
       call(task.job.destination, () => abortTask(ctx, { files, ...task }, principal)),
     openFile: (task, file) => call(file.uri, () => openUpload(ctx, task, file)),
+    repairDestination: (job, signal) =>
+      call(job.destination, () => repairDestination(ctx, job, principal, () => signal.aborted)),
     dataFiles: (destination) => dataFiles(ctx, destination),
     previewSetup: (destination, options) =>
       call(destination, () => previewSetup(ctx, destination, options, principal)),

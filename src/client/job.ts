@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { AttemptRef } from '../app/requests/attempt-ref.js';
+import { jobCommand } from '../core/job-command.js';
 import { quote } from '../core/uri.js';
 import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
 import type { Connection, Totals } from './connection.js';
@@ -17,6 +18,8 @@ export interface JobRequest {
   readonly options: JobOptions;
   /** The start of the job's token, which tells operators what started the job. */
   readonly client: string;
+  /** Runs before the setup of a job in mode `fail` with the scope `partitions`, if its partitions are known. */
+  readonly refuseExistingPartitions?: () => Promise<void>;
   /** How other processes reach the job. */
   readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
 }
@@ -34,9 +37,7 @@ export async function runJobOn(
   const token = `${request.client}-${randomUUID()}`;
   const session = await Session.begin(connection, token, destination, options.signal);
   try {
-    await refuseExistingData(session, options);
-    const setup = setupOf(options);
-    await session.firstCall(() => connection.setupJob(session.job, setup));
+    await setUp(session, request);
     const { files, bytes } = await commit(session, await write(session, request, work));
     return { token, destination, files, bytes };
   } finally {
@@ -44,11 +45,27 @@ export async function runJobOn(
   }
 }
 
+async function setUp(session: Session, request: JobRequest): Promise<void> {
+  const { job, signal } = session;
+  try {
+    await refuseExistingData(session, request);
+    const setup = setupOf(request.options);
+    await session.firstCall((connection) => connection.setupJob(job, setup, signal));
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error;
+  }
+}
+
 /** Only the commit decides. This earlier check saves the upload, and keeps SetupJob from removing the old `_SUCCESS`. */
-async function refuseExistingData(session: Session, options: JobOptions): Promise<void> {
-  if (options.conflictMode !== 'fail' || options.conflictScope === 'partitions') return;
+async function refuseExistingData(
+  session: Session,
+  { options, refuseExistingPartitions }: JobRequest,
+): Promise<void> {
+  if (options.conflictMode !== 'fail') return;
   const { destination } = session.job;
   await session.firstCall(async (connection) => {
+    await connection.repairDestination?.(session.job, session.signal);
+    if (options.conflictScope === 'partitions') return refuseExistingPartitions?.();
     for await (const path of connection.dataFiles?.(destination) ?? []) throw existingData(destination, path);
   });
 }
@@ -116,9 +133,13 @@ async function commit(session: Session, winners: readonly AttemptRef[]): Promise
       // Either only the commit's response was lost, or the job has replaced files and cannot be rolled back.
       if (mustFinish) return await retry(commitJob);
     } catch (cause) {
+      // The engine's own advice also has the options that locate the job.
+      const advice = messageOf(cause).includes('`commitbridge jobs ')
+        ? ''
+        : `. Run the job again, or end it now with \`${jobCommand('repair', token, [job.destination, ...(connection.commandOptions ?? [])])}\``;
       throw failure(
         'OUTCOME_UNKNOWN',
-        `job ${token} could be neither committed nor aborted, so it may be partly published: ${messageOf(cause)}. End it with \`commitbridge jobs commit ${token} ${job.destination}\`, or with \`jobs abort\``,
+        `job ${token} could be neither committed nor aborted, so it may be partly published: ${messageOf(cause)}${advice}`,
         cause,
       );
     }
