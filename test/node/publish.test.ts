@@ -72,13 +72,16 @@ describe('an overwrite of partitions', () => {
   const overwrite = (files: Files, table: string): Promise<Result> =>
     run('publish', disk.directoryWith(files), table, '--mode', 'overwrite', '--scope', 'partitions');
 
-  it.each(['y=1/.DS_Store', 'y=2/_SUCCESS', '.gitignore'])(
-    '`publish` does not empty a directory that gets only the hidden file %s',
+  it.each(['y=1/.DS_Store', 'y=2/_SUCCESS', '.gitignore', 'y=1/_metadata', 'y=1/README'])(
+    '`publish` does not empty a directory that gets only the side file %s',
     async (hidden) => {
       const table = disk.directoryWith(old, disk.newTable());
-      const { code, stderr } = await overwrite({ 'y=1/m=2/b': 'new', [hidden]: '' }, table);
-      expect([code, stderr]).toEqual([2, expect.stringContaining(hidden)]);
-      expect(await disk.read(table)).toEqual(old);
+      const files = { 'y=1/m=2/b': 'new', [hidden]: '' };
+      const options = ['--mode', 'overwrite', '--scope', 'partitions', '--dry-run'];
+      const { stdout } = await run('publish', disk.directoryWith(files), table, ...options);
+      expect(stdout.match(/^delete .*/gm)).toEqual(['delete y=1/m=2/a']);
+      expect((await overwrite(files, table)).code).toBe(0);
+      expect(await disk.read(table)).toEqual({ ...old, 'y=1/m=2/a': undefined, ...files, _SUCCESS: '' });
     },
   );
 

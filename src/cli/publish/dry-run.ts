@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import type { JobOptions } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { existingData } from '../../client/job.js';
-import { formatUri, parentKey } from '../../core/uri.js';
-import { isInPartition } from './partitions.js';
+import { Partitions } from '../../core/partitions.js';
+import { formatUri } from '../../core/uri.js';
 import { sourceFiles, type Source } from './source.js';
 
 export type Change =
@@ -16,19 +16,29 @@ export async function* plannedChanges(
   source: Source,
   { conflictMode, conflictScope }: JobOptions,
 ): AsyncGenerator<Change> {
-  const directories = new Set<string>();
+  const partitions = new Partitions('');
   for (const { path, size } of sourceFiles(source)) {
-    directories.add(parentKey(path));
+    partitions.add(path);
     yield { action: 'upload', path, bytes: size };
   }
   const destination = formatUri(source.destination);
   for await (const path of connection.dataFiles?.(destination) ?? []) {
     // An append deletes nothing. The listing has shown that the bucket exists and accepts the credentials.
     if (conflictMode === 'append') return;
-    if (conflictScope === 'partitions' && !isInPartition(directories, path)) continue;
+    if (conflictScope === 'partitions' && !partitions.covers(path)) continue;
     if (conflictMode === 'fail') throw existingData(destination, path);
     if (!isFile(`${source.directory}/${path}`)) yield { action: 'delete', path };
   }
+}
+
+/** Throws what a dry run would throw. Only the commit decides, but this earlier check saves the upload. */
+export async function checkChanges(
+  connection: Connection,
+  source: Source,
+  options: JobOptions,
+): Promise<void> {
+  const changes = plannedChanges(connection, source, options);
+  while ((await changes.next()).done !== true);
 }
 
 function isFile(path: string): boolean {

@@ -18,8 +18,7 @@ import { loadCommandConfig } from '../load-config.js';
 import { openQuietLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
 import { stopOnSignal } from '../stop-signals.js';
-import { plannedChanges } from './dry-run.js';
-import { refuseExistingPartitions, refuseHiddenOnlyPartitions } from './partitions.js';
+import { checkChanges, plannedChanges } from './dry-run.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
 import { Inventory, sourceFiles, type Source } from './source.js';
@@ -47,8 +46,6 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   const { inventory, skipped } = scan(request.source, io);
   if (inventory.dataFiles === 0 && parsed.values['allow-empty'] !== true) throw emptySource(request);
   const { conflictMode, conflictScope } = request.options;
-  if (conflictMode === 'replace' && conflictScope === 'partitions')
-    refuseHiddenOnlyPartitions(request.source);
   const output: Output = (value, text) =>
     print(io, printable(parsed.values['json'] === true ? JSON.stringify(value) : text));
   const { destination } = request;
@@ -63,7 +60,7 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
       );
     } else {
       if (conflictMode === 'fail' && conflictScope === 'partitions')
-        await refuseExistingPartitions(connection, request.source);
+        await checkChanges(connection, request.source, request.options);
       output(
         { dryRun: false, ...(await publish(connection, request, inventory, deps)), skipped },
         `Published ${amount}`,
