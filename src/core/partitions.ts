@@ -1,5 +1,5 @@
 import { isDataFile } from './data-objects.js';
-import { isKeyWithin, parentKey } from './uri.js';
+import { parentKey } from './uri.js';
 
 /**
  * The directories of one bucket that the conflict scope `partitions` covers: those that get a data file. A side file
@@ -10,18 +10,22 @@ export class Partitions {
   /** The destination, and the directories above a selected `name=value` directory. They hold other partitions. */
   readonly #shallow = new Set<string>();
 
-  /** @param destination the key of the job's destination, if it is in this bucket. */
-  constructor(private readonly destination: string | undefined) {
+  /**
+   * @param destination the key of the job's destination, if it is in this bucket.
+   * @param hasCustomLocations a partition may be in any directory, even a hidden one, as in a table of Spark's catalog.
+   */
+  constructor(
+    private readonly destination: string | undefined,
+    private readonly hasCustomLocations = false,
+  ) {
     if (destination !== undefined) this.#shallow.add(destination);
   }
 
   /** Adds a file that the job writes. */
   add(key: string): void {
-    const { destination } = this;
     const directory = parentKey(key);
     if (this.#directories.has(directory)) return;
-    const isInside = destination !== undefined && isKeyWithin(destination, directory);
-    if (!isDataFile(isInside ? destination : directory, key)) return;
+    if (!isDataFile(this.hasCustomLocations ? directory : (this.destination ?? ''), key)) return;
     this.#directories.add(directory);
     for (let above = directory.slice(0, directory.lastIndexOf('=') + 1); above !== '';) {
       above = parentKey(above);

@@ -30,9 +30,10 @@ describe.each([
     if (fault === 'aborted') await memory.abort(upload);
 
     const { message } = await expectError(job.commit(), 'FOREIGN_OBJECT', cause);
-    if (message.includes('abort-multipart-upload')) await memory.abort(upload);
-    const [, token = '', force] = /`commitbridge jobs abort (\S+)( --force)?`/.exec(message) ?? [];
-    await app.admin.abort(token, 'by the operator', force !== undefined);
+    const token = /`commitbridge jobs repair (\S+)/.exec(message)?.[1];
+    // AbortJob cannot roll back a job that overwrites, so its commit does that and needs no advice.
+    expect(token).toBe('a' in old ? undefined : job.token);
+    if (token !== undefined) await app.admin.repair(token, 'by the operator');
 
     expect(job.fact('outcome.json')).toMatchObject({ outcome: 'rolled-back' });
     expect([job.visible(), job.openUploads()]).toEqual([old, []]);

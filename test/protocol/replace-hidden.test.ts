@@ -57,6 +57,12 @@ describe.each([replace, overwrite])('an overwrite of partitions with %j', (mode)
     expect(await namesAfter(old, written, options)).toEqual([...others, ...written].sort());
   });
 
+  it('empties a partition whose custom location is hidden', async () => {
+    expect(await namesAfter(['_moved/old'], ['_moved/a'], { ...options, allowOtherLocations: true })).toEqual(
+      ['_moved/a'],
+    );
+  });
+
   it('still empties the subdirectories of a partition', async () => {
     const written = ['day=1/a', 'day=1/new/a'];
     expect(await namesAfter(['day=1/hour=1/old', 'day=1/sub/old'], written, options)).toEqual(written);

@@ -77,7 +77,7 @@ async function* removedObjects(ctx: AppContext, job: Job): AsyncGenerator<Deleti
 
 /** The directories that the job's conflict mode applies to. */
 export async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]> {
-  const { conflictScope, conflictPaths, conflictMode } = job.record.options;
+  const { conflictScope, conflictPaths, conflictMode, allowOtherLocations } = job.record.options;
   switch (conflictScope) {
     case 'destination':
       return [{ uri: job.destination, isShallow: false, mayBeFile: true }];
@@ -92,7 +92,10 @@ export async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Dire
       const { destination } = job;
       for (const { store, scheme, bucket, keys } of outputs.buckets) {
         const holdsDestination = scheme === destination.scheme && bucket === destination.bucket;
-        const partitions = new Partitions(holdsDestination ? destination.key : undefined);
+        const partitions = new Partitions(
+          holdsDestination ? destination.key : undefined,
+          allowOtherLocations,
+        );
         for await (const block of keys.blocks()) for (const key of block) partitions.add(key);
         // On an object store this check would cost one more request per partition.
         const mayBeFile = conflictMode === 'replace' && hasRealDirectories(store.capabilities);

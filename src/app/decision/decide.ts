@@ -3,8 +3,9 @@ import type { JobState } from '../../core/job-state.js';
 import { DeletionList, type Plan } from '../../core/records/plan.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
+import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
-import { findOldMarker } from '../publication/success-marker.js';
+import { excludesSiblings } from '../publication/success-marker.js';
 import type { Place } from '../queue/place.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
@@ -12,7 +13,7 @@ import { allDone } from '../support/map-limit.js';
 import { scopeOf } from './commit-scope.js';
 import { judgeConflicts } from './conflicts.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
-import { refuseObstacles } from './obstacles.js';
+import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
 import { inTurn } from './take-turn.js';
 
@@ -55,6 +56,7 @@ export async function decide(ctx: AppContext, job: Job, place: Place, named: Nam
   if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
   const isLikely = likely !== undefined && plan.deletions.length + plan.overwrites.length === 0;
   const hash = await (isLikely ? likely : job.writePlan(plan));
+  ctx.commits.callers.requireOne(job.token);
   const creating = job.createDecision({
     decision: 'commit',
     plan: hash,
@@ -66,7 +68,10 @@ export async function decide(ctx: AppContext, job: Job, place: Place, named: Nam
     decidedAt: isoNow(ctx.clock),
     byHand: named.byHand,
   });
-  const [{ status, value: decision }, oldMarker] = await allDone(creating, findOldMarker(ctx, place));
+  const [{ status, value: decision }, oldMarker] = await allDone(
+    creating,
+    excludesSiblings(job.record) ? findOldMarker(ctx, place) : undefined,
+  );
   const decidedHere = status === 'created';
   const state: JobState =
     decidedHere && decision.decision === 'commit'
@@ -130,6 +135,7 @@ async function judge(ctx: AppContext, job: Job, place: Place, winners: Winners):
     chooseTrialUpload(ctx, place, winners.sets, found),
     refuseObstacles(ctx, job, winners, found, blockers),
   );
+  await refuseDirectories(ctx, keys, found, deletions);
   // A blocker is deleted before the new files appear. Like an overwritten object, it rules out a rollback.
   const overwrittenEtags = new Map(blockers);
   for (const [uri, { etag }] of found) overwrittenEtags.set(uri, etag);

@@ -13,7 +13,7 @@ import { patiently, type AppContext } from '../context.js';
 import { mayBeOpen } from '../uploads/is-open.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import { sameEtag } from '../records/record-set.js';
-import { discardedInConflict, newerUploadWon, unusableUpload, type FailingJob } from './foreign-object.js';
+import { discardedInConflict, unusableUpload } from './foreign-object.js';
 
 const maxConflicts = 5;
 
@@ -21,7 +21,8 @@ const maxConflicts = 5;
 export type AskForAbsence = 'no' | 'must' | 'cheaply';
 
 export interface Completion {
-  readonly job: FailingJob;
+  /** The plan overwrites objects, so other jobs write the same keys. */
+  readonly reusesNames: boolean;
   readonly absence: AskForAbsence;
   /** An object existed at the key when the plan was made. */
   readonly replaces: boolean;
@@ -30,19 +31,27 @@ export interface Completion {
   readonly attributes?: ObjectAttributes | undefined;
 }
 
+/** Why the store does not accept an intact upload. */
+export type Rejection =
+  /** Another writer has created an object at a key that was free. */
+  | 'foreign'
+  /** The key was written or deleted after the upload began (see upload-order.ts). */
+  | 'outranked'
+  /** The store says that the key is taken, but shows no object there. */
+  | 'obstructed';
+
 /**
  * Completes one upload. An ambiguous response is resolved with a HEAD: if the object has the upload's commitbridge-id,
  * the Complete succeeded, whatever the response said.
  *
- * @returns `foreign` if a conditional Complete found another writer's object.
  * @throws CommitterError FOREIGN_OBJECT if the upload can never produce the object.
  */
 export async function completeFile(
   ctx: AppContext,
   file: PendingFile,
   how: Completion,
-): Promise<'published' | 'foreign'> {
-  const { job, absence, replaces, isRepeated, attributes } = how;
+): Promise<'published' | Rejection> {
+  const { reusesNames, absence, replaces, isRepeated, attributes } = how;
   const store = ctx.roots.storeOf(file);
   let mayBeInFlight = isRepeated;
   const call = { onRepeat: () => void (mayBeInFlight = true), ...patiently(ctx) };
@@ -60,13 +69,18 @@ export async function completeFile(
     try {
       const { etag } = await store.complete(file, parts, options, call);
       const isNew = before === undefined || !sameEtag(before.etag, etag);
-      if (isNew && !mayBeInFlight) {
-        if (before !== undefined && (await isStillThere(store, file, before, call)))
-          throw newerUploadWon(job, file);
-        return 'published';
-      }
-      if (await hasAppeared(ctx, file, isNew, before, mayBeInFlight)) return 'published';
-      throw unusableUpload(job, file, before);
+      const { ranksUploadsByStart } = store.capabilities;
+      // The plain Complete of an outranked upload returns 200 too. On a store that is not known to do that, only a job
+      // that reuses file names pays for the check.
+      const mayBeDropped = !conditional && (ranksUploadsByStart || reusesNames);
+      if (isNew && !mayBeInFlight && !mayBeDropped) return 'published';
+      const found = await awaitChange(ctx, file, before, mayBeInFlight);
+      if (isMadeBy(found, file)) return 'published';
+      if (ranksUploadsByStart) return found === undefined || replaces ? 'outranked' : 'foreign';
+      // The Complete succeeded, and another writer has overwritten the object since.
+      if (isNew && found !== undefined) return 'published';
+      if (isNew && !mayBeInFlight) return 'outranked';
+      throw unusableUpload(file, before);
     } catch (error) {
       // A store is probed on its first request, which may just have shown that it has no conditional Complete.
       if (isStoreError(error, 'unsupported') && conditional && !store.capabilities.conditionalComplete)
@@ -93,8 +107,12 @@ export async function completeFile(
       if (found !== undefined && conditional && isTransient && !mayBeFromProxy(error)) return 'foreign';
       // S3 may discard an upload when it responds 409.
       if (conflict !== undefined && isStoreError(error, 'no-such-upload', 'not-found'))
-        throw discardedInConflict(job, file, conflict);
-      if (!isTransient || tries === maxConflicts) return settle(store, job, file, found, error, call);
+        throw discardedInConflict(file, conflict);
+      if (conditional && tries === maxConflicts) {
+        if (isStoreError(error, 'conflict')) return 'outranked';
+        if (isStoreError(error, 'precondition-failed')) return 'obstructed';
+      }
+      if (!isTransient || tries === maxConflicts) return settle(store, file, found, error, call);
       // Either the response was a 409 or the conflicting object is gone again. The upload may still exist, so retry.
       await ctx.clock.sleep(50 * 2 ** tries * (0.5 + ctx.random.fraction() / 2));
     }
@@ -107,7 +125,6 @@ export async function completeFile(
  */
 async function settle(
   store: ObjectStore,
-  job: FailingJob,
   file: PendingFile,
   found: ObjectHead | undefined,
   error: StoreError,
@@ -115,12 +132,12 @@ async function settle(
 ): Promise<'published'> {
   if (mayBeFromProxy(error)) throw unavailable(error);
   if (isStoreError(error, 'no-such-upload', 'not-found', 'invalid-parts'))
-    throw unusableUpload(job, file, found, error);
+    throw unusableUpload(file, found, error);
   if (!(await mayBeOpen(store, file, call))) {
     // A concurrent Complete of the same upload may have finished since the last HEAD.
     const now = await store.head(file, call);
     if (isMadeBy(now, file)) return 'published';
-    throw unusableUpload(job, file, now, error);
+    throw unusableUpload(file, now, error);
   }
   throw isStoreError(error, 'invalid', 'immutable') ? refused(file, error) : error;
 }
@@ -134,42 +151,30 @@ function unavailable({ message, details }: StoreError): StoreError {
   return new StoreError('unavailable', message, details);
 }
 
-/**
- * True if the old object survived a successful Complete. Of two uploads to one key, S3 keeps the one that was initiated
- * last, regardless of the order of completion. The Complete of the other upload still returns 200.
- */
-async function isStillThere(
-  store: ObjectStore,
-  file: PendingFile,
-  before: ObjectHead,
-  call: CallOptions,
-): Promise<boolean> {
-  const found = await store.head(file, call);
-  return !isMadeBy(found, file) && sameEtag(found?.etag, before.etag);
-}
-
 const firstPollMs = 50;
 const maxPollMs = 5_000;
 
 /**
- * Polls until the object is readable. versitygw responds 200 to a Complete immediately if another Complete of the same
+ * Returns the object that has replaced `before`, if there is one.
+ *
+ * versitygw responds 200 to a Complete immediately if another Complete of the same
  * upload is still assembling the object, and a file must not count as published before it can be read.
  */
-async function hasAppeared(
+async function awaitChange(
   ctx: AppContext,
   file: PendingFile,
-  isNew: boolean,
   before: ObjectHead | undefined,
   mayBeInFlight: boolean,
-): Promise<boolean> {
+): Promise<ObjectHead | undefined> {
   const store = ctx.roots.storeOf(file);
-  const endMs = ctx.clock.monotonicMs() + (ctx.options.patienceMs ?? ctx.options.requestBoundMs);
+  const patienceMs = ctx.options.patienceMs ?? ctx.options.requestBoundMs;
+  // If the store drops outranked uploads, that is the likely reason for a missing object, and no wait will help.
+  const limitMs = store.capabilities.ranksUploadsByStart ? Math.min(patienceMs, maxPollMs) : patienceMs;
+  const endMs = ctx.clock.monotonicMs() + limitMs;
   for (let waitMs = firstPollMs; ; waitMs = Math.min(2 * waitMs, maxPollMs)) {
     const found = await store.head(file, patiently(ctx));
-    if (isMadeBy(found, file)) return true;
-    // The Complete succeeded, and another writer has overwritten the object since.
-    if (isNew && found !== undefined && !sameEtag(before?.etag, found.etag)) return true;
-    if (!mayBeInFlight || ctx.clock.monotonicMs() + waitMs > endMs) return false;
+    if (found !== undefined && (isMadeBy(found, file) || !sameEtag(before?.etag, found.etag))) return found;
+    if (!mayBeInFlight || ctx.clock.monotonicMs() + waitMs > endMs) return undefined;
     await ctx.clock.sleep(waitMs);
   }
 }

@@ -22,17 +22,11 @@ import type { SendPut } from '../support/fenced-requests.js';
 import { createDestination } from './create-destination.js';
 import { deleteBlockers } from './delete-blockers.js';
 import { deleteReplaced, type KeptDirectory } from './delete-replaced.js';
-import { makeVisible } from './make-visible.js';
+import { makeVisible, type Failure } from './make-visible.js';
 import { switchManifests } from './manifests.js';
+import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
 import { beginRollback, finishRollback, removeOutputs } from './rollback.js';
-import {
-  findOldMarker,
-  prepareMarker,
-  removeOldMarker,
-  writeMarker,
-  type OldMarker,
-  type PreparedMarker,
-} from './success-marker.js';
+import { prepareMarker, writeMarker, type PreparedMarker } from './success-marker.js';
 
 /** The plan and the pendingsets that a commit decision publishes. */
 export interface Planned {
@@ -47,7 +41,7 @@ export interface Known {
   /** This call has just created the decision, so no earlier call can have published or rolled back anything. */
   readonly decidedHere: boolean;
   readonly planned?: Planned | undefined;
-  readonly oldMarker?: OldMarker;
+  readonly oldMarker?: OldMarker | undefined;
 }
 
 /**
@@ -129,6 +123,7 @@ export class Publication {
   async #publish(decision: CommitDecision): Promise<JobState> {
     const { ctx, place } = this;
     await place.hold();
+    let rollsBack = false;
     try {
       const planned = await this.#read(decision, 'publishing');
       if (planned === undefined) return await this.#deciding.readState();
@@ -136,11 +131,15 @@ export class Publication {
       this.#sent = planned.sets;
       const options = (await this.#readJob())?.options;
       const mustFindNothing = options !== undefined && forbidsOverwrites(options);
-      const circumstances = { mustFindNothing, isRepeated, attributes: options?.attributes };
-      await removeOldMarker(this.#deciding, this.#known.oldMarker ?? (await findOldMarker(ctx, place)));
+      const isAppend = options?.conflictMode === 'append';
+      const circumstances = { mustFindNothing, isAppend, isRepeated, attributes: options?.attributes };
+      const oldMarker = this.#known.oldMarker ?? (await findOldMarker(ctx, place));
+      await removeOldMarkers(ctx, this.#deciding, planned.plan, oldMarker);
       await deleteBlockers(ctx, this.#deciding, planned.plan);
       const made = await makeVisible(ctx, this.#deciding, planned, circumstances);
-      if (made.result === 'foreign') return await this.#rollBackOnConflict(decision, made.uri);
+      rollsBack = made.result === 'failed';
+      if (made.result === 'failed')
+        return await this.#rollBack(decision, made, () => restoreOldMarker(ctx, place, planned, oldMarker));
       if (made.result === 'stopped') return await this.#deciding.readState();
       if (this.#isOrphaned(decision)) {
         await beginRollback(ctx, this.#deciding, 'its driver died during the commit');
@@ -154,6 +153,7 @@ export class Publication {
       this.#outcome = { stored, sendMarker: marker?.send };
       return { state: 'published', decision };
     } catch (error) {
+      if (rollsBack && isCommitterError(error, 'FOREIGN_OBJECT')) throw error;
       // These errors also occur if a concurrent rollback has aborted the uploads, or if a faster call has finished the
       // job and deleted its records. The job's current state shows whether that happened.
       const mayHaveMovedOn = isCommitterError(
@@ -255,13 +255,17 @@ export class Publication {
       : this.#deciding.readJob());
   }
 
-  /** Rolls the job back because another writer created an object at a key that was free when the plan was made. */
-  async #rollBackOnConflict(decision: CommitDecision, uri: string): Promise<JobState> {
-    const reason = `another writer created ${uri} while the job was being published`;
-    if (!(await beginRollback(this.ctx, this.#deciding, reason))) return this.#deciding.readState();
+  async #rollBack(
+    decision: CommitDecision,
+    { reason, problem, rejection }: Failure,
+    restoreMarker: () => Promise<void>,
+  ): Promise<JobState> {
+    if (!(await beginRollback(this.ctx, this.#deciding, problem))) return this.#deciding.readState();
+    // The usual cause is an earlier commit, whose table is complete again without this job's files.
+    if (rejection === 'outranked') await restoreMarker();
     await this.place.fallQuiet();
     await finishRollback(this.ctx, this.#deciding, decision);
-    throw new CommitterError('DESTINATION_EXISTS', `job ${this.job.token} was rolled back: ${reason}`);
+    throw new CommitterError(reason, `job ${this.job.token} was rolled back: ${problem}`);
   }
 
   /**

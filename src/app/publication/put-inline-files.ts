@@ -10,13 +10,16 @@ import type { InlineSource } from '../records/winner-sets.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 
 export type InlinePublication =
-  { readonly result: 'published' | 'stopped' } | { readonly result: 'foreign'; readonly file: InlineFile };
+  | { readonly result: 'published' | 'stopped' }
+  | { readonly result: 'foreign' | 'obstructed'; readonly file: InlineFile };
 
 interface Pending {
   readonly file: InlineFile;
   readonly condition: Pick<PutOptions, 'ifNoneMatch' | 'ifMatch'>;
   /** How often the store has rejected the PUT's signature as expired. */
   readonly late: number;
+  /** The store said that the key is taken, but a HEAD found nothing there. */
+  readonly isObstructed?: boolean;
 }
 
 /** Files per outcome check. A batch must be small enough to send before its signatures expire. */
@@ -129,6 +132,8 @@ class InlineBatch {
     }
     const [stuck] = pending.filter((entry) => entry !== undefined);
     if (stuck === undefined) return { result: 'published' };
+    if (stuck.isObstructed === true && this.overwritesNothing)
+      return { result: 'obstructed', file: stuck.file };
     throw new CommitterError(
       'CONCURRENT_OPERATION',
       `could not write ${uriOf(stuck.file)} in ${maxRounds} attempts, because another writer keeps changing it. Stop that writer, then commit the job again`,
@@ -164,7 +169,8 @@ class InlineBatch {
       // A retention policy protects an object that this job did not write, so no retry can succeed.
       if (isStoreError(error, 'immutable') && !isMadeBy(found, file)) throw error;
       const isForeign = found !== undefined && !isMadeBy(found, file);
-      return isForeign && this.overwritesNothing ? 'foreign' : this.#next(entry, found);
+      const isObstructed = found === undefined && isStoreError(error, 'precondition-failed');
+      return isForeign && this.overwritesNothing ? 'foreign' : this.#next({ ...entry, isObstructed }, found);
     }
   }
 

@@ -4,47 +4,18 @@ import type { Outcome } from '../../core/records/outcome.js';
 import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core/records/success-marker.js';
 import { joinKey, parseUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef, type PutOptions } from '../../ports/object-store.js';
-import { patiently, type AppContext } from '../context.js';
+import type { AppContext } from '../context.js';
 import type { Place } from '../queue/place.js';
-import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
+import { hasUnfinishedSibling } from '../queue/siblings.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Stored } from '../records/record-store.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { allDone } from '../support/map-limit.js';
-import { isTooLate, signDelete, signCheckSend, signPut, type SendPut } from '../support/fenced-requests.js';
+import { isTooLate, signPut, type SendPut } from '../support/fenced-requests.js';
 
 const maxTries = 6;
 
 type Condition = Pick<PutOptions, 'ifNoneMatch'>;
-
-/** The marker that an earlier job has written since this job was set up. */
-export interface OldMarker {
-  readonly object: ObjectRef;
-  /** `undefined` if there is none. */
-  readonly etag: string | undefined;
-}
-
-/** Call this in the job's turn. From then on no other job writes the marker until this job is published. */
-export async function findOldMarker(ctx: AppContext, place: Place): Promise<OldMarker> {
-  await outwaitClosingSiblings(ctx, place);
-  const object = markerOf(place.job.record);
-  return { object, etag: (await place.job.root.store.head(object, patiently(ctx)))?.etag };
-}
-
-/** The outcome is read after signing, so a stalled daemon cannot delete the marker of this job or a later one. */
-export async function removeOldMarker(deciding: JobAttempt, { object, etag }: OldMarker): Promise<void> {
-  if (etag === undefined) return;
-  const { store } = deciding.root;
-  try {
-    await signCheckSend(
-      () => signDelete(store, object, store.capabilities.conditionalDelete ? { ifMatch: etag } : {}),
-      async () => (await deciding.readOutcome()) === undefined,
-      (send) => send(),
-    );
-  } catch (error) {
-    if (!isStoreError(error, 'precondition-failed', 'not-found')) throw error;
-  }
-}
 
 export interface PreparedMarker {
   readonly send: SendPut;
@@ -89,7 +60,7 @@ export async function prepareMarker(
 }
 
 /** True if every other job with this destination waits for this job. The marker then needs no announcement. */
-function excludesSiblings({ options }: JobRecord): boolean {
+export function excludesSiblings({ options }: JobRecord): boolean {
   return options.conflictMode !== 'append' && options.conflictScope === 'destination';
 }
 

@@ -135,8 +135,8 @@ export class Place {
   }
 
   /** Every call lists after its announcement, so of two concurrent calls at least one sees the other. */
-  listAgain(): Promise<Neighbours> {
-    this.#neighbours = this.#list();
+  listAgain(call?: CallOptions): Promise<Neighbours> {
+    this.#neighbours = this.#list(call);
     this.#neighbours.catch(() => undefined);
     return this.#neighbours;
   }
@@ -272,10 +272,10 @@ export class Place {
     await deleteAll(store, staging.bucket, keys, 1);
   }
 
-  async #list(): Promise<Neighbours> {
+  async #list(call?: CallOptions): Promise<Neighbours> {
     await this.#announced;
     const { root } = this.job;
-    const { jobs } = await listQueue(root);
+    const { jobs } = await listQueue(root, call);
     const own = jobs.find((job) => idOf(job) === idOf(this.name));
     const dates = [...this.#intents.keys()].flatMap((key) => own?.entries.get(key) ?? []);
     if (own === undefined || dates.length < this.#intents.size) {

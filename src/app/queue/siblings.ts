@@ -1,12 +1,11 @@
 import { isCommitterError } from '../../core/errors.js';
 import { jobRefusal } from '../../core/job-rules.js';
-import { conflicts, mayConflict } from '../../core/queue/order.js';
 import type { AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
-import { mapLimit } from '../support/map-limit.js';
+import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { sendingCalls } from './late-requests.js';
-import { idOf, readTicket, type QueuedJob } from './list-queue.js';
+import { idOf, type QueuedJob } from './list-queue.js';
 import { livenessOf } from './liveness.js';
 import type { Neighbours, Place } from './place.js';
 import { Poller } from './poller.js';
@@ -15,8 +14,9 @@ import { readPresence } from './presence.js';
 /**
  * Siblings are jobs with the same destination. They share a success marker, which must not exist while one of them is
  * partly published. The race is between a job that starts to publish and a job that is about to write the marker. The
- * starting job writes its intent and then lists the queue. The finishing job announces `closing` and then lists the queue.
- * So at least one sees the other: the starting job waits for the marker and deletes it, or the finishing job skips it.
+ * starting job writes its decision and then lists the queue. The finishing job announces `closing` and then reads the
+ * queue and the decisions. So at least one sees the other: the starting job waits for the marker and deletes it, or the
+ * finishing job skips it.
  */
 
 function siblingsOf({ own, others }: Neighbours): QueuedJob[] {
@@ -78,23 +78,22 @@ export async function outwaitClosingSiblings(ctx: AppContext, place: Place): Pro
   ctx.onWait?.(undefined);
 }
 
-/** True if a sibling is publishing or may begin to. That sibling has yet to decide about the marker, and will write it. */
+/** How many siblings are checked at once. The first one that is unfinished ends the search. */
+const siblingsAhead = 8;
+
+/** True if a sibling is publishing, and so will write the marker. An undecided sibling may still be refused or die. */
 export async function hasUnfinishedSibling(ctx: AppContext, place: Place): Promise<boolean> {
   const { root } = place.job;
   const neighbours = await place.listAgain();
   const { own } = neighbours;
-  const waitsForThisJob = async (sibling: QueuedJob): Promise<boolean> => {
-    if (!mayConflict(own.intents, sibling.intents)) return false;
-    const [ours, theirs] = await Promise.all([readTicket(root, own), readTicket(root, sibling)]);
-    return ours === undefined || theirs === undefined || conflicts(ours, theirs);
-  };
   const mayPublish = async (sibling: QueuedJob): Promise<boolean> => {
+    const attempt = new JobAttempt(root, sibling.token, sibling.jobAttempt);
     if (sibling.closingMs !== undefined) {
       // `closing` is announced concurrently with the outcome, so a rollback may still have won.
-      const stored = await new JobAttempt(root, sibling.token, sibling.jobAttempt).readOutcome();
+      const stored = await attempt.readOutcome();
       if (stored?.value.outcome === 'published' || stored?.value.outcome === 'done') return false;
     }
-    if (await waitsForThisJob(sibling)) return false;
+    if ((await attempt.readDecision()) === undefined) return false;
     return (await readPresence(ctx, root, sibling, place.storeNowMs)) === 'active';
   };
   const isUnfinished = async (sibling: QueuedJob): Promise<boolean> => {
@@ -108,9 +107,8 @@ export async function hasUnfinishedSibling(ctx: AppContext, place: Place): Promi
     return true;
   };
   const siblings = siblingsOf(neighbours);
-  // One at a time, because the first of these usually settles the question.
-  for (const sibling of siblings.filter(({ closingMs }) => closingMs === undefined))
-    if (await isUnfinished(sibling)) return true;
+  const starting = siblings.filter(({ closingMs }) => closingMs === undefined);
+  for await (const isFound of mapAhead(starting, siblingsAhead, isUnfinished)) if (isFound) return true;
   const closing = siblings.filter(({ closingMs }) => closingMs !== undefined);
   return (await mapLimit(closing, ctx.options.recordConcurrency, isUnfinished)).includes(true);
 }

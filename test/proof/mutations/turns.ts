@@ -5,6 +5,7 @@ const order = 'core/queue/order.ts';
 const place = 'app/queue/place.ts';
 const siblings = 'app/queue/siblings.ts';
 const marker = 'app/publication/success-marker.ts';
+const oldMarkers = 'app/publication/old-markers.ts';
 
 /** Mutations of the commit queue, the shared success marker, and repair. */
 export const turnMutations: readonly Mutation[] = [
@@ -107,7 +108,7 @@ export const turnMutations: readonly Mutation[] = [
   },
   {
     name: 'marker: an old marker stays while files appear',
-    edits: [edit(marker, 'if (etag === undefined) return;', 'return;')],
+    edits: [edit(oldMarkers, 'if (etag !== undefined) await', 'if (false) await')],
     tryFirst: ['turns, an append follows the end of an append'],
   },
   {
@@ -117,8 +118,18 @@ export const turnMutations: readonly Mutation[] = [
   },
   {
     name: 'marker: a job begins while a sibling is about to write it',
-    edits: [edit(marker, '  await outwaitClosingSiblings(ctx, place);\n', '')],
+    edits: [edit(oldMarkers, '  await outwaitClosingSiblings(ctx, place);\n', '')],
     tryFirst: ['turns, an append follows the end of an append'],
+  },
+  {
+    name: 'marker: it is left to an undecided sibling',
+    edits: [edit(siblings, '(await attempt.readDecision()) === undefined', 'false')],
+    tryFirst: ['turns, an append next to a refused job'],
+  },
+  {
+    name: 'marker: the queue is not listed again after the decision',
+    edits: [edit(oldMarkers, 'await place.listAgain(patiently(ctx));', 'void 0;')],
+    tryFirst: ['turns, two appends', 'turns, an append follows the end of an append'],
   },
   {
     name: 'marker: each of two appends expects the other to write it',

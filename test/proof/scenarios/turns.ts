@@ -60,6 +60,17 @@ export const turnScenarios: readonly Scenario[] = [
     jobs: [job('a', 'append', { files: ['a'] }), job('b', 'append', { files: Array.from('1234567') })],
     commit: ({ world }, a, b) => Promise.all([a.commit(), world.pass(11_000).then(() => b.commit())]),
   }),
+  {
+    ...sharedTable({
+      name: 'turns, an append next to a refused job',
+      about: 'the append writes the marker, because the other job never will',
+      old: ['out/day=1/old'],
+      jobs: [job('a', 'append', { files: ['day=2/a'] }), { ...partition('b', 1), mode: 'fail' }],
+    }),
+    check({ checks, drivers: [a] }) {
+      if (a?.told === 'committed' && checks.markerAt('out') !== 'a') checks.violate('there is no marker');
+    },
+  },
   sharedTable({
     name: 'turns, nested destinations',
     about: 'an overwrite of a table, and one whose destination is a partition of that table',

@@ -15,7 +15,6 @@ const file: PendingFile = {
   lengthBytes: 1,
   etags: ['"e"'],
 };
-const job = { token: 'job', overwrites: false };
 const ours: ObjectHead = {
   ...{ etag: '"e-1"', sizeBytes: 1, lastModifiedMs: 0 },
   metadata: { 'commitbridge-id': '00ff' },
@@ -38,9 +37,12 @@ function setUp(visibleAt: number, complete: (call?: CallOptions) => Promise<{ et
     options: { requestBoundMs: 45_000, patienceMs: 60_000 },
   } as unknown as AppContext;
   const run = async (isRepeated: boolean): Promise<string> => {
-    const completed = completeFile(ctx, file, { job, absence: 'cheaply', replaces: false, isRepeated }).catch(
-      (error: unknown) => (error as Error).message,
-    );
+    const completed = completeFile(ctx, file, {
+      reusesNames: false,
+      absence: 'cheaply',
+      replaces: false,
+      isRepeated,
+    }).catch((error: unknown) => (error as Error).message);
     for (let second = 0; second < 100; second++) await clock.advance(1_000);
     return completed;
   };
@@ -85,15 +87,19 @@ it('completeFile fails if S3 keeps an existing object because that object’s up
       complete: succeed,
       head: () => Promise.resolve(seen.shift()),
     } as unknown as ObjectStore;
-    const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
-    const how = { job, absence: 'no', replaces: true, isRepeated: false } as const;
+    const ctx = {
+      clock: new VirtualClock(),
+      roots: { storeOf: () => store },
+      options: {},
+    } as unknown as AppContext;
+    const how = { reusesNames: true, absence: 'no', replaces: true, isRepeated: false } as const;
     return completeFile(ctx, file, how).catch((error: unknown) => (error as Error).message);
   };
-  expect(await completed(theirs)).toMatch(/s3a:\/\/b\/k was completed, but the store kept another writer/);
+  expect(await completed(theirs)).toBe('outranked');
   expect(await completed(ours)).toBe('published');
-  // Another writer replaced or deleted the object right after the Complete.
+  // Another writer replaced the object right after the Complete.
   expect(await completed({ ...theirs, etag: '"g-1"' })).toBe('published');
-  expect(await completed(undefined)).toBe('published');
+  expect(await completed(undefined)).toBe('outranked');
 });
 
 it('the error for a rejected CompleteMultipartUpload advises retrying the commit, unless the upload no longer exists', async () => {
@@ -115,7 +121,7 @@ it('the error for a rejected CompleteMultipartUpload advises retrying the commit
       listParts,
     } as unknown as ObjectStore;
     const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
-    const how = { job, absence: 'no', replaces: false, isRepeated: false } as const;
+    const how = { reusesNames: false, absence: 'no', replaces: false, isRepeated: false } as const;
     await completeFile(ctx, file, how).catch((error: unknown) => said.push(String(error)));
   }
   expect(said).toEqual([
@@ -137,7 +143,7 @@ it('completeFile retries without If-None-Match if the store turns out not to sup
     },
   };
   const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
-  const how = { job, absence: 'must', replaces: false, isRepeated: false } as const;
+  const how = { reusesNames: false, absence: 'must', replaces: false, isRepeated: false } as const;
   expect([await completeFile(ctx, file, how), asked]).toEqual(['published', [{ ifNoneMatch: '*' }, {}]]);
 });
 
@@ -150,7 +156,7 @@ it('completeFile succeeds if a concurrent CompleteMultipartUpload creates the ob
     listParts: () => Promise.reject(new StoreError('no-such-upload', 'no such upload')),
   } as unknown as ObjectStore;
   const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
-  expect(await completeFile(ctx, file, { job, absence: 'no', replaces: false, isRepeated: true })).toBe(
-    'published',
-  );
+  expect(
+    await completeFile(ctx, file, { reusesNames: false, absence: 'no', replaces: false, isRepeated: true }),
+  ).toBe('published');
 });

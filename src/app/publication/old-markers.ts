@@ -1,0 +1,125 @@
+import type { PendingSet } from '../../core/records/attempt-record.js';
+import type { Deletion, Plan } from '../../core/records/plan.js';
+import { isSuccessMarker } from '../../core/records/success-marker.js';
+import { parentKey, parseUri } from '../../core/uri.js';
+import { isStoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
+import { abortUploads } from '../cleanup/abort-uploads.js';
+import { patiently, type AppContext } from '../context.js';
+import type { Place } from '../queue/place.js';
+import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import { sameEtag } from '../records/record-set.js';
+import type { WinnerSets } from '../records/winner-sets.js';
+import { signCheckSend, signDelete, signPut } from '../support/fenced-requests.js';
+import { Limit } from '../support/limit.js';
+import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { removeOutputs } from './rollback.js';
+import { excludesSiblings, markerOf } from './success-marker.js';
+
+/** The success marker that the destination has when the publication begins. */
+export interface OldMarker {
+  readonly object: ObjectRef;
+  /** `undefined` if there is none. */
+  readonly etag: string | undefined;
+  readonly body: Uint8Array | undefined;
+}
+
+/**
+ * Call this after the decision, or in the job's turn if it {@link excludesSiblings}. From then on no other job writes the
+ * marker until this job is published.
+ */
+export async function findOldMarker(ctx: AppContext, place: Place): Promise<OldMarker> {
+  const { record, root } = place.job;
+  // A sibling that saw this job undecided may be writing the marker. Only a listing after the decision shows all of them.
+  if (!excludesSiblings(record)) await place.listAgain(patiently(ctx));
+  await outwaitClosingSiblings(ctx, place);
+  const object = markerOf(record);
+  const etag = (await root.store.head(object, patiently(ctx)))?.etag;
+  // Only a rollback needs the content, so the commit goes on without it. The marker may have another writer's KMS key.
+  const read = etag === undefined ? undefined : await root.store.get(object).catch(() => undefined);
+  return { object, etag, body: read?.body };
+}
+
+/** Deletes the destination's marker and those in the directories that the job empties, before any data changes. */
+export async function removeOldMarkers(
+  ctx: AppContext,
+  deciding: JobAttempt,
+  plan: Plan,
+  { object, etag }: OldMarker,
+): Promise<void> {
+  if (etag !== undefined) await removeMarker(deciding, deciding.root.store, object, etag);
+  const nested: Deletion[] = [];
+  for (const deletion of plan.deletions) if (isSuccessMarker(deletion.key)) nested.push(deletion);
+  await eachLimit(nested, ctx.options.completeConcurrency, (marker) =>
+    removeMarker(deciding, ctx.roots.storeOf(marker), marker, marker.etag),
+  );
+}
+
+/** The outcome is read after signing, so a stalled daemon cannot delete the marker of this job or a later one. */
+async function removeMarker(
+  deciding: JobAttempt,
+  store: ObjectStore,
+  marker: ObjectRef,
+  etag: string,
+): Promise<void> {
+  try {
+    await signCheckSend(
+      () =>
+        signDelete(store, marker, {
+          keepDirectory: parentKey(marker.key),
+          ...(store.capabilities.conditionalDelete && { ifMatch: etag }),
+        }),
+      async () => (await deciding.readOutcome()) === undefined,
+      (send) => send(),
+    );
+  } catch (error) {
+    if (!isStoreError(error, 'precondition-failed', 'not-found')) throw error;
+  }
+}
+
+/**
+ * Removes the uploads that a job has published, and puts the destination's marker back. Call this after the rollback has
+ * begun, while conflicting commits still wait. The PUT is announced and fenced like the job's own marker.
+ */
+export async function restoreOldMarker(
+  ctx: AppContext,
+  place: Place,
+  { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
+  { object, body }: OldMarker,
+): Promise<void> {
+  if (body === undefined || !(await isUntouched(ctx, plan))) return;
+  const { root, decidedBy } = place.job;
+  const isUndoing = async (): Promise<boolean> => {
+    const outcome = (await decidedBy.readOutcome())?.value;
+    return outcome?.outcome === 'rollback' && outcome.keepsFiles !== true;
+  };
+  if (!(await isUndoing())) return;
+  const limit = new Limit(ctx.options.recordConcurrency);
+  const eachSet = (visit: (set: PendingSet) => Promise<void>): Promise<void> =>
+    eachLimit(sets.withUploads(), ctx.options.recordConcurrency, visit);
+  // Another call for this job must not complete an upload under the restored marker.
+  await eachSet(({ files }) => abortUploads(ctx, files, limit));
+  await removeOutputs(ctx, eachSet, limit);
+  const isWanted = async (): Promise<boolean> => {
+    await place.announceClosing();
+    return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, place));
+  };
+  try {
+    await signCheckSend(
+      () => signPut(root.store, object, body, { ifNoneMatch: '*' }),
+      isWanted,
+      (send) => send(),
+    );
+  } catch (error) {
+    if (!isStoreError(error, 'precondition-failed', 'conflict')) throw error;
+  }
+}
+
+/** False if another writer has changed an object that the job was to overwrite. That writer may not have finished. */
+async function isUntouched(ctx: AppContext, { overwrittenEtags }: Plan): Promise<boolean> {
+  const same = await mapLimit(overwrittenEtags, ctx.options.recordConcurrency, async ([uri, etag]) => {
+    const object = parseUri(uri, 'uri');
+    return sameEtag((await ctx.roots.storeOf(object).head(object))?.etag, etag);
+  });
+  return !same.includes(false);
+}
