@@ -22,7 +22,9 @@ const sections = [...page.matchAll(/^### (\S+)\n([^#].*?)?(?=^#|(?!.))/gms)].map
 
 describe('docs/troubleshooting.md', () => {
   it('docs/troubleshooting.md has one section per error reason of the protocol and the jar, in alphabetical order', () => {
-    expect(sections.map(({ reason }) => reason)).toEqual([...protocolReasons, ...jarReasons].toSorted());
+    expect(sections.map(({ reason }) => reason)).toEqual(
+      [...protocolReasons, ...jarReasons, 'OUTCOME_UNKNOWN'].toSorted(),
+    );
   });
 
   it('docs/troubleshooting.md has no empty section', () => {
