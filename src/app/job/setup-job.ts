@@ -1,6 +1,11 @@
 import { CommitterError } from '../../core/errors.js';
 import { parseSetupId } from '../../core/ids.js';
-import { setupFingerprint, type JobOptions, type JobRecord } from '../../core/records/job-record.js';
+import {
+  forbidsOverwrites,
+  setupFingerprint,
+  type JobOptions,
+  type JobRecord,
+} from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { stagingOptions } from '../../core/staging-layout.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf } from '../../core/uri.js';
@@ -76,8 +81,10 @@ export async function setupJob(
 
   await endPredecessors(ctx, predecessors, input.options, input.patienceMs);
   const adopts = await supersedeEarlierAttempts(ctx, attempt);
+  // A job that may be refused because of existing data leaves the marker of that data in place until it publishes.
+  const keepsMarker = adopts !== undefined || forbidsOverwrites(input.options);
   // Read the marker before writing job.json. A marker that appears later may be this job's own and must be kept.
-  const oldMarker = adopts === undefined ? await root.store.head(markerOf({ destination })) : undefined;
+  const oldMarker = keepsMarker ? undefined : await root.store.head(markerOf({ destination }));
   const record: JobRecord = {
     token,
     jobAttempt,
