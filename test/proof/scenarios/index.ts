@@ -16,6 +16,7 @@ import { setupScenarios } from './setup.js';
 import { storeScenarios } from './stores.js';
 import { taskCommitScenarios } from './task-commits.js';
 import { turnScenarios } from './turns.js';
+import { waitScenarios } from './waits.js';
 
 const ordinary: readonly Scenario[] = [
   ...oneJobScenarios,
@@ -35,6 +36,7 @@ const ordinary: readonly Scenario[] = [
   ...outsideScenarios,
   ...storeScenarios,
   ...turnScenarios,
+  ...waitScenarios,
 ];
 
 /** Scenarios that also run as if the job's pendingsets were too large to keep in memory. */
