@@ -10,6 +10,8 @@ from typing import TypeVar
 
 import urllib3
 
+from commitbridge._trust import store_context
+
 PARTS_AT_ONCE = 8
 BYTES_AT_ONCE = 128 * 1024 * 1024
 """The memory limit for queued parts, parts in flight and spare buffers, across all files."""
@@ -29,6 +31,7 @@ class Transfers:
         self.http = urllib3.PoolManager(
             maxsize=PARTS_AT_ONCE,
             retries=False,
+            ssl_context=store_context(),
             cert_reqs="CERT_REQUIRED",  # Older urllib3 does not verify certificates by default.
         )
 
