@@ -5,17 +5,11 @@ import { SystemClock } from '../../src/adapters/system/clock.js';
 import { SystemRandom } from '../../src/adapters/system/random.js';
 import { checkRoot } from '../../src/cli/check/check-root.js';
 import type { RootConfig } from '../../src/config/config.js';
-import { StoreError } from '../../src/ports/object-store.js';
 import { putByFetch } from '../conformance/put-by-fetch.js';
+import { permissionsFor, type Statement } from '../support/aws-rules/index.js';
 import { startServed } from '../support/daemon/served-daemon.js';
 import { bucket, DaemonClient, TestJob, type SendPart } from '../support/memory-daemon/index.js';
-import type { S3Call } from '../support/s3-double/calls.js';
 import { S3Double } from '../support/s3-double/index.js';
-
-interface Statement {
-  readonly Action: readonly string[];
-  readonly Resource: string | readonly string[];
-}
 
 const stops: (() => unknown)[] = [];
 afterEach(async () => {
@@ -30,41 +24,6 @@ function documentedPolicy(): readonly Statement[] {
   return (JSON.parse(json.replaceAll('my-bucket', bucket)) as { Statement: readonly Statement[] }).Statement;
 }
 
-/**
- * The IAM actions that a request needs:
- * https://docs.aws.amazon.com/AmazonS3/latest/userguide/using-with-s3-policy-actions.html
- */
-function permissionsFor({ method, key, query, headers, body }: S3Call): (readonly [string, string])[] {
-  const ofBucket = (action: string): [string, string][] => [[action, `arn:aws:s3:::${bucket}`]];
-  const ofObject = (action: string, name = key): [string, string] => [
-    action,
-    `arn:aws:s3:::${bucket}/${name}`,
-  ];
-  if (key === '') {
-    if (query.has('lifecycle')) return ofBucket('s3:GetLifecycleConfiguration');
-    if (query.has('uploads')) return ofBucket('s3:ListBucketMultipartUploads');
-    if (method === 'GET') return ofBucket('s3:ListBucket');
-    const keys = [...body.toString().matchAll(/<Key>(.*?)<\/Key>/g)].map(([, name]) => name);
-    return keys.map((name) => ofObject('s3:DeleteObject', name));
-  }
-  const condition = headers['if-match'] === undefined ? [] : [ofObject('s3:GetObject')];
-  const acl = headers['x-amz-acl'] === undefined ? [] : [ofObject('s3:PutObjectAcl')];
-  const hasUpload = query.has('uploadId');
-  switch (method) {
-    case 'GET':
-    case 'HEAD':
-      return [ofObject(hasUpload ? 's3:ListMultipartUploadParts' : 's3:GetObject')];
-    case 'DELETE':
-      return [ofObject(hasUpload ? 's3:AbortMultipartUpload' : 's3:DeleteObject'), ...condition];
-    default:
-      return [ofObject('s3:PutObject'), ...condition, ...acl];
-  }
-}
-
-function covers(pattern: string, resource: string): boolean {
-  return pattern.endsWith('*') ? resource.startsWith(pattern.slice(0, -1)) : resource === pattern;
-}
-
 /** Uploads a part to its signed URL, like an executor. */
 const sendPart: SendPart = async (part, body) => {
   const { etag, status } = await putByFetch(part.url, part.headers, body);
@@ -75,20 +34,11 @@ const sendPart: SendPart = async (part, body) => {
 it('the documented IAM policy allows exactly the S3 actions that jobs and `check` use', async () => {
   const policy = documentedPolicy();
   const used = new Set<string>();
-  const refused = new Set<string>();
   const double = await S3Double.start({
     buckets: [bucket],
+    policy,
     before(call) {
-      for (const [action, resource] of permissionsFor(call)) {
-        used.add(action);
-        const isAllowed = policy.some(
-          ({ Action, Resource }) =>
-            Action.includes(action) && [Resource].flat().some((pattern) => covers(pattern, resource)),
-        );
-        if (isAllowed) continue;
-        refused.add(`${action} ${resource}`);
-        throw new StoreError('access-denied', 'not allowed', { status: 403, code: 'AccessDenied' });
-      }
+      for (const { action } of permissionsFor(call)) used.add(action);
     },
   });
   stops.push(() => double.stop());
@@ -132,7 +82,7 @@ it('the documented IAM policy allows exactly the S3 actions that jobs and `check
   const deps = { clock: new SystemClock(), random: new SystemRandom(), configured: {} };
   const findings = await checkRoot(root, store, deps);
 
-  expect([...refused]).toEqual([]);
+  expect(double.log.filter(({ code }) => code === 'AccessDenied')).toEqual([]);
   expect(findings.filter(({ status }) => status !== 'ok')).toEqual([]);
   expect([...used].sort()).toEqual(policy.flatMap(({ Action }) => Action).sort());
 });

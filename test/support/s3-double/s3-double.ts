@@ -44,6 +44,7 @@ export interface LoggedCall extends Omit<KnownCall, 'body'> {
   readonly isPresigned: boolean;
   readonly signedHeaders: readonly string[];
   readonly status: number;
+  /** The error code. For a batch delete, it is that of the first entry that failed. */
   readonly code: string | undefined;
 }
 
@@ -192,10 +193,6 @@ function logged(call: KnownCall, reply: S3Answer): LoggedCall {
     isPresigned: call.query.has('X-Amz-Signature'),
     signedHeaders: signatureField(call, 'SignedHeaders').split(';'),
     status: reply.status ?? 200,
-    code: codeOf(reply),
+    code: typeof reply.body === 'string' ? /<Code>(.*?)</.exec(reply.body)?.[1] : undefined,
   };
-}
-
-function codeOf(reply: S3Answer): string | undefined {
-  return (reply.status ?? 200) < 300 ? undefined : /<Code>(.*?)</.exec(textOf(reply))?.[1];
 }

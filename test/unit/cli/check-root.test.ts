@@ -57,7 +57,8 @@ describe('checkRoot', () => {
       message:
         'roots[0].staging (s3://bucket/.commitbridge/jobs) is on store main, which ignores If-None-Match on PUT: two ' +
         'daemons could make different decisions for the same job. Put the staging root in a bucket that supports conditional PUT. It may be on ' +
-        'another store (roots[0].stagingStore), or in a directory that all daemons share (roots[0].staging: file:///DIRECTORY).',
+        'another store (roots[0].stagingStore), or in a directory that all daemons share (roots[0].staging: file:///DIRECTORY). ' +
+        'Without a configuration file, use --staging, the option staging of a job, or commitbridge.daemon.staging.',
     });
   });
 
