@@ -49,15 +49,17 @@ export const store = section('One store: an endpoint with one set of credentials
   ),
   endpoint: text(
     'URL of the store, such as `https://minio.example.com:9000` or `https://oss-cn-hangzhou.aliyuncs.com`. ' +
-      "Default: the provider's endpoint, based on `region` for AWS and OSS, and on the account for Azure.",
+      "Default: the provider's endpoint, based on `region` for AWS and OSS, and on the account for Azure. " +
+      'For `s3`, AWS_ENDPOINT_URL or the `endpoint_url` of the AWS profile comes first.',
   ).optional(),
   region: text(
     'Region that requests are signed for. Default for `s3`: AWS_REGION, AWS_DEFAULT_REGION, the region of ' +
       'the AWS profile, or `us-east-1`. If S3 reports that a bucket is in another region, requests go there. ' +
-      'Required for `oss`, such as `cn-hangzhou`.',
+      'Default for `oss`: the region in `endpoint` or in the roots’ URIs, or OSS_REGION.',
   ).optional(),
   pathStyle: flag(
-    'Address buckets as `endpoint/bucket`. Default: true for `s3` if `endpoint` is set, otherwise false. The ' +
+    'Address buckets as `endpoint/bucket`. Default: true for `s3` with a custom endpoint, otherwise false. ' +
+      'The AWS profile’s `addressing_style` overrides that default for the endpoint that the AWS CLI would use. The ' +
       'real OSS service rejects this style. For `azure` it means `endpoint/account/container`, which the ' +
       'emulator needs.',
   ).optional(),
@@ -76,7 +78,10 @@ export const store = section('One store: an endpoint with one set of credentials
   caFile: path(
     'PEM file with CA certificates to trust for `endpoint`, in addition to the public ones. It is reloaded ' +
       'when it changes. Executors upload parts directly to the store, so their JVM truststores need these ' +
-      'certificates too.',
+      'certificates too. Default: the files in SSL_CERT_FILE, REQUESTS_CA_BUNDLE, CURL_CA_BUNDLE and ' +
+      'NODE_EXTRA_CA_CERTS; for `s3` also AWS_CA_BUNDLE or the profile’s `ca_bundle`, and for `gcs` ' +
+      'CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE. The libraries that get credentials for `gcs`, `azure` and `oss` read ' +
+      'only NODE_EXTRA_CA_CERTS.',
   ).optional(),
   proxy: section(
     'HTTP proxy between the daemon and the store. For `oss`, STS requests do not use it. Executors use their ' +
@@ -137,7 +142,8 @@ export const store = section('One store: an endpoint with one set of credentials
             "Lifetime of each session. The role's own maximum also applies.",
           ).prefault('1h'),
           endpoint: text(
-            'URL of STS. Default: the regional endpoint for `s3`, `https://sts.aliyuncs.com` for `oss`.',
+            'URL of STS. Default: for `s3`, AWS_ENDPOINT_URL_STS or the regional endpoint; for `oss`, the endpoint ' +
+              'that ALIBABA_CLOUD_STS_REGION and ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED select, or `https://sts.aliyuncs.com`.',
           ).optional(),
           externalId: text(
             '`s3`: external ID, which some roles require for cross-account access.',

@@ -36,9 +36,12 @@ export async function describeRoot(
     invalid = 'configuration';
     const { config, derived } = libraryConfig(destination, options, env);
     const { roots } = await resolveStagings(config, { buildApp, logger: silentLogger, destination });
+    const main = config.stores.get('main');
+    // The URIs below are canonical, so they no longer name an OSS endpoint.
+    const named = main?.type === 'oss' ? { region: main.region, internal: main.internal } : {};
     return {
       destination: spellDestination(destination, written),
-      store: derived.stores.main,
+      store: { ...derived.stores.main, ...named },
       roots: roots.map((root) => ({
         uri: root.uri,
         staging: formatUri(root.staging),

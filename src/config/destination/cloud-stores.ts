@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { ossHostOf } from '../../core/bucket-name.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
 
@@ -9,7 +10,12 @@ export type StoreKeys = Readonly<Record<string, unknown>>;
  * The store for a scheme, configured by the variables that the cloud's own tools read. The adapters find most credentials
  * themselves.
  */
-export function cloudStoreOf(scheme: string, env: Environment, endpoint: string | undefined): StoreKeys {
+export function cloudStoreOf(
+  scheme: string,
+  env: Environment,
+  endpoint: string | undefined,
+  ossHost = '',
+): StoreKeys {
   switch (scheme) {
     case 's3':
       return { type: 's3', endpoint: endpoint ?? awsEndpointOf(env) };
@@ -17,7 +23,7 @@ export function cloudStoreOf(scheme: string, env: Environment, endpoint: string 
       // The credentials of a user cannot sign URLs, and those of a machine often may not.
       return { type: 'gcs', endpoint, capabilities: { presign: false } };
     case 'oss':
-      return ossStoreOf(endpoint ?? firstOf(env, 'OSS_ENDPOINT'));
+      return ossStoreOf(endpoint ?? ossEndpointOf(env, ossHost));
     default:
       return azureStoreOf(env, endpoint);
   }
@@ -25,6 +31,20 @@ export function cloudStoreOf(scheme: string, env: Environment, endpoint: string 
 
 export function azureAccountOf(env: Environment): string | undefined {
   return connectionStringOf(env).get('AccountName') ?? firstOf(env, 'AZURE_STORAGE_ACCOUNT_NAME');
+}
+
+/** The suffix of the account's host, which differs in Azure's national clouds. */
+export function azureCloudOf(env: Environment): string {
+  const fields = connectionStringOf(env);
+  return (fields.has('BlobEndpoint') ? undefined : fields.get('EndpointSuffix')) ?? 'core.windows.net';
+}
+
+/** The variable does not apply to a destination whose URI names another region. */
+function ossEndpointOf(env: Environment, ossHost: string): string | undefined {
+  const endpoint = firstOf(env, 'OSS_ENDPOINT');
+  const served = ossHostOf(`bucket.${endpoint?.replace(/^\w+:\/\/|\/$/g, '') ?? ''}`)?.region;
+  const named = ossHostOf(ossHost)?.region;
+  return served === undefined || named === undefined || served === named ? endpoint : undefined;
 }
 
 function awsEndpointOf(env: Environment): string | undefined {

@@ -1,10 +1,9 @@
 import { mkdirSync } from 'node:fs';
-import { formatUri, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
 import { searchedStaging } from '../staging.js';
 import { cloudStoreOf, type StoreKeys } from './cloud-stores.js';
-import { chosenStaging } from './destination.js';
+import { chosenStaging, formatDestination, type Destination } from './destination.js';
 import { highestWritable, localRootOf, UnwritableError } from './local-root.js';
 
 /** The keys `stores` and `roots` of a configuration. */
@@ -39,14 +38,24 @@ export interface DeriveOptions {
  *
  * @throws ConfigError
  */
-export function deriveKeys(location: StoreUri, env: Environment, options: DeriveOptions = {}): DerivedKeys {
+export function deriveKeys(
+  location: Destination,
+  env: Environment,
+  options: DeriveOptions = {},
+): DerivedKeys {
   const { endpoint, isExact = false, isWritten = false } = options;
   const chosen = chosenStaging(options.staging, env);
   if (location.scheme !== 'file') {
-    const uri = formatUri(isExact ? location : { ...location, key: '' });
+    const uri = formatDestination(isExact ? location : { ...location, key: '' });
     return {
-      stores: { main: cloudStoreOf(location.scheme, env, endpoint) },
-      roots: [{ uri, store: 'main', staging: chosen ?? searchedStaging }],
+      stores: { main: cloudStoreOf(location.scheme, env, endpoint, location.ossHost) },
+      roots: [
+        {
+          uri,
+          store: 'main',
+          staging: chosen === undefined ? searchedStaging : atEndpointOf(location, chosen),
+        },
+      ],
     };
   }
   const path = `/${location.key}`;
@@ -68,6 +77,11 @@ export function deriveKeys(location: StoreUri, env: Environment, options: Derive
     if (error instanceof ConfigError) throw error;
     throw new UnwritableError([`Cannot write to ${path}: ${(error as Error).message}.`]);
   }
+}
+
+/** An OSS store uses the internal endpoint only if all its URIs name it, so the staging root takes the destination's. */
+function atEndpointOf({ bucket, ossHost = bucket }: Destination, staging: string): string {
+  return staging.replace(/^oss:\/\/[^/]+/, (start) => start + ossHost.slice(bucket.length));
 }
 
 function foundRoot(path: string, env: Environment, isWritten: boolean): Omit<DerivedRoot, 'store'> {

@@ -4,13 +4,23 @@ import { canonicalScheme, formatUri, parseUri, quote, type StoreUri } from '../.
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
 import { searchedStaging } from '../staging.js';
-import { azureAccountOf } from './cloud-stores.js';
+import { azureAccountOf, azureCloudOf } from './cloud-stores.js';
 import { realPathOf } from './local-paths.js';
 
 /** The names that fsspec gives to some schemes. The Python package takes them too. */
 const aliases: Readonly<Record<string, string>> = { az: 'abfss', gcs: 'gs', local: 'file' };
 const schemes = ['s3', 'gs', 'abfss', 'oss', 'file'];
 const examples = 'a directory, or an s3://, gs://, abfs:// or oss:// URI';
+
+export interface Destination extends StoreUri {
+  /** The authority of an OSS URI, if it names an endpoint after the bucket. */
+  readonly ossHost?: string;
+}
+
+/** Formats a destination so that it still selects the same endpoint when it is parsed again. */
+export function formatDestination(uri: Destination): string {
+  return formatUri({ ...uri, bucket: uri.ossHost ?? uri.bucket });
+}
 
 /** True for a path without a scheme, which means something only on this machine. */
 export function isPlainPath(text: string): boolean {
@@ -24,10 +34,12 @@ export function isPlainPath(text: string): boolean {
  *   root, so such a URI is resolved like a plain path.
  * @throws ConfigError
  */
-export function parseDestination(text: string, env: Environment, isLocal = true): StoreUri {
+export function parseDestination(text: string, env: Environment, isLocal = true): Destination {
   try {
     if (isPlainPath(text)) return requireUtf8(parsePath(text));
     const uri = parseUri(withKnownScheme(text, env), 'The destination');
+    const authority = text.split('/')[2] ?? '';
+    if (uri.scheme === 'oss' && authority !== uri.bucket) return { ...requireUtf8(uri), ossHost: authority };
     return requireUtf8(uri.scheme === 'file' && isLocal ? parsePath(`/${uri.key}`) : uri);
   } catch (error) {
     if (isCommitterError(error)) throw new ConfigError([`${error.message}.`]);
@@ -48,9 +60,9 @@ export function chosenStaging(text: string | undefined, env: Environment): strin
 }
 
 /** Keeps a scheme such as `s3a` as it was written, because manifests repeat it for their readers. */
-export function spellDestination(uri: StoreUri, written: string): string {
+export function spellDestination(uri: Destination, written: string): string {
   const scheme = written.split(':')[0]?.toLowerCase() ?? '';
-  const text = formatUri(uri);
+  const text = formatDestination(uri);
   return canonicalScheme(scheme) === uri.scheme && !isPlainPath(written)
     ? scheme + text.slice(uri.scheme.length)
     : text;
@@ -88,5 +100,7 @@ function withKnownScheme(text: string, env: Environment): string {
   const rest = text.slice(colon);
   const account = scheme === 'abfss' ? azureAccountOf(env) : undefined;
   if (account === undefined) return scheme + rest;
-  return scheme + rest.replace(/^:\/\/[^/@]+(?=\/|$)/, (start) => `${start}@${account}.dfs.core.windows.net`);
+  return (
+    scheme + rest.replace(/^:\/\/[^/@]+(?=\/|$)/, (start) => `${start}@${account}.dfs.${azureCloudOf(env)}`)
+  );
 }

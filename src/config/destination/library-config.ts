@@ -1,10 +1,10 @@
-import type { StoreUri } from '../../core/uri.js';
 import type { Config } from '../config.js';
 import type { Environment } from '../credentials.js';
 import { loadConfig } from '../load.js';
 import { envPrefix } from '../sources.js';
 import type { StoreKeys } from './cloud-stores.js';
 import { deriveKeys, type DerivedKeys } from './derive.js';
+import type { Destination } from './destination.js';
 
 export interface LibraryOptions {
   readonly store?: StoreKeys | undefined;
@@ -13,7 +13,7 @@ export interface LibraryOptions {
 
 /** The configuration for a job of the Node or Python library that has no shared daemon. @throws ConfigError */
 export function libraryConfig(
-  destination: StoreUri,
+  destination: Destination,
   { store = {}, staging }: LibraryOptions,
   variables: Environment,
 ): { readonly config: Config; readonly derived: DerivedKeys } {

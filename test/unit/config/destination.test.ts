@@ -26,6 +26,15 @@ describe('the configuration that is derived from a destination', () => {
       's3://b',
       { type: 's3', endpoint: 'http://s3.test' },
     ],
+    [
+      'az://c/t',
+      {
+        AZURE_STORAGE_CONNECTION_STRING:
+          'AccountName=acct;AccountKey=a2V5eQ==;EndpointSuffix=core.chinacloudapi.cn',
+      },
+      'abfss://c@acct.dfs.core.chinacloudapi.cn',
+      { type: 'azure', endpoint: 'https://acct.blob.core.chinacloudapi.cn' },
+    ],
     ['gcs://b/t', {}, 'gs://b', { type: 'gcs', capabilities: { presign: false } }],
     [
       'oss://b/t',
