@@ -6,6 +6,8 @@ export interface Removals {
   readonly files: readonly string[];
   /** The empty string is the destination itself. */
   readonly directories: readonly string[];
+  /** The commit fails if one of the data files is already gone. */
+  readonly filesMustExist?: true | undefined;
 }
 
 export const noRemovals: Removals = { files: [], directories: [] };
@@ -22,7 +24,9 @@ export function mergeRemovals(a: Removals, b: Removals): Removals {
   const files = [...new Set([...a.files, ...b.files])].sort(compareUtf8);
   const directories = [...new Set([...a.directories, ...b.directories])].sort(compareUtf8);
   const bytes = [...files, ...directories].reduce((sum, path) => sum + utf8Length(path), 0);
-  if (bytes <= maxBytes) return { files, directories };
+  const filesMustExist = a.filesMustExist ?? b.filesMustExist;
+  if (bytes <= maxBytes)
+    return { files, directories, ...(filesMustExist && files.length > 0 && { filesMustExist }) };
   throw new CommitterError(
     'LIMIT_EXCEEDED',
     `the paths that the job removes total ${bytes} bytes, and the limit is ${maxBytes}: remove whole directories instead of their files`,

@@ -114,8 +114,9 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       return { ...page, files: page.files.map(encode.listedFile) };
     }),
 
-    AddRemovals: unary(ctx, async ({ job, files, directories }, { principal }) => {
-      await addRemovals(ctx, { job: decode.jobRef(job), removals: { files, directories } }, principal);
+    AddRemovals: unary(ctx, async ({ job, files, directories, filesMustExist }, { principal }) => {
+      const removals = { files, directories, ...(filesMustExist && { filesMustExist }) };
+      await addRemovals(ctx, { job: decode.jobRef(job), removals }, principal);
       return {};
     }),
 

@@ -48,6 +48,25 @@ describe('AddRemovals', () => {
     expect(job.fact('decision.json')).toMatchObject({ deletions: 4 });
   });
 
+  it('with files_must_exist, only one of two simultaneous jobs replaces a file', async () => {
+    const first = await prepare(['old'], ['first']);
+    const second = new TestJob(daemon.client, daemon.memory, { destination: first.destination });
+    await second.setup();
+    await second.runTask(0, { second: 'new' });
+    for (const job of [first, second]) await remove(job, { files: ['old'], filesMustExist: true });
+    const [a, b] = await Promise.allSettled([first.commit(), second.commit()]);
+    expect([a.status, b.status].sort()).toEqual(['fulfilled', 'rejected']);
+    expect(names(first)).toEqual([a.status === 'fulfilled' ? 'first' : 'second']);
+    expect(first.marker()).toBeDefined();
+  });
+
+  it('files_must_exist ignores hidden files, and files in a removed directory', async () => {
+    const job = await prepare([], ['a']);
+    await remove(job, { files: ['_SUCCESS', '.crc', 'p=1/x'], directories: ['p=1'], filesMustExist: true });
+    await job.commit();
+    expect(names(job)).toEqual(['a']);
+  });
+
   it('AddRemovals does not delete the job’s own files or its _SUCCESS marker', async () => {
     const job = await prepare(['a', 'p=1/a', 'p=1/b'], ['a', 'p=1/a']);
     await remove(job, { files: ['a', '_SUCCESS'], directories: [''] });

@@ -96,9 +96,10 @@ const (
 	ConflictScope_CONFLICT_SCOPE_UNSPECIFIED ConflictScope = 0
 	// The whole destination.
 	ConflictScope_CONFLICT_SCOPE_DESTINATION ConflictScope = 1
-	// The directories that the job writes files into, including their
-	// subdirectories. If the job writes directly into the destination, only the
-	// files directly in it are included.
+	// The directories that the job writes data files into, including their
+	// subdirectories. Hidden files and `_metadata` select no directory. The
+	// destination, and a directory above a selected `name=value` directory, include
+	// only the files directly in them.
 	ConflictScope_CONFLICT_SCOPE_PARTITIONS ConflictScope = 2
 	// The directories that `conflict_paths` names.
 	ConflictScope_CONFLICT_SCOPE_PATHS ConflictScope = 3
@@ -2499,14 +2500,20 @@ type AddRemovalsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// REQUIRED. The job.
 	Job *JobRef `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
-	// OPTIONAL. Files, relative to the destination. They need not exist.
+	// OPTIONAL. Files, relative to the destination. By default they need not exist.
 	Files []string `protobuf:"bytes,2,rep,name=files,proto3" json:"files,omitempty"`
 	// OPTIONAL. Directories, relative to the destination, which itself is the empty
 	// string. The commit deletes whatever they hold at that time, as with
 	// `replace_hidden`.
-	Directories   []string `protobuf:"bytes,3,rep,name=directories,proto3" json:"directories,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Directories []string `protobuf:"bytes,3,rep,name=directories,proto3" json:"directories,omitempty"`
+	// OPTIONAL. The caller has seen the files, and replaces them with the job's
+	// output. If a data file among them is gone at the commit, another job may have
+	// replaced it too, so the commit fails with DESTINATION_EXISTS. Once set, this
+	// applies to all files that the job removes, except those in a directory that
+	// it removes. Older daemons ignore it.
+	FilesMustExist bool `protobuf:"varint,4,opt,name=files_must_exist,json=filesMustExist,proto3" json:"files_must_exist,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AddRemovalsRequest) Reset() {
@@ -2558,6 +2565,13 @@ func (x *AddRemovalsRequest) GetDirectories() []string {
 		return x.Directories
 	}
 	return nil
+}
+
+func (x *AddRemovalsRequest) GetFilesMustExist() bool {
+	if x != nil {
+		return x.FilesMustExist
+	}
+	return false
 }
 
 // The response of AddRemovals.
@@ -2959,11 +2973,12 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x04etag\x18\x03 \x01(\tR\x04etag\x12;\n" +
 	"\vmodify_time\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"modifyTime\x12\x18\n" +
-	"\aforeign\x18\x05 \x01(\bR\aforeign\"w\n" +
+	"\aforeign\x18\x05 \x01(\bR\aforeign\"\xa1\x01\n" +
 	"\x12AddRemovalsRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x14\n" +
 	"\x05files\x18\x02 \x03(\tR\x05files\x12 \n" +
-	"\vdirectories\x18\x03 \x03(\tR\vdirectories\"\x15\n" +
+	"\vdirectories\x18\x03 \x03(\tR\vdirectories\x12(\n" +
+	"\x10files_must_exist\x18\x04 \x01(\bR\x0efilesMustExist\"\x15\n" +
 	"\x13AddRemovalsResponse\"E\n" +
 	"\x18DescribeDeletionsRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"\xde\x01\n" +

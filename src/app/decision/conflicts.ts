@@ -1,7 +1,9 @@
+import { isDataFile } from '../../core/data-objects.js';
+import { CommitterError } from '../../core/errors.js';
 import { Partitions } from '../../core/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
-import { joinKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { hasRealDirectories } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
@@ -23,7 +25,7 @@ export interface Conflicts {
  * Finds what the job's removals and its conflict mode delete, among the objects that exist when the plan is made. An
  * object at one of the job's own final keys is not a deletion, because the publication replaces it.
  *
- * @throws CommitterError DESTINATION_EXISTS in mode `fail` if there are data objects.
+ * @throws CommitterError DESTINATION_EXISTS in mode `fail` if there are data objects, or if a file that must exist is gone.
  */
 export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys): Promise<Conflicts> {
   const { conflictMode, replaceHidden = false } = job.record.options;
@@ -67,9 +69,19 @@ async function* removedObjects(ctx: AppContext, job: Job): AsyncGenerator<Deleti
     files.delete(object.key);
     yield object;
   }
+  const mustExist = (uri: StoreUri): boolean =>
+    record.removals?.filesMustExist === true &&
+    isDataFile(destination.key, uri.key) &&
+    !directories.some((directory) => isWithin(directory.uri, uri));
   const found = await mapLimit(files, ctx.options.completeConcurrency, async (key) => {
     const uri = { ...destination, key };
     const head = rewritten.has(key) ? undefined : await ctx.roots.storeOf(uri).head(uri);
+    if (head === undefined && mustExist(uri)) {
+      throw new CommitterError(
+        'DESTINATION_EXISTS',
+        `the job removes ${uriOf(uri)}, which no longer exists. Another job has probably replaced that file, so this job's output would duplicate its rows. Run the job again`,
+      );
+    }
     return head === undefined ? [] : [{ ...uri, etag: head.etag, lastModifiedMs: head.lastModifiedMs }];
   });
   yield* found.flat();

@@ -25,7 +25,8 @@ export async function addRemovals(
   const stored = await readCurrentJob(job);
   const known = stored.value.removals ?? noRemovals;
   const removals = mergeRemovals(known, input.removals);
-  if (countRemovals(removals) === countRemovals(known)) return;
+  if (countRemovals(removals) === countRemovals(known) && removals.filesMustExist === known.filesMustExist)
+    return;
 
   refuseUsedToken(job.token, await job.decidedBy.readState());
   await refuseUnwritable(ctx, job.root, job.destination, 'replace');

@@ -127,7 +127,11 @@ const fields = z.object({
   retention: z.object({ automaticGc: z.boolean(), ttlMs: z.number() }).optional(),
 });
 
-const removalLists = z.object({ files: z.array(z.string()), directories: z.array(z.string()) });
+const removalLists = z.object({
+  files: z.array(z.string()),
+  directories: z.array(z.string()),
+  filesMustExist: z.literal(true).optional(),
+});
 const keyValues = z.array(z.object({ key: z.string(), value: z.string() }));
 const attributes = z.object({
   contentType: z.string().optional(),

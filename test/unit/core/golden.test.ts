@@ -224,6 +224,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-removals-must-exist.json': format(
+    { ...job, removals: { files: ['a'], directories: [], filesMustExist: true } } as const,
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
   'job-attributes.json': format(
     {
       ...job,

@@ -113,6 +113,11 @@ class TaskAttempt(OpensFiles):
         with self._lock:
             self.view.remove(path, recursive=recursive)
 
+    def empty_directory(self, path: str) -> bool:
+        self._owner.require()
+        with self._lock:
+            return self.view.empty_directory(path)
+
     def _create(
         self, path: str, content_type: str, part_bytes: int | None, *, is_exclusive: bool = False
     ) -> OutputFile:

@@ -123,7 +123,9 @@ class JobClient:
             request.page_token = page.next_page_token
 
     def add_removals(self, files: Iterable[str], directories: Iterable[str]) -> None:
-        request = AddRemovalsRequest(job=self._job, files=files, directories=directories)
+        request = AddRemovalsRequest(
+            job=self._job, files=files, directories=directories, files_must_exist=True
+        )
         self.call("JobService/AddRemovals", request, AddRemovalsResponse)
 
     def describe_deletions(self) -> DescribeDeletionsResponse:

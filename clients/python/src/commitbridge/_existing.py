@@ -72,6 +72,10 @@ class ExistingFiles:
         deletions.directories.update(answer.directories)
         return deletions
 
+    @property
+    def may_remove(self) -> bool:
+        return False
+
     def lookup(self, path: str) -> ListedFile | None:
         """Returns the file or directory, unless it is absent or will be deleted."""
         if path in self.deletions:
@@ -139,8 +143,12 @@ class RemovableFiles(ExistingFiles):
         self._has_unsent = False
         self._lock = threading.Lock()
 
+    @property
+    def may_remove(self) -> bool:
+        return self.deletions.mode != CONFLICT_MODE_FAIL
+
     def remove(self, entry: ListedFile) -> None:
-        if self.deletions.mode == CONFLICT_MODE_FAIL:
+        if not self.may_remove:
             raise DestinationExistsError(
                 f'cannot remove {self._destination}/{entry.path} with conflict_mode="fail": use'
                 ' "append"',

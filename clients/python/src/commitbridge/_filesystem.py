@@ -22,6 +22,7 @@ from commitbridge._overwrite import is_data
 from commitbridge._pyarrow import (
     forbids_replacing,
     is_checking_for_existing_data,
+    is_emptying_directory,
     names_of_skipped_deletion,
 )
 from commitbridge._view import Entry, View
@@ -85,6 +86,9 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
 
     def ls(self, path: Any, detail: bool = True, **kwargs: Any) -> list[Any]:
         name, spelled = self._relative(path), self._strip_protocol(path)
+        # Removing the listed files would keep those that another job commits before this one.
+        if is_emptying_directory(self) and self._binding.attempt.empty_directory(name):
+            return []
         # PyArrow's default mode may append to a table. `open` refuses to replace a file instead.
         is_append = is_checking_for_existing_data(self)
         children = self._view.own_children(name) if is_append else self._view.children(name)

@@ -19,6 +19,17 @@ def is_checking_for_existing_data(filesystem: object) -> bool:
     return any(call["existing_data_behavior"] == "error" for call in calls)
 
 
+def is_emptying_directory(filesystem: object) -> bool:
+    """Whether this thread lists a directory in order to delete each entry, if there are any."""
+    return any(
+        (frame.f_globals.get("__name__"), frame.f_code.co_name)
+        == ("pyarrow.fs", "delete_dir_contents")
+        and frame.f_locals["self"].fs is filesystem
+        and frame.f_locals.get("missing_dir_ok")
+        for frame, _ in traceback.walk_stack(sys._getframe())
+    )
+
+
 def forbids_replacing(filesystem: object, path: str) -> bool:
     """Whether PyArrow opens `path` in its default mode, which never replaces a file."""
     return {call["existing_data_behavior"] for call in _writers(filesystem, path)} == {"error"}

@@ -10,6 +10,7 @@ from typing import BinaryIO, NamedTuple
 
 from commitbridge._existing import ExistingFiles, parents
 from commitbridge._file import OutputFile
+from commitbridge._overwrite import is_data
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 
@@ -32,6 +33,8 @@ class View:
         self._directories: dict[str, set[str]] = {"": set()}
         """The paths directly in each directory that the attempt has made or written to."""
         self._partitions: set[str] = set()
+        self._shallow = {""}
+        """Directories that hold other partitions. The daemon replaces only their own files."""
         self._dropped_directories: set[str] = set()
         self._lock = threading.RLock()
 
@@ -47,7 +50,10 @@ class View:
     def add_file(self, path: str, file: OutputFile) -> None:
         with self._lock:
             self._files[path] = file
-            self._partitions.add(path.rpartition("/")[0])
+            if all(map(is_data, path.split("/"))):
+                directory = path.rpartition("/")[0]
+                self._partitions.add(directory)
+                self._shallow.update(parents(directory[: directory.rfind("=") + 1]))
             self._link(path)
 
     def add_directory(self, path: str) -> None:
@@ -115,6 +121,17 @@ class View:
             self._existing.remove(existing)
         self._remove_own(path)
 
+    def empty_directory(self, path: str) -> bool:
+        """Deletes whatever the directory holds at the commit. Returns false if it cannot."""
+        entry = self.lookup(path)
+        if not self._existing.may_remove or (entry is not None and not entry.is_directory):
+            return False
+        if path not in self._existing.deletions:
+            self._existing.remove(ListedFile(path=f"{path}/"))
+        self._remove_own(path)
+        self.add_directory(path)
+        return True
+
     def remove_empty_directory(self, path: str) -> None:
         """Deletes nothing at the commit, because another job may have files there by then."""
         if not self.require(path).is_directory:
@@ -154,9 +171,9 @@ class View:
             return False
         if not self._existing.deletions.replaces_partitions:
             return True
-        if "/" not in entry.path:
-            return entry.is_directory or "" not in self._partitions
-        return not any(parent in self._partitions for parent in parents(entry.path) if parent)
+        if not entry.is_directory and entry.path.rpartition("/")[0] in self._partitions:
+            return False
+        return all(p in self._shallow or p not in self._partitions for p in parents(entry.path))
 
 
 def _entry(listed: ListedFile) -> Entry:

@@ -369,14 +369,16 @@ class ListedFile(_message.Message):
     def __init__(self, path: _Optional[str] = ..., size_bytes: _Optional[int] = ..., etag: _Optional[str] = ..., modify_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., foreign: bool = ...) -> None: ...
 
 class AddRemovalsRequest(_message.Message):
-    __slots__ = ("job", "files", "directories")
+    __slots__ = ("job", "files", "directories", "files_must_exist")
     JOB_FIELD_NUMBER: _ClassVar[int]
     FILES_FIELD_NUMBER: _ClassVar[int]
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    FILES_MUST_EXIST_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     files: _containers.RepeatedScalarFieldContainer[str]
     directories: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., files: _Optional[_Iterable[str]] = ..., directories: _Optional[_Iterable[str]] = ...) -> None: ...
+    files_must_exist: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., files: _Optional[_Iterable[str]] = ..., directories: _Optional[_Iterable[str]] = ..., files_must_exist: bool = ...) -> None: ...
 
 class AddRemovalsResponse(_message.Message):
     __slots__ = ()

@@ -6,10 +6,12 @@ export interface AddRemovalsRequest {
   'job'?: (_commitbridge_v1_JobRef | null);
   'files'?: (string)[];
   'directories'?: (string)[];
+  'filesMustExist'?: (boolean);
 }
 
 export interface AddRemovalsRequest__Output {
   'job': (_commitbridge_v1_JobRef__Output | null);
   'files': (string)[];
   'directories': (string)[];
+  'filesMustExist': (boolean);
 }
