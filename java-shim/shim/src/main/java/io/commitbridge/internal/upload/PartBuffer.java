@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.Checksum;
 import org.apache.hadoop.io.IOUtils.NullOutputStream;
@@ -32,6 +33,9 @@ final class PartBuffer {
 
   private final BufferSpace space;
   private final List<byte[]> full = new ArrayList<>();
+  /** Updated before bytes reach the disk, which saves a read and detects damage there too. */
+  private final CRC32 crc32 = new CRC32();
+  private boolean crc32IsFinal;
   private long reserved;
   private SpillFile spill;
   private long spilled;
@@ -74,6 +78,7 @@ final class PartBuffer {
 
   private synchronized void storeLast() throws IOException {
     requireNotReleased();
+    crc32.update(last, 0, last.length);
     int size = Math.min(LARGEST_PIECE, last.length * 2);
     if (spill == null && space.reserve(size)) {
       reserved += size;
@@ -172,6 +177,15 @@ final class PartBuffer {
         }
       }
     };
+  }
+
+  /** Must not be called before the last write. */
+  synchronized int crc32() {
+    if (!crc32IsFinal) {
+      crc32.update(last, 0, usedInLast);
+      crc32IsFinal = true;
+    }
+    return (int) crc32.getValue();
   }
 
   /** Feeds the bytes to a new checksum, and returns its value. */

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.zip.CRC32;
 import org.apache.hadoop.io.IOUtils.NullOutputStream;
 
 /** Computes the checksums that the daemon signs and the store verifies. */
@@ -22,7 +21,7 @@ final class PartChecksums {
     byte[] value;
     switch (algorithm) {
       case CHECKSUM_ALGORITHM_CRC32:
-        value = Ints.toByteArray((int) part.checksum(new CRC32()));
+        value = Ints.toByteArray(part.crc32());
         break;
       case CHECKSUM_ALGORITHM_MD5:
         value = md5(part);

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,8 +47,7 @@ final class PartUploader {
 
   private UploadedPart stream(int number, PartBuffer buffer) throws IOException {
     try {
-      int crc32 = (int) buffer.checksum(new CRC32());
-      return session.stream(number, buffer.slices(), buffer.length(), crc32, call -> {
+      return session.stream(number, buffer.slices(), buffer.length(), buffer.crc32(), call -> {
         streams.put(number, call);
         if (stopped.getCount() == 0) {
           call.cancel(true);

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
+import java.util.zip.CRC32;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,7 @@ class SpillTest extends UploadFixture {
       }
       assertArrayEquals(content, ByteString.copyFrom(buffer.slices()).toByteArray());
       assertTrue(buffer.slices().stream().allMatch(s -> !s.isEmpty() && s.size() < MIB / 4));
+      assertEquals((int) buffer.checksum(new CRC32()), buffer.crc32());
       int from = random.nextInt(content.length + 1);
       int to = from + random.nextInt(content.length - from + 1);
       PartBuffer range = new PartBuffer(space);
