@@ -114,6 +114,7 @@ export const buildApp: BuildApp = async ({
       ledgerIntervalMs,
       maxMessageBytes: config.limits.maxMessageBytes,
       recovery: config.recovery,
+      commandOptions: config.commandOptions,
     },
   });
   const services = createServices(committer.context);

@@ -1,3 +1,5 @@
+import type { Config } from '../config/config.js';
+import { jobCommand } from '../core/job-command.js';
 import { printable } from '../core/printable.js';
 import type { JobsAdmin, JobView } from './app.js';
 import type { Command, CommandDeps } from './command.js';
@@ -49,9 +51,14 @@ export const jobsCommand: Command = {
     const rest = given.positionals.slice(action === 'list' ? 1 : 2);
     const parsed = withRootArgument(`jobs ${action}`, given, rest, deps.io);
     if (action === 'list') return listJobs(parsed, deps);
-    return withApp(parsed, deps, ({ jobs }) => runAction(action, token, jobs, parsed, deps), {
-      isReadOnly: action === 'show',
-    });
+    return withApp(
+      parsed,
+      deps,
+      ({ jobs }, config) => runAction(action, token, { jobs, config }, parsed, deps),
+      {
+        isReadOnly: action === 'show',
+      },
+    );
   },
 };
 
@@ -78,7 +85,7 @@ function parseAction(parsed: ParsedCommand): { action: Action; token: string } {
 async function runAction(
   action: Exclude<Action, 'list'>,
   token: string,
-  jobs: JobsAdmin,
+  { jobs, config }: { readonly jobs: JobsAdmin; readonly config: Config },
   parsed: ParsedCommand,
   { io }: CommandDeps,
 ): Promise<ExitCode> {
@@ -89,7 +96,7 @@ async function runAction(
       return exitCodes.ok;
     }
     case 'commit': {
-      if (parsed.values['yes'] !== true) refuseUndecided(await jobs.show(token));
+      if (parsed.values['yes'] !== true) refuseUndecided(await jobs.show(token), config);
       const view = await jobs.commit(token);
       if (view['byHand'] === true) printNotice(io, manualCommitWarning(view));
       printView(io, view, isJson);
@@ -113,15 +120,19 @@ async function runAction(
  * Requires `--yes` for an undecided job. Its output may be incomplete, but a `replace` would still delete all the old
  * data.
  */
-function refuseUndecided({ token, state, destination, records, conflictMode }: JobView): void {
+function refuseUndecided(
+  { token, state, destination, records, conflictMode }: JobView,
+  { commandOptions = [] }: Config,
+): void {
   if (state !== 'undecided') return;
+  const abort = printable(jobCommand('abort', token, [destination, ...commandOptions]));
   const deletes =
     conflictMode === 'replace' ? ` and delete the files that it replaces in ${printable(destination)}` : '';
   throw new CommandError(
     exitCodes.expectation,
     `Job ${token} is undecided: its driver has not started the job commit, so some tasks may be missing. ` +
       'Nothing was changed. Add --yes to publish the committed tasks as the whole job (task attempts on ' +
-      `record: ${String(records)})${deletes}. Run \`commitbridge jobs abort ${token}\` to discard the job and ` +
+      `record: ${String(records)})${deletes}. Run \`${abort}\` to discard the job and ` +
       'keep the existing data.',
   );
 }

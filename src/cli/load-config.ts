@@ -1,3 +1,4 @@
+import { sourcesLike, withCommandOptions } from '../config/command-options.js';
 import { ConfigError } from '../config/config.js';
 import { deriveKeys } from '../config/destination/derive.js';
 import { type ConfigSources, type LoadedConfig, loadConfig } from '../config/load.js';
@@ -25,7 +26,11 @@ export function loadCommandConfig(parsed: ParsedCommand, { io: { env } }: Comman
   try {
     const loaded = loadConfig({ file, env, flags, derive });
     if (!loaded.isDerived) refuseIgnoredArguments(parsed);
-    return loaded;
+    // The Python package deletes its daemon's file, and the Spark plugin may configure its daemon without one.
+    const isPrivate =
+      env[file === undefined ? '_COMMITBRIDGE_DRIVER_PID' : '_COMMITBRIDGE_TEMPORARY_CONFIG'] !== undefined;
+    const sources = isPrivate ? sourcesLike(loaded.config) : { file, endpoint, staging };
+    return { ...loaded, config: withCommandOptions(loaded.config, sources) };
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     throw new CommandError(error.isTransient ? exitCodes.failed : exitCodes.usage, error.message);

@@ -27,6 +27,8 @@ export interface Config extends Pick<
   readonly stores: ReadonlyMap<string, StoreConfig>;
   /** Sorted by the length of the URI, longest first, so that the first match is the most specific root. */
   readonly roots: readonly RootConfig[];
+  /** The options that messages add to the commands that they recommend. */
+  readonly commandOptions?: readonly string[];
 }
 
 export type ListenAddress = UnixAddress | TcpAddress;

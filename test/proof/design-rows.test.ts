@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { designRows, missingRows } from './design-rows.js';
 import { faultModes } from './faults.js';
 import { modelScenario } from './histories.js';
+import { impatientName } from './impatient/impatient-user.js';
 import { mutations } from './mutations/index.js';
 import { formatReplay, parseReplay } from './replay.js';
 import { scenarios } from './scenarios/index.js';
@@ -55,7 +56,7 @@ describe('a mutation', () => {
           text.replace(find, () => replace),
         );
       }
-      expect(mutation.tryFirst.filter((name) => !names.includes(name))).toEqual([]);
+      expect(mutation.tryFirst.filter((name) => ![...names, impatientName].includes(name))).toEqual([]);
     },
   );
 });

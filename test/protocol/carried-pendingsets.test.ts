@@ -406,7 +406,7 @@ describe('requests of the daemon for a whole job', () => {
 describe('a job whose driver is gone', () => {
   it('only the driver can commit a TASK_RECORDS_DRIVER job; other callers are told to use `jobs abort`', async () => {
     await carriedTask(0, { a: 'a' });
-    const message = /only the driver can commit it.*jobs abort/;
+    const message = /only the driver can commit it.*jobs repair/;
     await expectError(job.commit(), 'WINNER_NOT_COMMITTED', message);
     await expect(daemon.app.admin.commit(job.token)).rejects.toThrow(message);
     expect(job.fact('decision.json')).toBeUndefined();

@@ -40,7 +40,7 @@ describe('SetupJob', () => {
   it('SetupJob rejects a second driver with the same job token and suggests `jobs abort`', async () => {
     await first.setup();
     const other = first.through(daemon.client, { setupId: 'another-driver' });
-    await expectError(other.setup(), 'JOB_EXISTS', /commitbridge jobs abort/);
+    await expectError(other.setup(), 'JOB_EXISTS', /commitbridge jobs repair/);
     await expectError(first.setup({ skipSuccessMarker: true }), 'JOB_EXISTS', /other arguments/);
     await expectError(first.setup({}, { description: 'other' }), 'JOB_EXISTS');
     const elsewhere = first.through(daemon.client, { destination: `${first.destination}-b` });

@@ -70,11 +70,7 @@ describe('jobs commit of a job that was not decided', () => {
     await first.runTask(0, { a: 'a', b: 'b', c: 'c' });
     await dieInPublication(daemon, (doomed) => doomed.app.admin.commit(first.token));
     const second = first.nextAttempt();
-    await expectError(
-      second.setup(),
-      'JOB_COMMITTED',
-      /finish the commit with .*jobs commit .*roll it back with .*jobs abort/,
-    );
+    await expectError(second.setup(), 'JOB_COMMITTED', /run the job again with another token/);
     expect(await second.abort({ scope: 'ABORT_SCOPE_EARLIER_ATTEMPTS' })).toEqual({ published: false });
     expect(first.visible()).toEqual({});
     await second.setup();
@@ -92,11 +88,7 @@ describe('jobs commit of a job that was not decided', () => {
     await first.setup();
     await first.runTask(0, { a: 'a', b: 'b', c: 'c' });
     await dieInPublication(daemon, (doomed) => doomed.app.admin.commit(first.token));
-    await expectError(
-      first.nextAttempt().setup(),
-      'JOB_COMMITTED',
-      /jobs commit [^,]* before the job runs again/,
-    );
+    await expectError(first.nextAttempt().setup(), 'JOB_COMMITTED', /run the job again with another token/);
     await expectError(first.abort(), 'OVERWROTE_OBJECTS', /jobs repair/);
     await commitByHand();
     await expectEnd(daemon, first, { a: 'a', b: 'b', c: 'c' });

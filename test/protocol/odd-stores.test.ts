@@ -110,7 +110,7 @@ it('if the store discards an upload after a 409, the commit fails with advice an
   await expect(job.commit()).rejects.toMatchObject({
     reason: 'FOREIGN_OBJECT',
     message: expect.stringMatching(
-      /discarded the upload .*, because another writer wrote.*run it again/,
+      /discarded the upload .*, because another writer wrote.*run the job again/,
     ) as string,
   });
   await job.abort();
@@ -155,7 +155,7 @@ it('an overwrite fails if the daemon has no permission to delete the old files',
   await expectError(
     job.commit(),
     'STORE_ACCESS_DENIED',
-    /has published its files, but .* replaced file .*\/old:.* jobs commit /,
+    /has published its files, but .* replaced file .*\/old:.* jobs repair /,
   );
   double.become([]);
   await job.commit();

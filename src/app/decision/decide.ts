@@ -15,6 +15,7 @@ import { judgeConflicts } from './conflicts.js';
 import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
+import { passGates } from './pass-gates.js';
 import { inTurn } from './take-turn.js';
 
 export interface Decided extends Known {
@@ -117,6 +118,7 @@ async function judgeInTurn(
 ): Promise<Affected | undefined> {
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
+  await passGates(ctx, job, winners);
   return inTurn(ctx, place, {
     scope: await scopeOf(job, winners.keys),
     mayGrow: named.byHand === true,

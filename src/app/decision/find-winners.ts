@@ -18,6 +18,7 @@ import { readGroupedWinners } from './grouped-winners.js';
 import { OutputKeys } from './output-keys.js';
 import { RecordSet } from '../records/record-set.js';
 import { WinnerSets } from '../records/winner-sets.js';
+import { repairCommand } from '../support/repair-command.js';
 
 /** What the caller of a commit says about which task attempts to publish. */
 export interface NamedWinners {
@@ -88,7 +89,7 @@ export async function findWinners(
   if (job.record.options.taskRecords === 'driver') {
     throw new CommitterError(
       'WINNER_NOT_COMMITTED',
-      `job ${job.token} uses commitbridge.task-records=driver, and its driver has not submitted the task records, so only the driver can commit it. If the driver is dead, end the job with \`commitbridge jobs abort ${job.token}\``,
+      `job ${job.token} uses commitbridge.task-records=driver, and its driver has not submitted the task records, so only the driver can commit it. If the driver is dead, end the job with ${repairCommand(ctx, job.record)}`,
     );
   }
   const winners = new Winners(ctx, job);

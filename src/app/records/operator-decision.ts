@@ -14,12 +14,13 @@ export function refuseOperatorsDecision(
   { state, decision }: Extract<JobState, { decision: CommitDecision }>,
 ): void {
   if (decision.byHand !== true) return;
-  const { tasks, files, decidedAt, overwrites } = decision;
-  const finish = `finish the commit with \`commitbridge jobs commit ${token}\``;
-  const undo = overwrites === 0 ? `, or roll it back with \`commitbridge jobs abort ${token}\`,` : '';
-  const next = state === 'publishing' ? finish + undo : 'check the destination';
+  const { tasks, files, decidedAt } = decision;
+  const next =
+    state === 'publishing'
+      ? 'run the job again with another token, which first repairs that unfinished commit'
+      : 'check the destination before the job runs again';
   throw new CommitterError(
     'JOB_COMMITTED',
-    `job ${token} was committed manually at ${decidedAt}. Its output may be incomplete, because it includes only the tasks that had committed by then (tasks: ${tasks}, files: ${files}): ${next} before the job runs again`,
+    `job ${token} was committed manually at ${decidedAt}. Its output may be incomplete, because it includes only the tasks that had committed by then (tasks: ${tasks}, files: ${files}): ${next}`,
   );
 }

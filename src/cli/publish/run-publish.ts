@@ -45,7 +45,6 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   // The whole source is checked before the job is set up, so a bad entry leaves the destination untouched.
   const { inventory, skipped } = scan(request.source, io);
   if (inventory.dataFiles === 0 && parsed.values['allow-empty'] !== true) throw emptySource(request);
-  const { conflictMode, conflictScope } = request.options;
   const output: Output = (value, text) =>
     print(io, printable(parsed.values['json'] === true ? JSON.stringify(value) : text));
   const { destination } = request;
@@ -59,8 +58,6 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
         `Would publish ${amount}. Nothing was changed.`,
       );
     } else {
-      if (conflictMode === 'fail' && conflictScope === 'partitions')
-        await checkChanges(connection, request.source, request.options);
       output(
         { dryRun: false, ...(await publish(connection, request, inventory, deps)), skipped },
         `Published ${amount}`,
@@ -154,7 +151,12 @@ async function publish(
   });
   let stopReports = (): void => undefined;
   try {
-    const request = { destination, client: 'publish', options: { ...options, signal: stop } };
+    const request = {
+      destination,
+      client: 'publish',
+      options: { ...options, signal: stop },
+      refuseExistingPartitions: () => checkChanges(connection, source, options),
+    };
     return await runJobOn(connection, request, async (job) => {
       await uploadSource(job, source, inventory, bar);
       bar.setPhase('committing');

@@ -1,3 +1,4 @@
+import { withCommandOptions } from '../command-options.js';
 import type { Config } from '../config.js';
 import type { Environment } from '../credentials.js';
 import { loadConfig } from '../load.js';
@@ -23,5 +24,11 @@ export function libraryConfig(
   const derived = deriveKeys(destination, env, { endpoint, staging, isWritten: true });
   const value = JSON.stringify({ ...store, endpoint: undefined });
   const flags = [{ path: 'stores.main', value, origin: 'option store' }];
-  return { config: loadConfig({ env, derive: () => derived, flags }).config, derived };
+  return {
+    config: withCommandOptions(loadConfig({ env, derive: () => derived, flags }).config, {
+      endpoint,
+      staging,
+    }),
+    derived,
+  };
 }

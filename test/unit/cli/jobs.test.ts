@@ -67,7 +67,10 @@ describe('jobs', () => {
   });
 
   it.each([
-    ['append', /as the whole job \(task attempts on record: 2\)\. Run `commitbridge jobs abort job-1`/],
+    [
+      'append',
+      /as the whole job \(task attempts on record: 2\)\. Run `commitbridge jobs abort job-1 s3:\/\/b\/t[ `]/,
+    ],
     ['replace', /on record: 2\) and delete the files that it replaces in s3:\/\/b\/t\./],
   ])(
     '`jobs commit` requires --yes for a job with conflict mode %s that has no commit decision yet',

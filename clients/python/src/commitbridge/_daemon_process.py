@@ -23,7 +23,7 @@ _SETTINGS = {"drain": {"notice": "0s", "grace": "30s"}, "log": {"level": "warn"}
 _SUPERVISOR_SCRIPT = """
 directory=$1; shift
 exec 3<&0
-_COMMITBRIDGE_DRIVER_PID=$PPID "$@" </dev/null 3<&- &
+_COMMITBRIDGE_DRIVER_PID=$PPID _COMMITBRIDGE_TEMPORARY_CONFIG=1 "$@" </dev/null 3<&- &
 program=$!
 (read -r _ <&3; kill -TERM $program) &
 wait $program

@@ -351,10 +351,10 @@ class Job(OpensFiles):
             return self.abort(f"{type(error).__name__}: {error}"[:250])
         except CommitbridgeError as failure:
             _log.error(
-                "Job %s could not be aborted, and may be partly published: %s. End it with"
-                " `commitbridge jobs commit %s DESTINATION` or `commitbridge jobs abort %s"
-                " DESTINATION`. For a shared daemon, give --config FILE instead of the destination",
-                *(self.token, failure, self.token, self.token),
+                "Job %s could not be aborted, and may be partly published: %s. The next job on"
+                " this table repairs it",
+                self.token,
+                failure,
             )
             return True
 

@@ -202,15 +202,12 @@ final class Failures {
   private static String advice(String reason) {
     switch (reason.toUpperCase(Locale.ROOT)) {
       case "JOB_EXISTS":
-        return ". Give the job another token (" + ConfKeys.JOB_TOKEN
-            + "), or end the old one with `commitbridge jobs abort TOKEN`";
+        return ". Give the job another token (" + ConfKeys.JOB_TOKEN + ")";
       case "UNAUTHENTICATED":
         return ". Check " + ConfKeys.AUTH_TOKEN + ", " + ConfKeys.AUTH_TOKEN_FILE
             + " and commitbridge.tls.*";
       case "DESTINATION_EXISTS":
         return ". Empty the destination, or set " + ConfKeys.CONFLICT_MODE + " to append";
-      case "OVERWROTE_OBJECTS":
-        return ". Call commitJob again, or run `commitbridge jobs commit TOKEN`";
       case "STORE_UNAVAILABLE":
         return ". The daemon can't reach the store: see its log";
       case "UNIMPLEMENTED":

@@ -144,7 +144,7 @@ public final class DaemonProtocol extends PortableProtocol {
     } catch (IOException e) {
       // As Spark's own: what made the job fail is what people must see.
       LOG.warn("The job could not be aborted, so its uploads stay open. Run `commitbridge jobs"
-          + " abort {}` or `commitbridge gc`: destination={} error={}", token, path,
+          + " repair {} {}` with the daemon's configuration: error={}", token, path,
           e.getMessage());
     }
   }

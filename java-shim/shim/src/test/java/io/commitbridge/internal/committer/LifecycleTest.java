@@ -128,7 +128,7 @@ class LifecycleTest extends Fixture {
     CommitbridgeException e =
         assertThrows(CommitbridgeException.class, () -> committer.setupJob(job()));
     assertEquals("JOB_EXISTS", e.getReason());
-    assertTrue(e.getMessage().contains("commitbridge jobs abort"), e.getMessage());
+    assertTrue(e.getMessage().contains("commitbridge.job.token"), e.getMessage());
     committer.abortJob(job(), JobStatus.State.FAILED);
     assertEquals(AbortScope.ABORT_SCOPE_EARLIER_ATTEMPTS,
         daemon.only(AbortJobRequest.class).getScope());
