@@ -180,9 +180,11 @@ function refuseUnfitStaging(root: Root): void {
     );
   }
   if (!root.store.capabilities.conditionalPut) {
+    const fit =
+      root.uri.scheme === 'oss' ? 'an OSS bucket that has never had versioning' : 'a store that does';
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set roots[].staging to a store that does. ${stagingOptions}`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set roots[].staging to ${fit}. ${stagingOptions}`,
     );
   }
 }
