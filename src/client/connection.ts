@@ -17,8 +17,8 @@ export interface Connection {
   /** @param signal ends the job's waits for the repair of other jobs. */
   setupJob(job: JobRef, setup: JobSetup, signal?: AbortSignal): Promise<void>;
   commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Totals>;
-  /** The token of the job that a running commit waits for, or an empty string. */
-  commitBlocker(job: JobRef): Promise<string>;
+  /** Says what the job is waiting for. The text is empty if the job does not wait. */
+  explainWait(job: JobRef): Promise<string>;
   /** Returns true if the job was published before, and therefore stays. */
   abortJob(job: JobRef, reason: string): Promise<boolean>;
   listFiles(job: JobRef, query: ListQuery): Promise<FilePage>;

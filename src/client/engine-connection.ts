@@ -35,8 +35,8 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
       }),
     commitJob: (job, exactWinners) =>
       call(job.destination, () => commitJob(ctx, { job, exactWinners }, principal)),
-    commitBlocker: (job) =>
-      call(job.destination, async () => (await getCommitStatus(ctx, job, principal)).waitsFor),
+    explainWait: (job) =>
+      call(job.destination, async () => (await getCommitStatus(ctx, job, principal)).explanation),
     abortJob: (job, reason) =>
       call(job.destination, async () => {
         const { published } = await abortJob(ctx, { job, scope: 'this-and-earlier', reason }, principal);

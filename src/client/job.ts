@@ -20,6 +20,8 @@ export interface JobRequest {
   readonly client: string;
   /** Runs before the setup of a job in mode `fail` with the scope `partitions`, if its partitions are known. */
   readonly refuseExistingPartitions?: () => Promise<void>;
+  /** Receives an explanation of each long wait. */
+  readonly onWait?: (explanation: string) => void;
   /** How other processes reach the job. */
   readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
 }
@@ -36,13 +38,28 @@ export async function runJobOn(
   const { destination, options } = request;
   const token = `${request.client}-${randomUUID()}`;
   const session = await Session.begin(connection, token, destination, options.signal);
+  const stopReports = request.onWait && reportWaits(session, request.onWait);
   try {
     await setUp(session, request);
     const { files, bytes } = await commit(session, await write(session, request, work));
     return { token, destination, files, bytes };
   } finally {
+    stopReports?.();
     session.close();
   }
+}
+
+const statusIntervalMs = 2_000;
+
+/** Reports each wait of the job once, until the returned function is called. */
+function reportWaits({ connection, job }: Session, report: (explanation: string) => void): () => void {
+  let last = '';
+  const poll = async (): Promise<void> => {
+    const explanation = await connection.explainWait(job).catch(() => '');
+    if (explanation !== '' && explanation !== last) report((last = explanation));
+  };
+  const timer = setInterval(() => void poll(), statusIntervalMs).unref();
+  return () => clearInterval(timer);
 }
 
 async function setUp(session: Session, request: JobRequest): Promise<void> {

@@ -67,7 +67,7 @@ export async function commitSetUpJob(
   };
   const { files, bytes, tasks } = await reportResult(tell, () =>
     ctx.commits.during(job.token, () =>
-      reportingWaits(ctx, job.token, (reporting) => commit(reporting, job, named)),
+      reportingWaits(ctx, job, (reporting) => commit(reporting, job, named)),
     ),
   );
   ctx.logger.info('job committed', {

@@ -42,7 +42,7 @@ const firstPollMs = 100;
  */
 export async function outwaitRequests(ctx: AppContext, deciding: JobAttempt): Promise<void> {
   if (ctx.onWait === undefined)
-    return reportingWaits(ctx, deciding.token, (reporting) => outwait(reporting, deciding));
+    return reportingWaits(ctx, deciding, (reporting) => outwait(reporting, deciding));
   await outwait(ctx, deciding);
   ctx.onWait(undefined);
 }

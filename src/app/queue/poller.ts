@@ -30,6 +30,27 @@ export async function pause(ctx: Pick<AppContext, 'clock' | 'background'>, ms: n
   }
 }
 
+const cancelCheckMs = 100;
+
+/** Waits for work that may sleep for long. If the caller gives up first, the work continues in the background. */
+export async function unlessCancelled(
+  ctx: Pick<AppContext, 'clock' | 'background'>,
+  work: Promise<void>,
+  isCancelled: (() => boolean) | undefined,
+): Promise<void> {
+  if (isCancelled === undefined) return work;
+  ctx.background.start('finish work for a cancelled call', () => work.catch(() => undefined));
+  let stopChecking = (): void => undefined;
+  const cancelled = new Promise<void>((resolve) => {
+    const check = (): void => {
+      if (isCancelled()) resolve();
+      else stopChecking = ctx.clock.after(cancelCheckMs, check);
+    };
+    check();
+  });
+  await Promise.race([work, cancelled]).finally(() => stopChecking());
+}
+
 export function shutDown(): CommitterError {
   return new CommitterError('DRAINING', 'the daemon shut down while the call was waiting. Retry the call');
 }

@@ -1,24 +1,41 @@
 import type { JobToken } from '../../core/ids.js';
 import { describeWait, type Wait } from '../../core/queue/wait.js';
+import { formatUri } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
+import type { Root } from '../records/roots.js';
+
+interface Waiter {
+  readonly root: Root;
+  readonly token: JobToken;
+}
+
+function keyOf({ root, token }: Waiter): string {
+  return `${formatUri(root.uri)} ${token}`;
+}
+
+export function currentWait({ commits }: AppContext, job: Waiter): Wait | undefined {
+  return commits.waits.get(keyOf(job));
+}
 
 /** Runs a call of a job with a context whose waits appear in the log and in GetCommitStatus. */
 export async function reportingWaits<T>(
   ctx: AppContext,
-  token: JobToken,
+  job: Waiter,
   work: (ctx: AppContext) => Promise<T>,
 ): Promise<T> {
   const { waits } = ctx.commits;
+  const { token } = job;
+  const key = keyOf(job);
   let current: Wait | undefined;
   let hasReturned = false;
   const onWait = (wait: Wait | undefined): void => {
     if (hasReturned || (wait?.job === current?.job && wait?.reason === current?.reason)) return;
     if (wait !== undefined) {
-      waits.set(token, wait);
+      waits.set(key, wait);
       const message = wait.job === token ? 'rollback waits for requests' : 'commit waits for another job';
       ctx.logger.info(message, { job: token, waits_for: wait.job, why: describeWait(wait) });
-    } else if (waits.get(token) === current) {
-      waits.delete(token);
+    } else if (waits.get(key) === current) {
+      waits.delete(key);
     }
     current = wait;
   };

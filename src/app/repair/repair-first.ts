@@ -7,7 +7,7 @@ import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
 import { idOf, listQueue, readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned, livenessOf, waitFor } from '../queue/liveness.js';
-import { Poller } from '../queue/poller.js';
+import { Poller, unlessCancelled } from '../queue/poller.js';
 import { renewalDueMs } from '../queue/renewal.js';
 import { reportingWaits } from '../queue/waits.js';
 import { JobAttempt } from '../records/job-attempt.js';
@@ -106,14 +106,17 @@ export class Predecessors implements DestinationGate {
   async #resolve({ trustsFresh }: { readonly trustsFresh: boolean }): Promise<void> {
     if (this.#suspects.size === 0) return;
     const { root, token, isCancelled } = this.newcomer;
-    await reportingWaits(this.ctx, token, async (ctx) => {
+    await reportingWaits(this.ctx, this.newcomer, async (ctx) => {
       const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
       for (const poller = new Poller(ctx); ; await this.#listAgain()) {
         const nowMs = ctx.clock.monotonicMs() + offsetMs;
         const isAwaited = (job: QueuedJob): boolean =>
           !this.#failures.has(idOf(job)) && !(trustsFresh && livenessOf(ctx, job, nowMs) === 'alive');
         const due = [...this.#suspects.values()].filter(isAwaited);
-        await eachLimit(due, ctx.options.recordConcurrency, (job) => this.#examine(ctx, job, nowMs));
+        const examined = eachLimit(due, ctx.options.recordConcurrency, (job) =>
+          this.#examine(ctx, job, nowMs),
+        );
+        await unlessCancelled(ctx, examined, isCancelled);
         if (isCancelled?.() === true)
           throw new CommitterError(
             'JOB_ABORTED',

@@ -8,8 +8,8 @@ import { Callers } from './callers.js';
  */
 export class RunningCommits {
   readonly #running = new Set<{ readonly token: JobToken; readonly sinceMs: number }>();
-  /** What each waiting job waits for. */
-  readonly waits = new Map<JobToken, Wait>();
+  /** What each waiting job waits for, by root and token. */
+  readonly waits = new Map<string, Wait>();
   readonly callers = new Callers();
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}

@@ -12,6 +12,7 @@ export class ProgressBar implements UploadListener {
   readonly #bar: SingleBar;
   #files = 0;
   #bytes = 0;
+  #phase = 'uploading';
 
   constructor(
     io: CliIo,
@@ -21,8 +22,7 @@ export class ProgressBar implements UploadListener {
     // With `linewrap` the library cuts long lines. Without it, a kill would leave the terminal's wrapping turned off.
     const options = { format, stream: io.stderr, barsize: 20, clearOnComplete: true, linewrap: true };
     this.#bar = new SingleBar(options, Presets.shades_classic);
-    if (io.isTerminal)
-      this.#bar.start(total.bytes + weightOfFile * total.files, 0, { ...this.#counts(), phase: 'uploading' });
+    if (io.isTerminal) this.#start();
   }
 
   onBytes(bytes: number): void {
@@ -36,11 +36,28 @@ export class ProgressBar implements UploadListener {
   }
 
   setPhase(phase: string): void {
+    this.#phase = phase;
     this.#bar.update({ phase });
+  }
+
+  /** Removes the bar while `print` writes a line. */
+  interrupt(print: () => void): void {
+    const { isActive } = this.#bar;
+    this.stop();
+    print();
+    if (isActive) this.#start();
   }
 
   stop(): void {
     this.#bar.stop();
+  }
+
+  #start(): void {
+    this.#bar.start(this.total.bytes + weightOfFile * this.total.files, 0, {
+      ...this.#counts(),
+      phase: this.#phase,
+    });
+    this.#update();
   }
 
   #update(): void {

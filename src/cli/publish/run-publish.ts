@@ -28,7 +28,6 @@ import { uploadSource } from './upload.js';
 type Output = (value: object, text: string) => void;
 
 const namedSkips = 5;
-const statusIntervalMs = 2_000;
 
 export async function runPublish(parsed: ParsedCommand, deps: CommandDeps): Promise<ExitCode> {
   try {
@@ -146,50 +145,26 @@ async function publish(
     bar.stop();
     note(
       io,
-      'Stopping. If the commit has begun, it is rolled back, which can take a minute. A commit that replaces files is finished instead.',
+      'Stopping. If the commit has begun, it is rolled back. A commit that replaces files is finished instead. Another Ctrl-C exits at once, and may leave some files visible until the next run.',
     );
   });
-  let stopReports = (): void => undefined;
+  const onWait = (explanation: string): void => bar.interrupt(() => note(io, explanation));
   try {
     const request = {
       destination,
       client: 'publish',
+      onWait,
       options: { ...options, signal: stop },
       refuseExistingPartitions: () => checkChanges(connection, source, options),
     };
     return await runJobOn(connection, request, async (job) => {
       await uploadSource(job, source, inventory, bar);
       bar.setPhase('committing');
-      stopReports = reportBlockers(connection, job, (token) => {
-        bar.stop();
-        note(
-          io,
-          `Waiting for job ${token}, which commits to the same place. If its process has died, it is repaired within a few minutes.`,
-        );
-      });
     });
   } finally {
-    stopReports();
     bar.stop();
     forgetSignals();
   }
-}
-
-/** Reports each job that the commit waits for, until the returned function is called. */
-function reportBlockers(
-  connection: Connection,
-  { token, destination }: Pick<Published, 'token' | 'destination'>,
-  report: (token: string) => void,
-): () => void {
-  let last = '';
-  const poll = async (): Promise<void> => {
-    const blocker = await connection
-      .commitBlocker({ tokens: [token], jobAttempt: 0, destination })
-      .catch(() => '');
-    if (blocker !== '' && blocker !== last) report((last = blocker));
-  };
-  const timer = setInterval(() => void poll(), statusIntervalMs).unref();
-  return () => clearInterval(timer);
 }
 
 function commandErrorOf(error: unknown): CommandError | undefined {

@@ -19,17 +19,26 @@ export function connectToDaemon(daemon: Daemon): Connection {
   return {
     wantsWholeFiles: true,
     limits: (destination) => limitsOf(channels, destination),
-    async setupJob(job, setup) {
-      await channels.call(jobService.SetupJob, [
-        { ...setup, job: wireJob(job), options: wireOptions(setup.options) },
-      ]);
+    async setupJob(job, setup, signal) {
+      const request = { ...setup, job: wireJob(job), options: wireOptions(setup.options) };
+      try {
+        await channels.call(jobService.SetupJob, [request], undefined, signal);
+      } catch (error) {
+        // The daemon may set the job up although the call was cancelled.
+        if (signal?.aborted === true) await this.abortJob(job, 'cancelled during its setup');
+        throw error;
+      }
     },
     async commitJob(job, winners) {
       const request = { job: wireJob(job), exactWinners: { attempts: [...winners] } };
       return totalsOf(await channels.call(jobService.CommitJob, [request], longTimeoutMs));
     },
-    async commitBlocker(job) {
-      return (await channels.call(jobService.GetCommitStatus, [{ job: wireJob(job) }])).waitsFor;
+    async explainWait(job) {
+      const { waitsFor, explanation } = await channels.call(jobService.GetCommitStatus, [
+        { job: wireJob(job) },
+      ]);
+      // An older daemon sends only the token.
+      return explanation === '' && waitsFor !== '' ? `Waiting for job ${waitsFor}.` : explanation;
     },
     async abortJob(job, reason) {
       return (await channels.call(jobService.AbortJob, [{ job: wireJob(job), reason }], longTimeoutMs))

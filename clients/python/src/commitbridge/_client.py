@@ -12,6 +12,7 @@ from google.protobuf.message import Message
 from commitbridge._checksum import checksums_to_sign
 from commitbridge._daemon import Daemon
 from commitbridge._rpc import PATIENCE_SECONDS, TRY_SECONDS, Metadata, call
+from commitbridge._waits import reporting_waits
 from commitbridge.v1.admin_service_pb2 import (
     DATA_PLANE_DIRECT,
     DATA_PLANE_STREAM,
@@ -44,6 +45,8 @@ from commitbridge.v1.job_service_pb2 import (
     ExactWinners,
     FindOmittedTasksRequest,
     FindOmittedTasksResponse,
+    GetCommitStatusRequest,
+    GetCommitStatusResponse,
     ListedFile,
     ListFilesRequest,
     ListFilesResponse,
@@ -97,16 +100,16 @@ class JobClient:
 
     def setup_job(self, request: SetupJobRequest) -> None:
         request.job.CopyFrom(self._job)
-        self.call("JobService/SetupJob", request, SetupJobResponse)
+        self._call_watched("SetupJob", request, SetupJobResponse, TRY_SECONDS)
 
     def commit_job(self, winners: Iterable[TaskAttemptRef]) -> CommitJobResponse:
         request = CommitJobRequest(job=self._job, exact_winners=ExactWinners(attempts=winners))
-        return self.call("JobService/CommitJob", request, CommitJobResponse, seconds=_JOB_SECONDS)
+        return self._call_watched("CommitJob", request, CommitJobResponse, _JOB_SECONDS)
 
     def abort_job(self, reason: str) -> bool:
         """Returns True if the job was already published, in which case its output is kept."""
         request = AbortJobRequest(job=self._job, reason=reason)
-        answer = self.call("JobService/AbortJob", request, AbortJobResponse, seconds=_JOB_SECONDS)
+        answer = self._call_watched("AbortJob", request, AbortJobResponse, _JOB_SECONDS)
         return answer.published
 
     def list_files(
@@ -138,6 +141,17 @@ class JobClient:
 
     def attempt(self, attempt: TaskAttemptRef) -> AttemptClient:
         return AttemptClient(self, self._daemon, self._job, attempt)
+
+    def _call_watched(
+        self, name: str, request: Message, answer: type[_Answer], seconds: float
+    ) -> _Answer:
+        with reporting_waits(self._explain_wait):
+            return self.call(f"JobService/{name}", request, answer, seconds)
+
+    def _explain_wait(self) -> str:
+        request = GetCommitStatusRequest(job=self._job)
+        method = "JobService/GetCommitStatus"
+        return self.call(method, request, GetCommitStatusResponse, patience=0).explanation
 
     def call(
         self,
