@@ -7,9 +7,11 @@ import { setupOf } from '../../client/job-options.js';
 import { runJobOn } from '../../client/job.js';
 import { ConfigError } from '../../config/config.js';
 import { showSize } from '../../core/amounts.js';
+import { isCommitterError } from '../../core/errors.js';
 import { printable } from '../../core/printable.js';
 import { quote } from '../../core/uri.js';
 import { noMetrics } from '../../ports/metrics.js';
+import { resolveStagings } from '../../staging/resolve-stagings.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { growHeapSlowly } from '../heap.js';
@@ -96,13 +98,15 @@ async function withConnection(
   const useAndClose = (connection: Connection): Promise<void> =>
     use(connection).finally(() => connection.close());
   if (daemon !== undefined) return useAndClose(connectToDaemon(daemon));
-  const { config } = loadCommandConfig(
-    { ...parsed, root: { location: source.destination, isExact: false } },
+  const isReadOnly = parsed.values['dry-run'] === true;
+  const { config: loaded } = loadCommandConfig(
+    { ...parsed, root: { location: source.destination, isExact: false, isWritten: !isReadOnly } },
     deps,
   );
-  const logger = openQuietLogger(config, deps.io);
+  const logger = openQuietLogger(loaded, deps.io);
   try {
-    const isReadOnly = parsed.values['dry-run'] === true;
+    const search = { buildApp: deps.buildApp, logger, destination: source.destination, isReadOnly };
+    const config = await resolveStagings(loaded, search);
     await useAndClose(
       connectToEngine(
         await deps.buildApp({ config, logger, metrics: noMetrics, isReadOnly, driverPid: process.pid }),
@@ -173,7 +177,7 @@ function commandErrorOf(error: unknown): CommandError | undefined {
     new CommandError(exitCode, text.split('\n').map(printable).join('\n'));
   if (error instanceof CommandError) return withText(error.exitCode, error.message);
   if (error instanceof ConfigError) return withText(exitCodes.usage, error.message);
-  if (!(error instanceof CommitbridgeError)) return undefined;
+  if (!(error instanceof CommitbridgeError) && !isCommitterError(error)) return undefined;
   const { reason } = error;
   // The engine names the protocol's fields, which a user of this command cannot set.
   const message = error.message
