@@ -123,13 +123,11 @@ const (
 	// client's part numbers, sizes and ETags, run `commitbridge jobs abort TOKEN`
 	// and rerun the job.
 	//
-	// The upload was completed, but the store kept another writer's object,
-	// because S3 keeps the upload that began last. The job overwrites an existing
-	// key and cannot be rolled back normally, so end it with `commitbridge jobs
-	// abort TOKEN --force`.
+	// The store dropped the upload, because another writer wrote or deleted its
+	// key after the upload began.
 	//
-	// A job that overwrites existing objects needs `--force` in all four cases. If
-	// its parts were rejected, first abort that upload with the store's own tool.
+	// A job that overwrites existing objects is rolled back if it has overwritten
+	// none yet. Otherwise rerun it, or end it with `commitbridge jobs repair`.
 	ErrorReason_ERROR_REASON_FOREIGN_OBJECT ErrorReason = 81
 	// PERMISSION_DENIED: the store denied a request that the daemon sent.
 	ErrorReason_ERROR_REASON_STORE_ACCESS_DENIED ErrorReason = 90

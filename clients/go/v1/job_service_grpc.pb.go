@@ -70,7 +70,8 @@ type JobServiceClient interface {
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
 	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there.
+	// nothing else there. With CONFLICT_MODE_FAIL, or in an append with
+	// `single_file`, the marker stays until the job publishes.
 	//
 	// Errors:
 	//
@@ -159,7 +160,7 @@ type JobServiceClient interface {
 	// Records the decision to commit the job, and then publishes exactly one
 	// attempt of each committed task. Returns when all files are visible and the
 	// success marker is written. If another job with this destination is still
-	// committing at that point, that job writes the marker instead.
+	// publishing at that point, that job writes the marker instead.
 	//
 	// The call first waits for conflicting commits that came earlier. Two commits
 	// conflict if they touch the same directory and at least one of them deletes
@@ -557,7 +558,8 @@ type JobServiceServer interface {
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
 	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there.
+	// nothing else there. With CONFLICT_MODE_FAIL, or in an append with
+	// `single_file`, the marker stays until the job publishes.
 	//
 	// Errors:
 	//
@@ -646,7 +648,7 @@ type JobServiceServer interface {
 	// Records the decision to commit the job, and then publishes exactly one
 	// attempt of each committed task. Returns when all files are visible and the
 	// success marker is written. If another job with this destination is still
-	// committing at that point, that job writes the marker instead.
+	// publishing at that point, that job writes the marker instead.
 	//
 	// The call first waits for conflicting commits that came earlier. Two commits
 	// conflict if they touch the same directory and at least one of them deletes
