@@ -75,6 +75,10 @@ function inMemory(
     ...options,
     buckets: [bucket],
     clock: { nowMs },
+    ...(capabilities.ranksUploadsByStart !== false && {
+      startOrder: 'versioned',
+      datesUploadsBy: 'initiate',
+    }),
     capabilities: { minPartBytes: 1, ...capabilities },
     partPause: ({ uploadId }) => partPause(uploadId),
     // The seed decides which of two in-flight requests takes effect first.

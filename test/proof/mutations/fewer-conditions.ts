@@ -12,7 +12,7 @@ export const fewerConditionsMutations: readonly Mutation[] = [
         "(absence !== 'no' &&",
       ),
     ],
-    tryFirst: ['a foreign writer right after the plan, fail'],
+    tryFirst: ['a foreign writer right after the decision, fail'],
   },
   {
     name: 'no success marker',

@@ -3,6 +3,7 @@ import { deadJobMutations } from './dead-jobs.js';
 import { endingMutations } from './endings.js';
 import { fewerConditionsMutations } from './fewer-conditions.js';
 import type { Mutation } from './mutation.js';
+import { outrankedMutations } from './outranked.js';
 import { publicationMutations } from './publication.js';
 import { turnMutations } from './turns.js';
 
@@ -12,6 +13,7 @@ export const mutations: readonly Mutation[] = [
   ...endingMutations,
   ...carriedMutations,
   ...fewerConditionsMutations,
+  ...outrankedMutations,
   ...turnMutations,
   ...deadJobMutations,
 ];

@@ -132,6 +132,11 @@ export const turnMutations: readonly Mutation[] = [
     tryFirst: ['turns, two appends', 'turns, an append follows the end of an append'],
   },
   {
+    name: 'marker: that of a replaced partition stays while files appear',
+    edits: [edit(oldMarkers, 'nested.push(deletion)', 'void 0')],
+    tryFirst: ['turns, nested destinations'],
+  },
+  {
     name: 'marker: each of two appends expects the other to write it',
     edits: [edit(siblings, 'if (sibling.closingMs !== undefined) {', 'if (false) {')],
     tryFirst: ['turns, two appends'],

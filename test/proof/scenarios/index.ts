@@ -8,6 +8,7 @@ import { inlineScenarios } from './inline.js';
 import { manifestScenarios } from './manifests.js';
 import { masterScenarios } from './masters.js';
 import { oneJobScenarios } from './one-job.js';
+import { outrankedScenarios } from './outranked.js';
 import { outsideScenarios } from './outside.js';
 import { raceScenarios } from './races.js';
 import { recordGroupScenarios } from './record-groups.js';
@@ -33,6 +34,7 @@ const ordinary: readonly Scenario[] = [
   ...manifestScenarios,
   ...setupScenarios,
   ...cleanupScenarios,
+  ...outrankedScenarios,
   ...outsideScenarios,
   ...storeScenarios,
   ...turnScenarios,

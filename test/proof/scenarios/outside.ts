@@ -39,7 +39,9 @@ export const outsideScenarios: readonly Scenario[] = [
     leavesToGc: 'records',
     needsForce: true,
     async prepare({ checks }) {
+      // The job overwrites the first file before it finds that the second upload is lost.
       await checks.addForeignObject('out/part-0', true);
+      await checks.addForeignObject('out/part-1', true);
     },
     async run(stage) {
       await destroyed(stage);

@@ -122,7 +122,13 @@ function checkSerialOrder(stage: Stage, jobs: readonly TableJob[], old: readonly
 function checkMarkers(stage: Stage, jobs: readonly TableJob[]): void {
   const { checks } = stage;
   for (const job of jobs) {
-    if (checks.markerAt(job.destination ?? 'out') === undefined) continue;
+    const destination = job.destination ?? 'out';
+    const replaced = jobs.flatMap((inner) =>
+      job.mode === 'replace' && inner.destination?.startsWith(`${destination}/`) === true
+        ? inner.destination
+        : [],
+    );
+    if ([destination, ...replaced].every((directory) => checks.markerAt(directory) === undefined)) continue;
     const [facts] = checks.factsOfSync(job.token);
     if (facts?.decision !== 'commit' || facts.outcome === 'done') continue;
     const table = readTable(stage);
