@@ -16,7 +16,7 @@ import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
 /** Returns an S3 adapter in which the AWS SDK builds, signs and sends every request. */
 export function awsSdkStore(options: S3StoreOptions, clock: Clock): S3ObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, send);
+  const transport = (): SdkTransport => new SdkTransport(options, sendByAwsSdk);
   const connection = new RestConnection(new AwsSdkSigner(options, clock), options, clock, transport);
   return new S3ObjectStore(options, clock, connection);
 }
@@ -107,7 +107,7 @@ function rethrow(error: unknown): never {
   throw toStoreError(error);
 }
 
-const send: SdkSend = async ({ origin, ...request }, agent, abortSignal) => {
+export const sendByAwsSdk: SdkSend = async ({ origin, ...request }, agent, abortSignal) => {
   const { protocol, hostname, port } = new URL(origin);
   const address = { protocol, hostname, ...(port !== '' && { port: Number(port) }) };
   const handler = new NodeHttpHandler({ httpAgent: agent, httpsAgent: agent });

@@ -14,7 +14,7 @@ import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
 /** Returns an OSS adapter in which ali-oss builds, signs and sends every request. */
 export function ossSdkStore(options: OssStoreOptions, clock: Clock): OssObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, send);
+  const transport = (): SdkTransport => new SdkTransport(options, sendByOssSdk);
   const connection = new RestConnection(new OssSdkSigner(options, clock), options, clock, transport);
   return new OssObjectStore(options, clock, undefined, connection);
 }
@@ -96,11 +96,11 @@ function rethrow(cause: unknown): never {
 /** The longest timer that Node allows. TimeoutStore sets the real deadline. */
 const noTimeoutMs = 2 ** 31 - 1;
 
-const send: SdkSend = async ({ origin, path, method, headers, body }, agent, signal) => {
+export const sendByOssSdk: SdkSend = async ({ origin, path, method, headers, body }, agent, signal) => {
   const { status, res } = await urllib.request(`${origin}${path}`, {
     method,
     headers,
-    ...(body !== undefined && { content: Buffer.from(body.buffer, body.byteOffset, body.byteLength) }),
+    ...(body !== undefined && { stream: body }),
     agent,
     httpsAgent: agent as never,
     timeout: noTimeoutMs,

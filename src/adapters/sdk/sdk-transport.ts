@@ -1,6 +1,8 @@
 import { Agent } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
+import { Readable } from 'node:stream';
 import type { CallSignal } from '../../ports/call-signal.js';
+import { pieceBytes } from '../http/http1/connection.js';
 import type { OnHead } from '../http/http1/http.js';
 import { ClientClosed } from '../http/http1/pool.js';
 import { Sockets } from '../http/http1/sockets.js';
@@ -8,7 +10,11 @@ import { transportFailure, type HttpAnswer, type HttpRequest } from '../http/lea
 import type { Transport, TransportOptions } from '../http/lean-transport.js';
 
 /** Sends a request with an SDK's HTTP client, and resolves when the response headers have arrived. */
-export type SdkSend = (request: HttpRequest, agent: Agent, signal: AbortSignal) => Promise<SdkResponse>;
+export type SdkSend = (request: SdkRequest, agent: Agent, signal: AbortSignal) => Promise<SdkResponse>;
+
+export interface SdkRequest extends Omit<HttpRequest, 'body'> {
+  readonly body: Readable | undefined;
+}
 
 export interface SdkResponse extends Omit<HttpAnswer, 'body'> {
   readonly body: AsyncIterable<Buffer>;
@@ -32,10 +38,17 @@ export class SdkTransport implements Transport {
     this.inFlight.add(controller);
     try {
       signal?.throwIfAborted();
-      const response = await this.sendBySdk(request, this.agentFor(request.origin), controller.signal);
+      const response = await this.sendBySdk(
+        streamed(request, signal),
+        this.agentFor(request.origin),
+        controller.signal,
+      );
       onHead?.(response);
       const chunks: Buffer[] = [];
-      for await (const chunk of response.body) chunks.push(chunk);
+      for await (const chunk of response.body) {
+        signal?.progressed?.();
+        chunks.push(chunk);
+      }
       return { status: response.status, headers: response.headers, body: Buffer.concat(chunks) };
     } catch (error) {
       throw transportFailure(this.isClosed ? new ClientClosed() : error, signal);
@@ -66,4 +79,21 @@ export class SdkTransport implements Transport {
     }
     return agent;
   }
+}
+
+/** Hands out the body piece by piece, so that a slow transfer reports progress and does not time out. */
+function streamed({ body, ...request }: HttpRequest, signal: CallSignal | undefined): SdkRequest {
+  if (body === undefined) return { ...request, body };
+  let sent = 0;
+  const pieces = new Readable({
+    read() {
+      signal?.progressed?.();
+      const piece = body.subarray(sent, (sent += pieceBytes));
+      this.push(piece.length > 0 ? piece : null);
+    },
+    // The request reports its own failure. If the body failed too, urllib would print a warning with the signed URL.
+    destroy: (_error, done) => done(null),
+  });
+  const headers = { ...request.headers, 'content-length': String(body.length) };
+  return { ...request, headers, body: pieces };
 }

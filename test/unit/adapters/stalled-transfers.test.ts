@@ -6,6 +6,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { TimeoutStore } from '../../../src/adapters/decorators/timeout-store.js';
 import { Cancellation } from '../../../src/adapters/http/cancellation.js';
 import { LeanTransport } from '../../../src/adapters/http/lean-transport.js';
+import { sendByAwsSdk } from '../../../src/adapters/sdk/aws-sdk.js';
+import { sendByOssSdk } from '../../../src/adapters/sdk/oss-sdk.js';
+import { SdkTransport } from '../../../src/adapters/sdk/sdk-transport.js';
 import type { CallOptions, ObjectStore, StoreError } from '../../../src/ports/object-store.js';
 import { VirtualClock } from './virtual-clock.js';
 
@@ -73,7 +76,11 @@ it('a hung part gets no time for a busy link if later parts finish', async () =>
   expect(await hung).toBe('timeout');
 });
 
-it('the HTTP client reports progress while it sends and while it receives', async () => {
+it.each([
+  ['the built-in HTTP client', () => new LeanTransport({}, new VirtualClock())],
+  ['the HTTP client of the AWS SDK', () => new SdkTransport({}, sendByAwsSdk)],
+  ['the HTTP client of ali-oss', () => new SdkTransport({}, sendByOssSdk)],
+])('%s reports progress while it sends and while it receives', async (_name, newTransport) => {
   const progressed = vi.fn();
   let whileSending = 0;
   const server = createServer((request, response) => {
@@ -83,7 +90,7 @@ it('the HTTP client reports progress while it sends and while it receives', asyn
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const http = new LeanTransport({}, new VirtualClock());
+  const http = newTransport();
   onTestFinished(() => {
     http.close();
     server.close();

@@ -7,7 +7,7 @@ import { afterNextPoll } from './next-poll.js';
 const maxCopiedBytes = 64 * 1024;
 
 /** A larger body is written in pieces, because a socket reports only the end of a write. */
-const pieceBytes = 256 * 1024;
+export const pieceBytes = 256 * 1024;
 
 /** How long the server is assumed to keep an idle connection open, unless its Keep-Alive header gives a timeout. */
 const defaultIdleMs = 5_000;
