@@ -36,7 +36,9 @@ it('the SBOMs name every npm package that the daemon’s source maps mention', (
   const folders = readdirSync(dist)
     .filter((name) => name.endsWith('.map'))
     .flatMap((name) => (json(join(dist, name)) as { sources: string[] }).sources)
-    .flatMap((source) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(source)?.[0] ?? []);
+    // @js-sdsl/ordered-map has TypeScript's helpers compiled in, and its own source map names their origin.
+    .filter((source) => !source.endsWith('/tslib/tslib.es6.js'))
+    .flatMap((source) => /^.*node_modules\/(@[^/]+\/)?\w[^/]*/.exec(source)?.[0] ?? []);
   const bundled = [...new Set(folders)].map((folder) => {
     const { name, version } = json(resolve(dist, folder, 'package.json')) as Record<string, string>;
     return `pkg:npm/${name}@${version}`;
