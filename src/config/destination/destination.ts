@@ -78,6 +78,10 @@ function requireUtf8(uri: StoreUri): StoreUri {
 
 function parsePath(path: string): StoreUri {
   if (path === '') throw new ConfigError([`The destination is empty: name ${examples}.`]);
+  if (process.platform === 'win32')
+    throw new ConfigError([
+      `Cannot write to the directory ${quote(path)}, because Windows is not supported. Run the program in WSL.`,
+    ]);
   // Without this check, a mistyped URI would publish to a local directory called `s3` or `hdfs:`.
   if (
     /:\/\/|^\s*(?:file:|[a-z][a-z0-9]+:\/|(?:s3[an]?|gs|gcs|abfss?|wasbs?|az|oss)(?::|[^\w/]?\/\/))/i.test(

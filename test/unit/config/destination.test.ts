@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { deriveKeys } from '../../../src/config/destination/derive.js';
 import { parseDestination } from '../../../src/config/destination/destination.js';
 import { loadConfig } from '../../../src/config/load.js';
@@ -16,6 +16,12 @@ it('parseDestination tells paths from mistyped URIs as the Python package does',
   const { mistyped, accepted } = JSON.parse(text) as Record<'mistyped' | 'accepted', string[]>;
   for (const path of mistyped) expect(() => parseDestination(path, {}), path).toThrow(/mistyped URI/);
   for (const path of accepted) expect(parseDestination(path, {}).scheme, path).toBe('file');
+});
+
+it('on Windows, a local destination is refused with advice to use WSL', () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => platform.mockRestore());
+  expect(() => parseDestination('C:\\lake', {})).toThrow('Run the program in WSL');
 });
 
 describe('the configuration that is derived from a destination', () => {

@@ -40,6 +40,11 @@ class DaemonProcess:
         command = [*daemon_command(), "serve"]
         path.parent.mkdir(mode=0o700)
         config = path.with_name("config.json")  # JSON is valid YAML.
+        if os.name == "nt":
+            raise ValueError(
+                "the private daemon does not run on Windows: run the program in WSL, or set"
+                f" {ENDPOINTS} to the address of a running daemon"
+            )
         config.write_text(json.dumps({"listen": [f"unix://{path}"], **_SETTINGS, **configuration}))
         self._log = tempfile.TemporaryFile()  # noqa: SIM115  # `stop` closes it
         self._process = subprocess.Popen(
