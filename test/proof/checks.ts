@@ -22,6 +22,7 @@ export interface Facts {
   readonly decision: 'commit' | 'abort' | 'superseded' | undefined;
   readonly outcome: 'published' | 'done' | 'rollback' | 'rolled-back' | undefined;
   readonly plan: Plan | undefined;
+  readonly keepsFiles: boolean;
 }
 
 const maxJobAttempts = 5;
@@ -69,6 +70,8 @@ export class Checks {
   readonly lostToOthers = new Set<string>();
   /** Keys of foreign objects that the job may destroy: objects that it overwrites or replaces, and the old marker. */
   readonly expendable = new Set<string>();
+  /** Whether another writer has written an object after the scenario was prepared. */
+  private isDisturbed = false;
   private readonly writtenAgain = new Set<string>();
 
   constructor(
@@ -100,6 +103,7 @@ export class Checks {
 
   private noteForeign(key: string, content: string): void {
     this.foreignObjects.set(key, content);
+    this.isDisturbed ||= this.world.injector.isArmed;
     this.overwriters.addForeign(key);
   }
 
@@ -136,7 +140,7 @@ export class Checks {
   /** G1, checked after every request: a job's objects are visible only after its commit decision. */
   private nothingBeforeDecision(kind: string): void {
     for (const { token, key } of this.published()) {
-      if (this.collected.has(token)) continue;
+      if (this.collected.has(token) || this.isRightlyLeft(token)) continue;
       const facts = this.factsOfSync(token);
       const decided = facts.some(({ decision }) => decision === 'commit');
       if (!decided)
@@ -205,6 +209,17 @@ export class Checks {
       if (token !== undefined && token === options.token && !this.isPublished(token))
         this.violate(`the success marker of ${token} is there before the job is published`);
     }
+  }
+
+  /** A dead job may keep a part of its files only if another writer or another job has written one of its keys. */
+  isRightlyLeft(token: string): boolean {
+    if (!this.factsOfSync(token).some(({ keepsFiles }) => keepsFiles)) return false;
+    const attempts = [...this.world.attempts.values()];
+    const own = new Set(attempts.flatMap(({ ofToken, names }) => (ofToken === token ? names : [])));
+    const isShared = attempts.some(
+      ({ ofToken, names }) => ofToken !== token && names.some((name) => own.has(name)),
+    );
+    return this.isDisturbed || isShared;
   }
 
   private isPublished(token: string): boolean {
@@ -318,7 +333,10 @@ export class Checks {
         this.violate(`the success marker in ${destination} belongs to ${marked}, which was not published`);
       // Another job's setupJob deletes the marker, and only a successful commit writes a new one.
       const areAllDone = drivers.every(
-        ({ options }) => options.options?.successMarker !== false && isDone(options.token),
+        ({ options }) =>
+          options.options?.successMarker !== false &&
+          isDone(options.token) &&
+          !this.isRightlyLeft(options.token),
       );
       const isShared = new Set(drivers.map(({ options }) => options.token)).size > 1;
       const mayBeLost = this.mayLoseMarker && (isShared || this.hadLateDelete());
@@ -353,7 +371,7 @@ export class Checks {
     const live = committed.find(({ outcome }) => outcome !== 'rolled-back');
     const drivers = this.drivers.filter(({ options }) => options.token === token);
     if (live === undefined) {
-      for (const { key } of published)
+      for (const { key } of this.isRightlyLeft(token) ? [] : published)
         this.violate(`G1/G3: ${key} of ${token} is visible though the job was not committed`);
       if (
         drivers.some(({ told }) => told === 'committed') &&
@@ -515,7 +533,13 @@ export class Checks {
       const hash = decision?.decision === 'commit' ? decision.plan : undefined;
       const plan =
         hash === undefined ? undefined : read(layout.plan(hash), (body) => decodePlan(body, hash, 'plan'));
-      facts.push({ jobAttempt, decision: decision?.decision, outcome: outcome?.outcome, plan });
+      facts.push({
+        jobAttempt,
+        decision: decision?.decision,
+        outcome: outcome?.outcome,
+        plan,
+        keepsFiles: outcome?.keepsFiles === true,
+      });
     }
     return facts;
   }

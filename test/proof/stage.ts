@@ -257,6 +257,9 @@ export class Stage {
         }
         // The operator cannot commit this job, because an upload is lost or the driver held the pendingsets.
         if (command === 'commit' && isCommitterError(error, 'FOREIGN_OBJECT', 'WINNER_NOT_COMMITTED')) return;
+        // Another writer has changed the job's files.
+        if (command === 'abort' && isCommitterError(error, 'FOREIGN_OBJECT'))
+          return this.operate(token, 'force');
         if (!isCommitterError(error, ...finalReasons)) throw error;
         return;
       }

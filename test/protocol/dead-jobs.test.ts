@@ -44,7 +44,7 @@ beforeEach(() => {
 afterEach(closeAllDaemons);
 
 const start = (options: MemoryDaemonOptions = {}): Promise<MemoryDaemon> =>
-  startMemoryDaemon({ memory, recovery: { afterMs: 1_000 }, ...options });
+  startMemoryDaemon({ memory, recovery: { afterMs: 600 }, ...options });
 const put = (name: string, text: string): Promise<unknown> =>
   memory.put({ bucket, key: `t/${name}` }, Buffer.from(text), {});
 const all = (text: string): Record<string, string> => Object.fromEntries(names.map((name) => [name, text]));
@@ -131,6 +131,17 @@ describe('a job that waits for a silent commit', () => {
     stop.abort(new Error('stopped'));
     await expect(running).rejects.toThrow('stopped');
     expect(table.names()).toEqual(['a']);
+  });
+
+  it('does not wait if it appends other names next to a living append', async () => {
+    const resume = await (await table.job(names, append)).commitHalf();
+    const daemon = await start(patient);
+    await run(['x'], append, daemon);
+    expect([table.names(), daemon.logs.filter(({ fields }) => 'waits_for' in fields)]).toEqual([
+      ['a', 'x'],
+      [],
+    ]);
+    await resume();
   });
 
   it('does not wait if that commit has no files in its destination', async () => {

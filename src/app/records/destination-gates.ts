@@ -5,6 +5,7 @@ import type { JobAttempt } from './job-attempt.js';
 export interface DestinationGate {
   beforeReading(): Promise<void>;
   beforeWriting(files: readonly StoreUri[]): Promise<void>;
+  beforeAppending(fileCount: number): Promise<void>;
 }
 
 /** A gate matters for a few minutes, so the oldest can be dropped if many jobs never commit. */

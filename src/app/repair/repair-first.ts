@@ -103,6 +103,26 @@ export class Predecessors implements DestinationGate {
     if (found.some((object) => object !== undefined)) await this.beforeReading();
   }
 
+  /**
+   * A rerun with new file names resembles the dead job only in its size. A living commit of that size has nearly always
+   * ended or renewed its entry while the newcomer ran, so it is no longer a suspect.
+   */
+  async beforeAppending(fileCount: number): Promise<void> {
+    if (this.#suspects.size === 0) return;
+    await this.#listAgain();
+    const isAlike = async ({ token, jobAttempt }: QueuedJob): Promise<boolean> => {
+      try {
+        const decision = await new JobAttempt(this.newcomer.root, token, jobAttempt).readDecision();
+        return decision?.decision === 'commit' && decision.files === fileCount;
+      } catch (error) {
+        if (isCommitterError(error, 'RECORD_UNREADABLE')) return false;
+        throw error;
+      }
+    };
+    const alike = await mapLimit([...this.#suspects.values()], this.ctx.options.recordConcurrency, isAlike);
+    if (alike.includes(true)) await this.#resolve({ trustsFresh: false });
+  }
+
   async #resolve({ trustsFresh }: { readonly trustsFresh: boolean }): Promise<void> {
     if (this.#suspects.size === 0) return;
     const { root, token, isCancelled } = this.newcomer;

@@ -6,7 +6,7 @@ import { deadToken, type Scene } from './scene.js';
 
 const ttlMs = 365 * 86_400_000;
 
-export async function repairLoop({ world }: Scene): Promise<void> {
+async function repairLoop({ world }: Scene): Promise<void> {
   const { context } = world.daemon();
   const polls = context.roots.all.map((root) => new Maintenance(context, root, { intervalMs: 0, ttlMs }));
   for (let minutes = 0; minutes < 5; minutes++) {

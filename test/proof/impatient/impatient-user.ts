@@ -62,7 +62,7 @@ async function crash(
 
 async function react(scene: Scene, [, , , delay, reaction, ending]: Story): Promise<void> {
   scene.world.jump(delaysMs[delay]);
-  const circumstances = { isAtOnce: delay === 'at once', willAbort: ending.startsWith('jobs abort') };
+  const circumstances = { willAbort: ending.startsWith('jobs abort') };
   const allowed = await reactions[reaction](scene, circumstances);
   const { marker } = scene;
   await endings[ending](scene);

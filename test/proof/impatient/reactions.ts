@@ -1,10 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { repairLoop } from './endings.js';
 import { deadNames, deadToken, filesOf, type Scene, type Table } from './scene.js';
 
 export interface Circumstances {
-  /** The dead job has not missed a renewal yet, so it still looks alive. */
-  readonly isAtOnce: boolean;
   /** The operator will ask for an abort, which may take back a complete job that nobody has touched. */
   readonly willAbort: boolean;
 }
@@ -15,8 +12,8 @@ type Reaction = (scene: Scene, circumstances: Circumstances) => Promise<readonly
 const newNames = ['w', 'x', 'y', 'z'];
 
 function rerun(names: readonly string[]): Reaction {
-  return async (scene, { isAtOnce }) => {
-    const { write, before, after, table } = scene;
+  return async (scene) => {
+    const { write, before, after } = scene;
     const wasComplete = scene.visibleOfDead.length === deadNames.length;
     const driver = await scene.prepare('rerun', names);
     if (write.mode === 'fail' && wasComplete) {
@@ -25,9 +22,6 @@ function rerun(names: readonly string[]): Reaction {
       scene.expectTable('after the refused rerun', [after]);
     } else {
       await scene.succeed(driver);
-      // An append that touches no existing file does not wait for an append that looks alive.
-      if (isAtOnce && write.mode === 'append' && !names.some((name) => name in table))
-        await repairLoop(scene);
       const isKept = wasComplete || deadNames.some((name) => name in before);
       const bases = isKept ? [before, after] : [before];
       scene.expectTable(

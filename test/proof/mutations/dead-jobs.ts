@@ -60,4 +60,5 @@ export const deadJobMutations: readonly Mutation[] = [
     'await gate.beforeReading();',
     'void gate;',
   ),
+  mutation('a rerun with new names does not wait', first, 'decision.files === fileCount', 'false'),
 ];
