@@ -30,7 +30,12 @@ describe('usage', () => {
     ],
     [['gc', 'now'], 2, '', /^gc takes a root such as .*, but got "now"\.\n$/],
     [['gc', '--frobnicate'], 2, '', /^There is no option --frobnicate\. Use --help to list the options\.\n$/],
-    [['jobs'], 2, '', /^jobs takes one of list, show, commit, abort\. Start with: commitbridge jobs list\n$/],
+    [
+      ['jobs'],
+      2,
+      '',
+      /^jobs takes one of list, show, commit, abort, repair\. Start with: commitbridge jobs list\n$/,
+    ],
     [
       ['jobs', 'show'],
       2,
