@@ -21,6 +21,8 @@ export interface Findings {
   readonly lost: number;
   /** The keys that another writer has written or deleted since the decision. */
   readonly changed: number;
+  /** The job has overwritten nothing, and has lost an upload that it would have to complete before it does. */
+  readonly cannotOverwrite?: boolean;
 }
 
 /** The findings for a job that has no commit decision, and so has touched no key. */
@@ -48,6 +50,7 @@ export function decideEnding(state: JobState, found: Findings, wish: Wish): Endi
     const isWanted = wish === 'adopt' || (wish === 'repair' && isComplete);
     return canFinish && isWanted ? 'finish' : retreat;
   }
+  if (found.cannotOverwrite === true && found.changed === 0) return 'roll-back';
   // The job overwrites files. A rollback would leave those keys with neither the old data nor the new.
   if (wish === 'abort') return 'refuse';
   if (canFinish) return wish === 'force' ? 'refuse' : 'finish';

@@ -102,6 +102,17 @@ describe('an upload whose key was deleted after the upload began', () => {
     await expectRerunToSucceed();
   });
 
+  it('is rolled back by a repair if the daemon dies before it begins the rollback', async () => {
+    await createTable({ capabilities: { conditionalComplete: false } });
+    const a = await upload('a', 5);
+    await putForeign('part-4');
+    await memory.delete({ bucket, key: 't/part-4' }, {});
+    await a.dieAt(({ op, key }) => op === 'put' && key.endsWith('/outcome.json'));
+    expect(table.names()).toEqual(parts(4));
+    await (await startMemoryDaemon({ memory })).app.admin.repair('a', 'by the operator');
+    expect(a.job.visible()).toEqual(filesOf('old', 3));
+  });
+
   it('fails the commit but deletes nothing if the job has already overwritten a file', async () => {
     await createTable();
     const a = await upload('a', 3);

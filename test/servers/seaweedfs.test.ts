@@ -1,7 +1,29 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { expectError } from '../support/memory-daemon/index.js';
 import { startSeaweedFs } from '../support/servers/seaweedfs.js';
+import { Lab } from './lab.js';
 import { serverSuite } from './server-suite.js';
 
 const alwaysAborted = 'responds with 204 to every abort';
+
+it('SeaweedFS: a job that writes a file under the name of a directory fails with the cause', async () => {
+  const server = await startSeaweedFs();
+  onTestFinished(() => server.stop());
+  const lab = await Lab.start(server, 'bucket');
+  onTestFinished(() => lab.stop());
+  await (await lab.write('t', ['x/old'])).commit();
+  await expectError(
+    (await lab.write('t', ['a', 'x'], 'REPLACE')).commit(),
+    'DESTINATION_EXISTS',
+    /it is a directory/,
+  );
+  await expectError(
+    (await lab.write('t', ['a', 'x'])).commit(),
+    'DESTINATION_EXISTS',
+    /a directory of that name/,
+  );
+  expect(await lab.paths('t')).toEqual(['x/old']);
+});
 
 serverSuite({
   name: 'SeaweedFS',

@@ -112,7 +112,7 @@ async function carryOut(
   job: Job,
   state: OpenCommit,
   { ending, found }: { readonly ending: ReturnType<typeof decideEnding>; readonly found: Survey },
-  { reason, observe }: EndRequest,
+  { wish, reason, observe }: EndRequest,
 ): Promise<Ending | undefined> {
   const { decision } = state;
   if (ending === 'finish') {
@@ -120,7 +120,7 @@ async function carryOut(
     return ending;
   }
   if (ending === 'roll-back') {
-    const isForced = decision.overwrites > 0;
+    const isForced = decision.overwrites > 0 && wish === 'force';
     const why = isForced ? `${reason}, by force: ${found.obstacle ?? ''}` : reason;
     if (state.state === 'publishing' && !(await beginRollback(ctx, job, why))) return undefined;
     await finishRollback(ctx, job, decision, isForced ? observe : undefined);

@@ -47,7 +47,7 @@ export async function survey(ctx: AppContext, deciding: JobAttempt, state: JobSt
   throw unreadable(key, 'this commit plan, or a record that it lists, is gone');
 }
 
-type Finding = keyof Findings | 'as planned';
+type Finding = 'visible' | 'lost' | 'changed' | 'as planned';
 
 class Surveyor {
   readonly #overwrites: ReadonlySet<string>;
@@ -73,9 +73,15 @@ class Surveyor {
       examples.set(finding, object);
     };
     let unread = this.state.decision.files;
+    const progress = { hasOverwritten: false, isStopped: false };
     const visit = async (file: OutputFile): Promise<void> => {
       unread--;
-      note(file, await limit.run(() => this.#checkOutput(file)));
+      const finding = await limit.run(() => this.#checkOutput(file));
+      note(file, finding);
+      const replaces = this.#overwrites.has(uriOf(file));
+      progress.hasOverwritten ||= finding === 'visible' && replaces;
+      // The uploads to free keys and the trial upload come before every other overwrite.
+      progress.isStopped ||= finding === 'lost' && (!replaces || uriOf(file) === plan.overwrites[0]);
     };
     const isWhole = await eachWinner(
       ctx,
@@ -86,11 +92,19 @@ class Surveyor {
     );
     if (!isWhole) return undefined;
     await eachLimit(plan.deletions, recordConcurrency, async (old) => {
+      progress.hasOverwritten ||= this.#overwrites.has(uriOf(old));
       note(old, await this.#checkReplaced(old));
     });
     const { visible, lost, changed } = counts;
     const obstacle = obstacleOf(examples, unread);
-    return { visible, lost: lost + unread, changed, ...(obstacle !== undefined && { obstacle }) };
+    const cannotOverwrite = progress.isStopped && !progress.hasOverwritten && unread === 0;
+    return {
+      visible,
+      lost: lost + unread,
+      changed,
+      cannotOverwrite,
+      ...(obstacle !== undefined && { obstacle }),
+    };
   }
 
   async #checkOutput(file: OutputFile): Promise<Finding> {

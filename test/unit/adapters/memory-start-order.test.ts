@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import { capabilityProbes } from '../../../src/adapters/probe/capability-probes.js';
 import type { CompleteOptions } from '../../../src/ports/object-store.js';
 
 const object = { bucket: 'lake', key: 't/part-0' };
@@ -13,6 +14,18 @@ async function upload(
   const part = await store.uploadPart(ref, 1, Buffer.from(text));
   return (options = {}) => store.complete(ref, [part], options);
 }
+
+it.each([
+  ['unversioned', true],
+  [undefined, false],
+] as const)(
+  'the probe of a store with start order %s reports %s, and leaves nothing',
+  async (startOrder, value) => {
+    const store = new MemoryObjectStore({ buckets: ['lake'], startOrder });
+    expect(await capabilityProbes.ranksUploadsByStart(store, object)).toMatchObject({ value });
+    expect([store.objects(), store.uploads()]).toEqual([[], []]);
+  },
+);
 
 describe.each(['unversioned', 'versioned'] as const)(
   'the memory store with start order, %s',

@@ -40,6 +40,20 @@ describe('existingKeys', () => {
     );
   });
 
+  it('existingKeys finds the same keys however short the pages are', async () => {
+    const keys = fc.uniqueArray(key, { maxLength: 300, size: 'max' });
+    await fc.assert(
+      fc.asyncProperty(keys, keys, fc.integer({ min: 1, max: 40 }), async (there, wanted, maxKeys) => {
+        const store = await storeWith(there);
+        const list = store.list.bind(store);
+        store.list = (name, prefix, page) => list(name, prefix, { ...page, maxKeys });
+        const found = await existingKeys(store, bucket, sorted(wanted), limits);
+        expect([...found.keys()].sort()).toEqual(wanted.filter((name) => there.includes(name)).sort());
+      }),
+      { numRuns: 20 },
+    );
+  });
+
   it('existingKeys finds keys beyond the first page of the listing', async () => {
     const there = Array.from({ length: 2_500 }, (_, i) => `t/part-${String(i).padStart(5, '0')}`);
     const store = await storeWith(there);
