@@ -191,7 +191,7 @@ export class Checks {
 
   /** A job may delete the objects that it replaces only after it is published, so that the data is never missing. */
   private nothingDeletedBeforePublished(): void {
-    if (this.expendable.size === 0) return;
+    if (this.expendable.size === 0 || this.mayLoseOverwritten) return;
     const isPublished = this.tokens().some((token) => this.isPublished(token));
     if (isPublished) return;
     for (const key of this.expendable) {
@@ -339,10 +339,19 @@ export class Checks {
           !this.isRightlyLeft(options.token),
       );
       const isShared = new Set(drivers.map(({ options }) => options.token)).size > 1;
-      const mayBeLost = this.mayLoseMarker && (isShared || this.hadLateDelete());
+      const mayBeLost =
+        (this.mayLoseMarker && (isShared || this.hadLateDelete())) || this.isEmptiedFromOutside(destination);
       if (areAllDone && marked === undefined && !mayBeLost)
         this.violate(`there is no success marker in ${destination}, though its jobs are done`);
     }
+  }
+
+  /** Whether a job with another destination has decided to delete this destination's data, and so its marker. */
+  private isEmptiedFromOutside(destination: string): boolean {
+    return this.drivers
+      .filter((driver) => driver.destination !== destination)
+      .flatMap(({ options }) => this.factsOfSync(options.token))
+      .some(({ plan }) => [...(plan?.deletions ?? [])].some(({ key }) => key === `${destination}/_SUCCESS`));
   }
 
   /** Whether a fault delayed a DELETE, which could then have removed the job's new marker instead of the old one. */

@@ -306,8 +306,8 @@ describe('gc of an abandoned job', () => {
       { token: 'a-stuck', ending: 'roll-back' },
       { token: 'b-other', ending: 'abort' },
     ]);
-    expect(stuck.visible()).toEqual({ a: 'before', b: 'b' });
-    expect(stuck.fact('outcome.json')).toMatchObject({ keepsFiles: true });
+    expect(stuck.visible()).toEqual({ a: 'before' });
+    expect(stuck.fact('outcome.json')).toMatchObject({ outcome: 'rolled-back' });
   });
 
   it('gc aborts an abandoned job whose next job attempt died before writing job.json', async () => {

@@ -18,7 +18,7 @@ export const fewerConditionsMutations: readonly Mutation[] = [
     name: 'no success marker',
     store: 'oss',
     edits: [
-      edit('app/publication/success-marker.ts', 'await send(body);\n      return stored;', 'return stored;'),
+      edit('app/publication/success-marker.ts', 'await send();\n      return stored;', 'return stored;'),
     ],
     tryFirst: ['one job'],
   },

@@ -184,7 +184,7 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/job/setup-job.ts',
-        'adopts === undefined ? await root.store.head(markerOf({ destination })) : undefined',
+        'keepsMarker ? undefined : await root.store.head(markerOf({ destination }))',
         'await root.store.head(markerOf({ destination }))',
       ),
       edit(
