@@ -162,7 +162,7 @@ export const schema = section('', {
     request: duration(
       '1s',
       '45s',
-      'Timeout for one request. The commit protocol assumes at most 45s.',
+      'Timeout for one request. The commit protocol assumes at most 45s. For parts, reads and listings it limits only the time without progress, and a part gets up to 5m more for socket buffers to drain.',
     ).prefault('30s'),
     complete: duration(
       '1s',
