@@ -90,6 +90,8 @@ export function rootsOf(
       ? uriOf(root.staging, `${path}.staging`, stateStore, problems)
       : defaultStagingOf(location, peers);
     const formerStagings = formerStagingsOf(root.formerStaging, `${path}.formerStaging`, store, problems);
+    if (formerStagings.some((former) => isWithin(former, location)))
+      problems.push(`${path}.formerStaging must not contain the root itself.`);
     if (staging === undefined) continue;
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
     if (twin !== undefined) problems.push(`${path}.uri ("${root.uri}") duplicates roots[${twin.index}].`);

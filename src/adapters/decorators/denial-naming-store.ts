@@ -6,7 +6,9 @@ const stagingAdvice = `, which holds job state. Allow it, or move it with roots[
 
 /** Adds the key to a denial. Most stores do not name it, and it may be far from the job's destination. */
 export class DenialNamingStore extends InterceptedStore {
-  protected around<T>({ at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+  protected around<T>({ kind, at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+    // These need a permission on the whole bucket.
+    if (kind === 'list_uploads' || kind === 'lifecycle') return send(call);
     return send(call).catch((error: unknown) => {
       // The errors of a disk have no status, and name their path already.
       if (at === undefined || !isStoreError(error, 'access-denied') || error.details.status !== 403)

@@ -134,8 +134,14 @@ export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe
    */
   listUploadsByPrefix: (store, object, call) =>
     withUpload(store, object, call, async ({ bucket, key, uploadId }) => {
-      const { uploads } = await store.listUploads(bucket, key.slice(0, -1), {}, call);
-      const listed = uploads.find((upload) => upload.uploadId === uploadId);
+      const page = await store.listUploads(bucket, key.slice(0, -1), {}, call).catch((error: unknown) => {
+        // A policy cannot limit this permission to a prefix, so many users lack it. Jobs do not need it.
+        if (isStoreError(error, 'access-denied')) return error;
+        throw error;
+      });
+      if (isStoreError(page))
+        return { value: false, seen: `denies the listing of uploads (${page.message})` };
+      const listed = page.uploads.find((upload) => upload.uploadId === uploadId);
       if (listed === undefined) return { value: false, seen: 'lists open uploads by exact key only' };
       const undated = listed.initiatedMs === undefined ? ', but without their start times' : '';
       return { value: true, seen: `lists open uploads by prefix${undated}` };

@@ -34,7 +34,7 @@ def configure(
     Args:
         builder: the builder of a session that has not been created yet.
         destinations: the URIs that the session writes to, such as `s3a://lake/`. If no daemon is
-            configured, a private daemon serves them until this process ends.
+            configured, a private daemon serves their buckets until this process ends.
         daemon: the daemon to use, such as `127.0.0.1:7420`. The default is taken from
             `COMMITBRIDGE_ENDPOINTS`.
         extra_jars: more jars for `spark.jars`, because this function overwrites that setting.
@@ -98,7 +98,11 @@ def _own_daemon(destinations: Sequence[str], staging: str | None) -> Daemon:
             raise ValueError(
                 f"{destination} is not on S3: run a daemon for it, and set {ENDPOINTS}"
             )
-    leases = [lease(find_root(destination, {}, staging)[1]) for destination in destinations]
+    roots = [find_root(destination, {}, staging)[1] for destination in destinations]
+    # A team's staging root narrows a root. Serve the wider ones that the session may use too.
+    wider = {uri.removesuffix("/.commitbridge/jobs") for r in roots for uri in r.former_staging}
+    roots += [find_root(uri, {})[1] for uri in sorted(wider)]
+    leases = [lease(root) for root in roots]
     if len({each.daemon for each in leases}) > 1:
         raise ValueError(
             "a running job uses one of these buckets with other settings: configure the session"
