@@ -6,7 +6,7 @@ import { Checks } from './checks.js';
 import { Driver, DriverDied, type DriverOptions } from './driver.js';
 import { outageMs, type Asked, type Fault } from './faults.js';
 import type { MakeWorldStore } from './world-store.js';
-import { bucket, Daemon, isRepeatable, World } from './world.js';
+import { bucket, Daemon, DaemonDied, isRepeatable, World } from './world.js';
 
 /**
  * Who finishes a job after its daemon has died. The clients retry on another daemon or, if the driver died too, an
@@ -214,7 +214,16 @@ export class Stage {
     // Deliver late requests first, because a late renewal would make a dead job look alive. Real requests are never in
     // flight for minutes.
     await this.world.injector.arriveAll();
-    const { context } = this.world.start();
+    try {
+      await this.world.start().run((daemon) => this.poll(daemon));
+    } catch (error) {
+      // A fault that was meant for the last requests of the scenario can hit the repair instead.
+      if (!(error instanceof DaemonDied)) throw error;
+      await this.repair();
+    }
+  }
+
+  private async poll({ context }: Daemon): Promise<void> {
     const polls = context.roots.all.map((root) => new Maintenance(context, root, { intervalMs: 0, ttlMs }));
     for (let minutes = 1; minutes <= 8; minutes++) {
       await this.world.pass(60_000);

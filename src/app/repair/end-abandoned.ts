@@ -2,6 +2,7 @@ import { decideEnding, type Ending, type Wish } from '../../core/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job-state.js';
 import type { CommitDecision } from '../../core/records/decision.js';
+import { isStoreError } from '../../ports/object-store.js';
 import { isoNow, type AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
@@ -94,6 +95,8 @@ async function endCommit(
   try {
     return await carryOut(ctx, job, state, { ending, found }, request);
   } catch (thrown) {
+    // New credentials cure this denial, so it is no reason to give the job up.
+    if (isStoreError(thrown, 'expired-credentials')) throw thrown;
     // Only the attempt shows that the store rejects the parts of an upload, or protects a file.
     const { reason, message } = toError(thrown, job.record.destination);
     const isDenied = reason === 'STORE_ACCESS_DENIED' || reason === 'UNSUPPORTED';

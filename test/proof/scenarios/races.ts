@@ -343,9 +343,7 @@ export const raceScenarios: readonly Scenario[] = [
       await job.runTask(1, ['part-1']);
       const intruder = async (): Promise<void> => {
         for (let turns = stage.world.random.below(200); turns > 0; turns--) await stage.world.turn();
-        await stage.world.raw
-          .put({ bucket: 'data', key: 'out/part-1' }, Buffer.from('foreign'), { ifNoneMatch: '*' })
-          .catch(() => undefined);
+        await stage.checks.addForeignObjectIfFree('out/part-1').catch(() => undefined);
       };
       await Promise.all([job.commit(), intruder()]);
       if (job.told !== 'committed') await job.abort();
