@@ -29,6 +29,7 @@ export async function startPage(deps: StartPageDeps): Promise<PageServer | undef
     ...{ config: page, version, identity: server.identity, isServing: () => server.isServing },
     ...{ watch: app.watch, clock: app.clock, errors, logger },
     configFile: configFile === undefined ? undefined : resolve(configFile),
+    commandOptions: config.commandOptions,
   }).catch((error: unknown) => {
     throw bindError(error, page.listen, 'page.listen');
   });

@@ -23,6 +23,8 @@ export interface PageDeps {
   readonly config: PageConfig;
   /** The path of the configuration file, for the `--config` option of the suggested commands. */
   readonly configFile: string | undefined;
+  /** The options that locate a job if there is no configuration file. */
+  readonly commandOptions?: readonly string[] | undefined;
   readonly version: string;
   readonly identity: Identity;
   readonly isServing: () => boolean;
@@ -64,6 +66,7 @@ export async function startPageServer(deps: PageDeps): Promise<PageServer> {
     return viewOf({
       ...{ ...seen, nowMs: clock.nowMs(), errors: deps.errors.all, isServing: deps.isServing() },
       ...{ version: deps.version, stuckAfterMs: config.stuckAfterMs, configFile: deps.configFile },
+      commandOptions: deps.commandOptions,
     });
   };
 

@@ -80,6 +80,8 @@ export interface Sources {
   readonly stuckAfterMs: number;
   /** `undefined` if the daemon was started without a configuration file. */
   readonly configFile: string | undefined;
+  /** The options that locate a job if there is no configuration file. */
+  readonly commandOptions?: readonly string[] | undefined;
 }
 
 /**
@@ -143,19 +145,15 @@ function problemsOf({ nowMs, isServing, roots, readingSinceMs }: Sources): strin
   return problems;
 }
 
-function cardOf(
-  job: WatchedJob,
-  { why, next }: Omit<Classification, 'standing'>,
-  { configFile, errors }: Sources,
-): JobCard {
+function cardOf(job: WatchedJob, { why, next }: Omit<Classification, 'standing'>, sources: Sources): JobCard {
   const { token, jobAttempt, state, destination, description, createdAt, files, bytes } = job;
   const tasks = job.tasks ?? (job.taskRecords === 0 ? undefined : job.taskRecords);
-  const lastError = errors.find((error) => error.job?.split(',').includes(token) === true)?.why;
+  const lastError = sources.errors.find((error) => error.job?.split(',').includes(token) === true)?.why;
   return {
     ...{ token, jobAttempt, state, destination },
     ...withoutRepetition(why, lastError ?? ''),
     description: state === 'unreadable' ? '' : description,
-    next: next.map((step) => nextStep(step, job, configFile)),
+    next: next.map((step) => nextStep(step, job, sources)),
     ...(createdAt === '' ? {} : { setUpAt: createdAt }),
     lastSignAt: isoTime(job.lastSignMs),
     ...(files === undefined ? {} : { files }),
@@ -170,28 +168,27 @@ function withoutRepetition(why: string, lastError: string): Pick<JobCard, 'why' 
   return why !== '' && lastError.includes(why) ? { why: lastError } : { why, lastError };
 }
 
-function errorView(
-  { message, about, why, job, times, atMs }: RecentError,
-  { configFile, roots }: Sources,
-): ErrorView {
+function errorView({ message, about, why, job, times, atMs }: RecentError, sources: Sources): ErrorView {
   // A rejected call may name a job that was never set up, and `jobs show` would fail for that job.
   const find = (token: string): WatchedJob[] =>
-    roots.flatMap(({ jobs }) => jobs.find((each) => each.token === token) ?? []);
+    sources.roots.flatMap(({ jobs }) => jobs.find((each) => each.token === token) ?? []);
   const advice = adviceOn(message);
   return {
     ...{ message, why, times, at: isoTime(atMs) },
     ...(about === undefined ? {} : { about }),
     ...(advice === undefined ? {} : { advice }),
-    next: (job?.split(',') ?? []).flatMap(find).map((each) => nextStep(showJob, each, configFile)),
+    next: (job?.split(',') ?? []).flatMap(find).map((each) => nextStep(showJob, each, sources)),
   };
 }
 
 function nextStep(
   { action, does }: Step,
   { token, destination }: WatchedJob,
-  configFile: string | undefined,
+  { configFile, commandOptions = [] }: Sources,
 ): NextStep {
   const where =
-    configFile === undefined ? [destination].filter((uri) => uri !== '') : ['--config', configFile];
+    configFile === undefined
+      ? [destination, ...commandOptions].filter((word) => word !== '')
+      : ['--config', configFile];
   return { does, command: jobCommand(action, token, where) };
 }

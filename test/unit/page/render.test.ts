@@ -81,6 +81,14 @@ describe('the status page', () => {
     expect(page).toContain('950 more: <code>commitbridge jobs list --state undecided</code>');
   });
 
+  it('the status page of a daemon without a configuration file names the destination and the endpoint in its commands', () => {
+    const commandOptions = ['--endpoint-url', 'http://127.0.0.1:9000'];
+    const [stuck] = viewWith([job('a', 'published', { lastSignMs: 0 })], { commandOptions }).jobs;
+    expect(stuck?.jobs[0]?.next.at(-1)?.command).toBe(
+      'commitbridge jobs repair a s3a://lake/a --endpoint-url http://127.0.0.1:9000',
+    );
+  });
+
   it('the status page shows a job’s last error, and lists partly published jobs before jobs with no commit decision', () => {
     const silent = { lastSignMs: nowMs - 2 * hour };
     const jobs = [job('a', 'undecided', silent), job('b', 'publishing', { lastSignMs: nowMs - 3 * hour })];
