@@ -71,7 +71,7 @@ describe.each(setups)('runJob on %s', (_name, lake, options) => {
     const error = new Error('the query failed');
     const running = runJob(table, { ...options(), conflictMode: 'replace' }, async (job) => {
       await job.writeFile('closed', medium);
-      await new Promise((resolve) => job.open('open').write(medium, resolve));
+      await new Promise((resolve) => job.open('open').write(large, resolve));
       expect(await lake.openUploads(table)).toBe(2);
       throw error;
     });
