@@ -264,6 +264,15 @@ describe('a commit whose client has gone', () => {
     expect(table.names()).toEqual(names);
   });
 
+  it('stops waiting for a job whose rerun it may be', async () => {
+    await (await table.job(['a1', 'a2'], append)).dieHalfway();
+    const left = await table.job(['b1', 'b2'], append);
+    await left.commitUntilWaiting();
+    left.daemon.client.cancelCalls();
+    await expect.poll(() => hasStopped(left.daemon)).toBe(true);
+    expect(table.names()).toEqual(['a1']);
+  });
+
   it('continues for a retry that has joined it', async () => {
     const left = await table.job(['b'], append);
     const resume = await (await table.job(['a1', 'a2'], replace)).commitHalf();

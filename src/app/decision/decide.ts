@@ -16,7 +16,7 @@ import { findWinners, type NamedWinners, type Winners } from './find-winners.js'
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
 import { passGates } from './pass-gates.js';
-import { inTurn } from './take-turn.js';
+import { inTurn, whileUndecided } from './take-turn.js';
 
 export interface Decided extends Known {
   /** The job's state right after the decision, whether this call or another one made it. */
@@ -118,7 +118,8 @@ async function judgeInTurn(
 ): Promise<Affected | undefined> {
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
-  await passGates(ctx, job, winners);
+  if (ctx.gates.of(job).length > 0 && !(await whileUndecided(ctx, job, passGates(ctx, job, winners))))
+    return undefined;
   return inTurn(ctx, place, {
     scope: await scopeOf(job, winners.keys),
     mayGrow: named.byHand === true,

@@ -101,7 +101,7 @@ async function waitForTurn(
  *
  * @throws CommitterError DRAINING if no client waits for the commit any more.
  */
-async function whileUndecided(
+export async function whileUndecided(
   { commits: { callers } }: AppContext,
   job: Job,
   work: Promise<void>,

@@ -6,6 +6,7 @@ import type { Mutation } from './mutation.js';
 import { outrankedMutations } from './outranked.js';
 import { publicationMutations } from './publication.js';
 import { turnMutations } from './turns.js';
+import { waitMutations } from './waits.js';
 
 export type { Mutation };
 export const mutations: readonly Mutation[] = [
@@ -15,5 +16,6 @@ export const mutations: readonly Mutation[] = [
   ...fewerConditionsMutations,
   ...outrankedMutations,
   ...turnMutations,
+  ...waitMutations,
   ...deadJobMutations,
 ];

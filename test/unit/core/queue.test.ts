@@ -65,6 +65,8 @@ describe('the name of an intent', () => {
       ...intent,
     });
     expect(key.split('/').at(-1)!.length).toBeLessThan(200);
+    // Earlier releases would ignore an entry whose name does not match this pattern.
+    expect(key).toMatch(/\/[0-9]{1,7}\.intent\.(exclusive|shared)\.\w+\.\w*\.\w+$/);
   });
 
   it('a storage server’s temporary file is not mistaken for a commit queue entry', () => {

@@ -1,0 +1,33 @@
+import { edit, type Mutation } from './mutation.js';
+
+const lateRequests = 'app/queue/late-requests.ts';
+const place = 'app/queue/place.ts';
+
+/** Mutations that skip a wait which has a reason. */
+export const waitMutations: readonly Mutation[] = [
+  {
+    name: 'waits: a call with an unanswered request falls quiet',
+    edits: [edit(place, 'if (this.#requests.mayLand || ', 'if (')],
+    tryFirst: ['waits, a PUT outlives its call'],
+  },
+  {
+    name: 'waits: a request is sent without a lease',
+    edits: [edit('app/queue/sent-requests.ts', 'await this.afterSigning();', '')],
+    tryFirst: ['waits, a daemon has missed its renewals'],
+  },
+  {
+    name: 'waits: requests are awaited only until the lease ends',
+    edits: [edit(lateRequests, 'leaseMs + ctx.options.requestBoundMs', 'leaseMs')],
+    tryFirst: ['waits, a PUT outlives its call'],
+  },
+  {
+    name: 'waits: a dead process has no request in the network',
+    edits: [edit(lateRequests, ' && writesLocally()', '')],
+    tryFirst: ['waits, two jobs on one host'],
+  },
+  {
+    name: 'waits: a job is dead as soon as its daemon is',
+    edits: [edit('app/queue/liveness.ts', 'lostDaemon && lostDriver', 'lostDaemon')],
+    tryFirst: ['waits, two jobs on one host'],
+  },
+];
