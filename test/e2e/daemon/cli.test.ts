@@ -73,16 +73,16 @@ describe('usage', () => {
       ['jobs', '--help'],
       [
         ...['json', 'open', 'state', 'newer-than', 'limit', 'older-than', 'prefix', 'no-pager'],
-        ...['force', 'yes', 'endpoint-url', 'config', 'set'],
+        ...['force', 'yes', 'endpoint-url', 'staging', 'config', 'set'],
       ],
     ],
     [
       ['jobs', 'abort', '--help'],
-      ['json', 'force', 'endpoint-url', 'config', 'set'],
+      ['json', 'force', 'endpoint-url', 'staging', 'config', 'set'],
     ],
     [
       ['help', 'jobs', 'show'],
-      ['json', 'endpoint-url', 'config', 'set'],
+      ['json', 'endpoint-url', 'staging', 'config', 'set'],
     ],
   ])('the help for %j lists that command’s options and no server options', async (args, options) => {
     const { stdout } = await runCli(args);
