@@ -7,6 +7,7 @@ import { installPlatformTools } from '../../test/platform/tools.js';
 import { installAzurite } from '../../test/support/azure/azurite.js';
 import { buildFormatProgram, formatPrograms } from '../../test/support/hadoop/format-programs.js';
 import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
+import { installJdk } from '../../test/support/java/index.js';
 import {
   installMinio,
   installPromtool,
@@ -24,6 +25,8 @@ import { setups } from '../../test/e2e/spark-matrix/differential/setups.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
+  newest,
+  otherJdks,
   pipVersions,
   versions,
 } from '../../test/e2e/spark-matrix/versions.js';
@@ -88,6 +91,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     for (const [, version] of versions()) {
       await buildSparkJobs(version, bundleJar);
       await installParquetAvroJars(version);
+      if (version === newest) await archiveSparkClasses(version);
     }
     for (const [, version] of hiveVersions()) await buildSparkJobs(version, bundleJar);
     for (const { version, metastore } of setups()) {
@@ -96,6 +100,10 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     }
     for (const [, version] of hadoopCloudVersions()) await installHadoopCloudJar(version);
     if (isAll()) for (const [, version] of pipVersions()) await installPipSpark(version);
+    for (const version of isAll() ? otherJdks : []) {
+      await installJdk(version.jdk);
+      await buildSparkJobs(version, bundleJar);
+    }
     if (isAll()) await installTableFormatJars();
   },
 };

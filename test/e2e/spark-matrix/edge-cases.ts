@@ -77,6 +77,42 @@ export function edgeCases(lab: () => Lab): void {
     expect(files(state)).toEqual([]);
   });
 
+  it('a dynamic insert is rejected if a second session moves a partition that a task has written', async () => {
+    const move = meanwhile('sql', "alter table $db.t partition (p = 7) set location '$here/moved'");
+    const { error, state } = await last([
+      'create table $db.t (id bigint) partitioned by (p bigint) stored as textfile',
+      'alter table $db.t add partition (p = 7)',
+      `insert into $db.t select if(id = 0, 0, length(${move})), 7 from range(0, 2, 1, 2)`,
+    ]);
+    expect(error).toContain('the location of partition p=7 changed');
+    expect(files(state)).toEqual([]);
+  });
+
+  it('a dynamic overwrite is rejected if one of its partitions contains the others', async () => {
+    const { error, state } = await last([
+      "create table $db.t (id bigint) partitioned by (p bigint) stored as textfile location '$here/t'",
+      "alter table $db.t add partition (p = 0) location '$here/t'",
+      'insert overwrite $db.t select id, id from range(0, 2, 1, 1)',
+    ]);
+    expect(error).toContain('would delete the other written partitions');
+    expect(files(state)).toEqual([]);
+  });
+
+  it('with save-modes=false, an overwrite of a new path keeps the files of a concurrent job', async () => {
+    const write = save(racing('t'), { mode: 'overwrite' });
+    const { state } = await last([write], { 'commitbridge.spark.save-modes': 'false' });
+    expect(files(state)).toEqual(['t/part', 't/rival.csv']);
+  });
+
+  it('with save-as-table=false, a failed saveAsTable loses the table as in stock Spark', async () => {
+    const table = { table: '$db.t', path: '', mode: 'overwrite' } as const;
+    const failing = "select if(id = 0, raise_error('on purpose'), id) id from range(1)";
+    const conf = { 'commitbridge.spark.save-as-table': 'false' };
+    const { error, state } = await last([save('select 1L id', table), save(failing, table)], conf);
+    expect(error).toContain('on purpose');
+    expect(state).toEqual([]);
+  });
+
   it.each([
     ['a path', save(racing('t'), { mode: 'overwrite' })],
     ['a directory', `insert overwrite directory '$here/t' using csv ${racing('t')}`],

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StepConf } from '../../support/spark/index.js';
 import { recommended, stock, uploads } from './bindings.js';
 import { DirectoryWatcher } from './directory-watcher.js';
+import { metastoreLoad } from './hive-load.js';
 import { replacedTables } from './replaced-tables.js';
 import { otherBucket, Stage, uri } from './stage.js';
 import { hiveVersions } from './versions.js';
@@ -168,23 +169,75 @@ describe.each(hiveVersions())('Hive table formats on stock Spark %s', (_name, ve
       expect(stage.spark.log).toMatch(/ WARN .*partition p=1 at .* is not on the filesystem/);
   });
 
-  it('with hive-writes=false, Hive moves the files and the driver logs a warning', async () => {
-    const conf = { 'commitbridge.spark.hive-writes': 'false' };
+  it('a dynamic insert has Hive move only the partition that is in a different bucket', async () => {
+    await sql([
+      `create table mixed (id bigint) partitioned by (p int) stored as textfile location '${uri('ours/mixed')}'`,
+      `alter table mixed add partition (p = 1) location 's3a://${otherBucket}/hive/mixed' partition (p = 2) location '${uri('ours/custom')}'`,
+    ]);
+    const since = stage.observer.lastSeq;
+    const rows = await sql([
+      'insert overwrite mixed select id, id from range(0, 3, 1, 2)',
+      'select * from mixed',
+    ]);
+    expect(rows).toEqual(['[0,0]', '[1,1]', '[2,2]']);
+    expect(stage.observer.select({ kind: 'copy', key: /part-/ }, since)).toHaveLength(1);
+    expect(await stage.files('ours/custom')).toHaveLength(1);
+    expect((await stage.files('ours/mixed')).map((key) => key.split('/')[0])).toEqual(['p=0', 'p=1']);
+  });
+
+  it.each([
+    ['switched', 'commitbridge.spark.hive-writes', 'false'],
+    ['events', 'hive.metastore.dml.events', 'true'],
+  ])('%s: with %s=%s, Hive copies each file once and the driver warns', async (table, key, value) => {
     const since = stage.observer.lastSeq;
     const rows = await sql(
       [
-        `create table moved (id bigint) stored as textfile location '${uri('ours/moved')}'`,
-        'insert into moved select id from range(0, 4, 1, 2)',
-        'select * from moved',
+        `create table ${table} (id bigint) stored as textfile location '${uri(`ours/${table}`)}'`,
+        `insert into ${table} select id from range(0, 4, 1, 4)`,
+        `select * from ${table}`,
       ],
-      conf,
+      { [key]: value },
     );
-    expect(rows).toHaveLength(4);
-    expect(stage.observer.counts({}, since)).toHaveProperty('copy');
-    expect(stage.observer.select({ kind: 'put', key: /\/job\.json$/ }, since)).toEqual([]);
-    if (!stage.spark.isSilent) expect(stage.spark.log).toMatch(/ WARN .*commitbridge\.spark\.hive-writes/);
+    expect(rows).toEqual(['[0]', '[1]', '[2]', '[3]']);
+    expect(stage.observer.select({ kind: 'copy' }, since)).toHaveLength(4);
+    expect(await stage.files(`ours/${table}`)).toHaveLength(4);
+    if (!stage.spark.isSilent) expect(stage.spark.log).toContain(`left to Hive, because ${key} is ${value}`);
   });
 
+  it('an insert that is left to Hive succeeds if the daemon cannot set the job up', async () => {
+    const rows = await sql(
+      [
+        `create table alone (id bigint) stored as textfile location '${uri('ours/alone')}'`,
+        'insert into alone select 1',
+        'select * from alone',
+      ],
+      { 'commitbridge.spark.hive-writes': 'false', 'commitbridge.endpoints': '' },
+    );
+    expect(rows).toEqual(['[1]']);
+  });
+
+  it('a listener finds Spark’s own overwrite in the logical plans, and the documented change in the physical one', async () => {
+    await sql([`create table heard (id bigint) stored as textfile location '${uri('ours/heard')}'`]);
+    const directory = `directory '${uri('ours/heard')}' stored as textfile`;
+    for (const [target, logical, physical] of [
+      ['heard', /^InsertIntoHiveTable .* true, false, \[id]/, /InsertIntoHiveTable .* false, false, \[id]/],
+      [
+        directory,
+        /^InsertIntoHiveDirCommand .* true, \[id]/,
+        /InsertIntoHadoopFsRelationCommand .* Overwrite/,
+      ],
+    ] as const) {
+      // The shuffle makes adaptive execution plan the command again.
+      const query = 'select distinct id from range(2)';
+      const { plans } = await stage.run({ do: 'watch', sql: `insert overwrite ${target} ${query}` });
+      expect(plans?.analyzed).toMatch(logical);
+      expect(plans?.optimized).toMatch(logical);
+      expect(plans?.executed).toMatch(physical);
+      expect(await sql(['select * from heard'])).toEqual(['[0]', '[1]']);
+    }
+  });
+
+  metastoreLoad(() => stage);
   replacedTables(() => stage, version);
 
   it('no open uploads or task records remain after all Hive jobs in this suite', async () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defaultSpark, type StreamStep } from '../../support/spark/index.js';
+import type { StreamStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
 import { Stage, uri } from './stage.js';
-import { fewVersions } from './versions.js';
+import { fewVersions, newest } from './versions.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const schema = 'id long';
@@ -16,7 +16,7 @@ describe.each(fewVersions())(
   'a streaming query in stock Spark %s is killed',
   { timeout: 1_800_000 },
   (_name, version) => {
-    const kills = isAll && version.spark === defaultSpark.spark ? 20 : triggers.length;
+    const kills = isAll && version === newest ? 20 : triggers.length;
     let stage: Stage;
     beforeAll(async () => {
       const conf = { 'spark.hadoop.commitbridge.inline-limit': '0' };

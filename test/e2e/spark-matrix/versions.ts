@@ -7,12 +7,30 @@ interface Row extends SparkVersion {
   hadoopCloud?: boolean;
 }
 
+/** The two versions that CI tests. */
+export const oldest: Row = {
+  spark: '3.5.8',
+  scala: '2.12',
+  hadoop: '3.3.4',
+  always: true,
+  hadoopCloud: true,
+};
+export const newest: Row = { spark: '4.3.0', scala: '2.13', hadoop: '3.5.0', always: true };
+
 const all: Row[] = [
-  { spark: '3.5.8', scala: '2.12', hadoop: '3.3.4', always: true, hadoopCloud: true },
+  oldest,
   { spark: '3.5.8', scala: '2.13', hadoop: '3.3.4' },
   { spark: '4.0.2', scala: '2.13', hadoop: '3.4.1', hadoopCloud: true },
   { spark: '4.1.2', scala: '2.13', hadoop: '3.4.2', hadoopCloud: true },
-  { ...defaultSpark, always: true },
+  defaultSpark,
+  newest,
+];
+
+/** The versions that other-jdks.test.ts runs a shorter suite on. */
+export const otherJdks: (SparkVersion & { jdk: number })[] = [
+  { spark: '3.3.4', scala: '2.12', hadoop: '3.3.2', hive: '3.3.4', jdk: 8 },
+  { spark: '3.4.4', scala: '2.12', hadoop: '3.3.4', hive: '3.4.4', jdk: 11 },
+  { ...newest, hive: newest.spark, jdk: 21 },
 ];
 
 function nameOf({ spark, scala }: SparkVersion): string {
@@ -49,19 +67,18 @@ const olderHive: Record<string, string> = {
 
 /** Like `fewVersions`, with Hive support. */
 export function hiveVersions(): [name: string, version: SparkVersion][] {
-  return fewVersions().map(([name, version]) => [name, withHive(name, version)]);
+  return fewVersions().map(([name, version]) => [name, withHive(version)]);
 }
 
-export function withHive(name: string, { spark, scala, hadoop }: SparkVersion): SparkVersion {
-  return { spark, scala, hadoop, hive: olderHive[name] ?? spark };
+export function withHive(version: SparkVersion): SparkVersion {
+  return { ...version, hive: olderHive[nameOf(version)] ?? version.spark };
 }
 
-/** Returns the selected versions that are also tested as pip packages: the oldest and the newest. */
+/** Returns the selected versions that are also tested as pip packages. */
 export function pipVersions(): [name: string, version: PipSparkVersion][] {
-  const [oldest, newest] = [all[0], all.at(-1)];
   return chosen()
     .flatMap((version): PipSparkVersion[] => {
-      if (version === newest)
+      if (version === defaultSpark)
         return [{ ...version, venv: 'pyspark', requirements: 'clients/python/requirements-pyspark.txt' }];
       const requirements = 'test/e2e/spark-matrix/requirements-pyspark-3.txt';
       return version === oldest ? [{ ...version, venv: 'pyspark-3', requirements, connect: '3.5.7' }] : [];

@@ -13,6 +13,8 @@ export interface Sources {
   /** A second directory of jars. */
   readonly moreJars?: string;
   readonly bundleJar?: string | undefined;
+  /** The Java release to compile for. The default is the compiler's own. */
+  readonly release?: number | undefined;
   /** Any other input of the build. The jar is rebuilt if this changes. */
   readonly version: unknown;
   readonly purpose: string;
@@ -36,6 +38,7 @@ export async function compileJar(sources: Sources): Promise<string> {
     );
     const paths = files.map((name) => join(directory, name));
     const options = ['-nowarn', '-proc:none', '-encoding', 'UTF-8', '-cp', classPath, '-d', classes];
+    if (sources.release !== undefined) options.push('--release', String(sources.release));
     await runTool('javac', [...options, ...paths], { purpose });
     await runTool('jar', ['--create', '--file', join(workDir, 'jobs.jar'), '-C', classes, '.'], { purpose });
   });

@@ -102,7 +102,7 @@ export class SparkRun {
       ...['-Xmx768m', ...jvmOptions, ...home.processOptions, ...home.archiveOptions],
       ...(options.driverOptions ?? []),
     ];
-    const driver = await ManagedChild.start('java', [...jvm, ...main], {
+    const driver = await ManagedChild.start(home.java, [...jvm, ...main], {
       cwd: home.directory,
       env: { ...home.env, ...options.env, SPARK_LOCAL_IP: '127.0.0.1' },
       onMissing: () => missingTool('java', 'Spark'),

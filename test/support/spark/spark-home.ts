@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repoRoot, smallJvm } from '../servers/index.js';
-import { archivedClasses } from '../java/index.js';
+import { archivedClasses, installJdk } from '../java/index.js';
 import type { SparkOptions } from './run-spark.js';
 import { installSparkJars, sparkName, type SparkVersion } from './spark-jars.js';
 
@@ -37,6 +37,8 @@ export interface SparkHome {
   /** The directory with all jars of this Spark version. */
   jars: string;
   tmp: string;
+  /** The command that starts a JVM. */
+  java: string;
   /** Options for every JVM that uses this home. */
   processOptions: string[];
   /** The class archive options, for JVMs whose class path starts with `jars`. */
@@ -60,7 +62,9 @@ export async function makeSparkHome(
   await mkdir(join(directory, 'jars'));
   for (const jar of await readdir(jars))
     if (executorJars(jar)) await symlink(join(jars, jar), join(directory, 'jars', jar));
+  const jdk = version.jdk === undefined ? undefined : await installJdk(version.jdk);
   return {
+    java: jdk === undefined ? 'java' : join(jdk, 'bin/java'),
     directory,
     jars,
     tmp,
@@ -71,6 +75,7 @@ export async function makeSparkHome(
     ],
     archiveOptions: jvm === undefined ? archivedClasses(classArchive(version)) : [],
     env: {
+      ...(jdk !== undefined && { JAVA_HOME: jdk }),
       SPARK_HOME: directory,
       SPARK_SCALA_VERSION: version.scala,
       SPARK_CONF_DIR: undefined,

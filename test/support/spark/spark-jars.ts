@@ -10,6 +10,8 @@ export interface SparkVersion {
   hadoop: string;
   /** If set, adds Hive support with this version of spark-hive. */
   hive?: string;
+  /** If set, Spark runs on this JDK instead of the machine's. */
+  jdk?: number;
 }
 
 export const defaultSpark: SparkVersion = { spark: '4.2.0', scala: '2.13', hadoop: '3.5.0' };
@@ -128,11 +130,12 @@ export async function buildSparkJobs(
   bundleJar?: string,
 ): Promise<string> {
   return compileJar({
-    name: `${sparkName(version)}-jobs${bundleJar === undefined ? '' : '-bridge'}`,
+    name: `${sparkName(version)}-jobs${version.jdk ?? ''}${bundleJar === undefined ? '' : '-bridge'}`,
     directory: sources,
     only: (name) => bundleJar !== undefined || !name.startsWith(bridgeSources),
     jars: await installSparkJars(version),
     bundleJar,
+    release: version.jdk === undefined ? undefined : 8,
     version,
     purpose: 'the Spark jobs of the tests',
   });

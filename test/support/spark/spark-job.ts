@@ -10,6 +10,7 @@ export type SparkStep =
   | StreamStep
   | SqlStep
   | ProgramStep
+  | WatchStep
   | LoadStep
   | RegistryStep
   | InterruptStep
@@ -152,6 +153,13 @@ export interface ProgramStep {
   conf?: StepConf;
 }
 
+/** Runs one statement, and reports its calls of the built-in metastore and the plans that a listener sees. */
+export interface WatchStep {
+  do: 'watch';
+  sql: string;
+  conf?: StepConf;
+}
+
 export interface StatementResult {
   error?: string;
   /** The lines that the jar logged on the driver, each prefixed with its level. */
@@ -204,6 +212,8 @@ export interface StepResult {
   bytes?: number;
   registries?: number[];
   statements?: StatementResult[];
+  calls?: string[];
+  plans?: Record<'analyzed' | 'optimized' | 'executed', string>;
   setup_s?: number;
   tasks_s?: number;
   commit_s?: number;

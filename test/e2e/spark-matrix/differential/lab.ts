@@ -33,8 +33,16 @@ export class Lab {
     private readonly undo: (() => unknown)[],
   ) {}
 
-  /** @param isLong whether the run is long enough for the JVM's optimizing compiler to pay off */
-  static async start(version: SparkVersion, kind: MetastoreKind, isLong: boolean): Promise<Lab> {
+  /**
+   * @param isLong whether the run is long enough for the JVM's optimizing compiler to pay off
+   * @param changedJar a jar to run in place of Commitbridge's
+   */
+  static async start(
+    version: SparkVersion,
+    kind: MetastoreKind,
+    isLong: boolean,
+    changedJar?: string,
+  ): Promise<Lab> {
     const undo: (() => unknown)[] = [];
     try {
       const disk = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-differential-')));
@@ -59,15 +67,13 @@ export class Lab {
       const metastore = await startMetastore(kind, version, s3);
       undo.push(() => metastore.stop?.());
       const spark = await SparkRun.start({
-        ...{
-          steps: [],
-          follow: true,
-          s3,
-          bundleJar,
-          version,
-          master: 'local[1]',
-          jars: metastore.jars ?? [],
-        },
+        steps: [],
+        follow: true,
+        s3,
+        ...(changedJar === undefined && { bundleJar }),
+        version,
+        master: 'local[1]',
+        jars: [metastore.jars ?? [], changedJar ?? []].flat(),
         driverOptions: [
           ...['-Xms2g', '-Xmx3g', '-XX:ReservedCodeCacheSize=512m'],
           ...derbyOptions,

@@ -1,5 +1,5 @@
 import type { SparkVersion } from '../../../support/spark/index.js';
-import { versions, withHive } from '../versions.js';
+import { newest, oldest, versions, withHive } from '../versions.js';
 import type { MetastoreKind } from './metastore.js';
 
 export interface Setup {
@@ -18,10 +18,10 @@ export function setups(): Setup[] {
   const given = process.env['COMMITBRIDGE_TEST_SEEDS']?.split(',').flatMap(range);
   const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
   return versions()
-    .filter(([name]) => name === '3.5.8-2.12' || name === '4.2.0-2.13')
+    .filter(([, version]) => version === oldest || version === newest)
     .flatMap(([name, spark]) => {
       const setup = (metastore: MetastoreKind, seeds: string): Setup => ({
-        ...{ name, metastore, version: withHive(name, spark) },
+        ...{ name, metastore, version: withHive(spark) },
         seeds: given ?? range(seeds),
       });
       if (isAll || given !== undefined) return [setup('built-in', '1-350'), setup('Hive 4', '351-500')];

@@ -299,6 +299,18 @@ public final class ConfKeys {
    */
   public static final String SPARK_OTHER_BUCKETS = "commitbridge.spark.other-buckets";
 
+  /** Whether an overwriting {@code saveAsTable} keeps the old table while it writes. Default true. */
+  public static final String SPARK_SAVE_AS_TABLE = "commitbridge.spark.save-as-table";
+
+  /** Whether the commit applies the save mode of a write to a new directory again. Default true. */
+  public static final String SPARK_SAVE_MODES = "commitbridge.spark.save-modes";
+
+  /**
+   * Whether tasks get the destination's FileSystem in a wrapper that also accepts the work path. Set
+   * it to false if a task casts that FileSystem to the connector's class. Default true.
+   */
+  public static final String WRAP_FILE_SYSTEM = "commitbridge.wrap-file-system";
+
   /**
    * Set by the shim, never by people: the token that setupJob made where nothing else names the
    * job. It ranks last, so that a configuration used again doesn't carry a dead token into the next

@@ -7,10 +7,12 @@ import io.commitbridge.internal.engine.TableOptions;
 import io.commitbridge.internal.protocol.DaemonProtocol;
 import io.commitbridge.internal.protocol.Deletions;
 import io.commitbridge.internal.protocol.HiveProtocol;
+import io.commitbridge.internal.protocol.HiveStaging;
 import io.commitbridge.internal.protocol.OtherProtocols;
 import io.commitbridge.internal.rules.AnyBucketFileSystem;
 import io.commitbridge.internal.rules.HiveInsert;
 import io.commitbridge.internal.rules.SaveModes;
+import io.commitbridge.internal.rules.SparkRule;
 import java.io.Serializable;
 import java.lang.reflect.InvocationTargetException;
 import org.apache.hadoop.conf.Configuration;
@@ -75,7 +77,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
   private FileCommitProtocol protocol(Configuration conf) {
     if (protocol == null) {
       HiveInsert hive = new HiveInsert(conf);
-      protocol = hive.isBridged() ? new HiveProtocol(jobId, path, hive)
+      protocol = hive.isBridged() ? new HiveProtocol(jobId, hive)
           : Destination.isBridged(path, conf)
           ? new DaemonProtocol(jobId, path, dynamicPartitionOverwrite)
           : OtherProtocols.create(jobId, path, dynamicPartitionOverwrite, conf);
@@ -103,10 +105,17 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
     AnyBucketFileSystem.forget(context.getConfiguration());
     TableOptions.ignore(context.getConfiguration());
     deletions.passTo(protocol(context.getConfiguration()));
-    if (protocol instanceof DaemonProtocol) {
+    if (protocol instanceof DaemonProtocol && SparkRule.SAVE_MODES.applies(context.getConfiguration(),
+        "Two concurrent writes to a new directory both keep their rows, whatever their save mode")) {
       SaveModes.passTo(protocol, path, context.getConfiguration());
     }
-    protocol.setupJob(context);
+    FileCommitProtocol staged =
+        protocol instanceof HiveProtocol ? null : HiveStaging.setUp(jobId, path, context);
+    if (staged == null) {
+      protocol.setupJob(context);
+    } else {
+      protocol = staged;
+    }
   }
 
   /**

@@ -7,9 +7,7 @@ import io.commitbridge.internal.engine.DroppedTables;
 import io.commitbridge.internal.engine.RddWrites;
 import io.commitbridge.internal.engine.SparkSettings;
 import io.commitbridge.internal.protocol.DaemonProtocol;
-import io.commitbridge.internal.rules.HiveInsertStrategy;
-import io.commitbridge.internal.rules.SaveAsTableStrategy;
-import io.commitbridge.internal.rules.WriteRule;
+import io.commitbridge.internal.rules.GuardedRules;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,7 +63,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       }
       RddWrites.watch();
     }
-    extensions.injectPostHocResolutionRule(WriteRule::new);
+    extensions.injectPostHocResolutionRule(GuardedRules.Analysis::new);
     extensions.injectCheckRule(session -> {
       AtomicBoolean isWatched = new AtomicBoolean();
       return plan -> {
@@ -76,8 +74,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
         return check(session, plan);
       };
     });
-    extensions.injectPlannerStrategy(SaveAsTableStrategy::new);
-    extensions.injectPlannerStrategy(HiveInsertStrategy::new);
+    extensions.injectPlannerStrategy(GuardedRules.Planning::new);
     return BoxedUnit.UNIT;
   }
 
@@ -106,10 +103,10 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       Path path = (Path) write.getClass().getMethod("outputPath").invoke(write);
       String format =
           write.getClass().getMethod("fileFormat").invoke(write).getClass().getSimpleName();
-      Configuration conf = WriteRule.configuration(session);
+      Configuration conf = GuardedRules.configuration(session);
       return Destination.isBridged(path, conf)
           ? settings.problem(format.startsWith("Parquet"), Destination.scheme(path, conf)) : null;
-    } catch (ReflectiveOperationException | RuntimeException e) {
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       // It's a check of configurations, no reason to fail a write that may be right.
       LOG.warn("The write's configuration could not be checked: {}", String.valueOf(e));
       return null;
@@ -121,7 +118,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       throws ReflectiveOperationException {
     Matcher sink =
         FILE_SINK.matcher(String.valueOf(write.getClass().getMethod("sink").invoke(write)));
-    Configuration conf = WriteRule.configuration(session);
+    Configuration conf = GuardedRules.configuration(session);
     return sink.matches() && Destination.isBridged(sink.group(1), conf)
         ? settings.problemOfStreaming(Destination.scheme(new Path(sink.group(1)), conf)) : null;
   }

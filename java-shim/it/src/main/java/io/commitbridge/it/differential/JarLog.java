@@ -16,12 +16,17 @@ final class JarLog extends AbstractAppender implements AutoCloseable {
   private final Consumer<String> lines;
 
   JarLog(Consumer<String> lines) {
-    super(LOGGER, null, null, true, Property.EMPTY_ARRAY);
+    this(LOGGER, lines);
+  }
+
+  /** Receives the lines of another logger instead. */
+  JarLog(String name, Consumer<String> lines) {
+    super(name, null, null, true, Property.EMPTY_ARRAY);
     this.lines = lines;
     start();
-    LoggerConfig logger = new LoggerConfig(LOGGER, Level.INFO, false);
+    LoggerConfig logger = new LoggerConfig(name, Level.INFO, false);
     logger.addAppender(this, Level.INFO, null);
-    context.getConfiguration().addLogger(LOGGER, logger);
+    context.getConfiguration().addLogger(name, logger);
     context.updateLoggers();
   }
 
@@ -32,7 +37,7 @@ final class JarLog extends AbstractAppender implements AutoCloseable {
 
   @Override
   public void close() {
-    context.getConfiguration().removeLogger(LOGGER);
+    context.getConfiguration().removeLogger(getName());
     context.updateLoggers();
   }
 }

@@ -88,8 +88,9 @@ public final class DroppedTables implements ExternalCatalogEventListener {
   /** The catalog is told in the thread that writes. DROP TABLE does what its user wants. */
   private static boolean isInSaveAsTable() {
     for (StackTraceElement call : Thread.currentThread().getStackTrace()) {
-      // Since Spark 4.1, ReplacedTable warns with the reason.
-      if (call.getClassName().endsWith(".ReplacedTable")) {
+      // Since Spark 4.1, the rule for saveAsTable warns with the reason.
+      if (call.getClassName().endsWith(".ReplacedTable")
+          || call.getClassName().endsWith(".SaveAsV1TableCommand")) {
         return false;
       }
       if (call.getMethodName().equals("saveAsTable")

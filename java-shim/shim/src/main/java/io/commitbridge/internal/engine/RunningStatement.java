@@ -13,12 +13,17 @@ import scala.runtime.BoxedUnit;
 /** The statement that the current thread of the driver executes. */
 public final class RunningStatement {
   private final String id;
-  private final String rootId;
+  private final SparkSession session;
 
   /** Reads the execution ids that Spark has set for this thread. */
   public RunningStatement(SparkSession session) {
     id = session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ID_KEY());
-    rootId = session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ROOT_ID_KEY());
+    this.session = session;
+  }
+
+  /** Spark 3.3 has no root id, and {@link #writes} must work there too. */
+  private String rootId() {
+    return session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ROOT_ID_KEY());
   }
 
   /** Returns the statement's file source writes. Spark 4 runs a multi-insert as one statement. */
@@ -38,12 +43,12 @@ public final class RunningStatement {
 
   /** Whether another statement has started this one. */
   public boolean isNested() {
-    return !Objects.equals(id, rootId);
+    return !Objects.equals(id, rootId());
   }
 
   /** Returns the plan of the outermost statement, or null if Spark no longer has it. */
   public LogicalPlan root() {
-    return planOf(rootId);
+    return planOf(rootId());
   }
 
   private static LogicalPlan planOf(String executionId) {

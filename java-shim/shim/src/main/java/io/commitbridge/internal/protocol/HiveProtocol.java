@@ -4,10 +4,13 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.rules.HiveCommit;
 import io.commitbridge.internal.rules.HiveInsert;
 import io.commitbridge.internal.rules.HiveInsert.Kind;
+import io.commitbridge.internal.rules.PartitionLookup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.hadoop.conf.Configuration;
@@ -26,14 +29,17 @@ import scala.collection.Iterator;
 public final class HiveProtocol extends PortableProtocol {
   private static final long serialVersionUID = 1L;
 
-  private final String staging;
+  private final String jobId;
   private final DaemonProtocol job;
-  /** The dynamic partitions that this task attempt wrote. */
-  private transient Set<String> written;
+  /** The dynamic partitions that this task attempt wrote, with their directories. */
+  private transient Map<String, Path> written;
+  private transient HiveCommit commit;
+  /** Null unless this is the driver of a dynamic insert. */
+  private transient PartitionLookup lookup;
 
   /** Creates the protocol on the driver. Nothing is sent to the daemon yet. */
-  public HiveProtocol(String jobId, String staging, HiveInsert insert) {
-    this.staging = staging;
+  public HiveProtocol(String jobId, HiveInsert insert) {
+    this.jobId = jobId;
     job = new DaemonProtocol(jobId, insert.directory().toString(),
         insert.isOverwrite() && insert.kind() == Kind.DYNAMIC);
   }
@@ -48,11 +54,26 @@ public final class HiveProtocol extends PortableProtocol {
       // Hive keeps the hidden files in a table's directory, and so does this conflict mode.
       conf.set(ConfKeys.CONFLICT_MODE, "replace");
     }
+    try {
+      commit = new HiveCommit(jobId, conf);
+    } catch (ReflectiveOperationException e) {
+      throw DaemonProtocol.unchecked(e);
+    }
     job.setupJob(context);
+    if (insert.kind() == Kind.DYNAMIC) {
+      lookup = new PartitionLookup(jobId, commit);
+    }
+  }
+
+  private void closeLookup() {
+    if (lookup != null) {
+      lookup.close();
+    }
   }
 
   @Override
   void commitJob(JobContext context, Iterator<TaskCommitMessage> commits) {
+    closeLookup();
     List<byte[]> attempts = new ArrayList<>();
     Set<String> partitions = new TreeSet<>();
     while (commits.hasNext()) {
@@ -61,10 +82,9 @@ public final class HiveProtocol extends PortableProtocol {
       Collections.addAll(partitions, (String[]) message._2());
     }
     try {
-      HiveCommit commit = new HiveCommit(context.getConfiguration());
       if (commit.prepare(partitions)) {
         job.publish(context, attempts);
-        commit.finish(new Path(staging));
+        commit.finish();
       } else {
         job.abortJob(context);
       }
@@ -75,12 +95,13 @@ public final class HiveProtocol extends PortableProtocol {
 
   @Override
   public void abortJob(JobContext context) {
+    closeLookup();
     job.abortJob(context);
   }
 
   @Override
   public void setupTask(TaskAttemptContext context) {
-    written = new TreeSet<>();
+    written = new HashMap<>();
     job.setupTask(context);
   }
 
@@ -92,10 +113,10 @@ public final class HiveProtocol extends PortableProtocol {
   @Override
   public String newTaskTempFile(TaskAttemptContext context, Option<String> dir, FileNameSpec spec) {
     if (dir.isDefined()) {
-      written.add(dir.get());
-      Path custom = new HiveInsert(context.getConfiguration()).customLocation(dir.get());
-      if (custom != null) {
-        return job.newTaskTempFileAbsPath(context, custom.toString(), spec);
+      Path directory = written.computeIfAbsent(dir.get(), part -> PartitionLookup.ask(jobId, part));
+      Path destination = new HiveInsert(context.getConfiguration()).directory();
+      if (!directory.equals(new Path(destination, dir.get()))) {
+        return job.newTaskTempFileAbsPath(context, directory.toString(), spec);
       }
     }
     return job.newTaskTempFile(context, dir, spec);
@@ -110,7 +131,7 @@ public final class HiveProtocol extends PortableProtocol {
   @Override
   public TaskCommitMessage commitTask(TaskAttemptContext context) {
     return new TaskCommitMessage(
-        new Tuple2<>(job.commitTask(context).obj(), written.toArray(new String[0])));
+        new Tuple2<>(job.commitTask(context).obj(), written.keySet().toArray(new String[0])));
   }
 
   @Override

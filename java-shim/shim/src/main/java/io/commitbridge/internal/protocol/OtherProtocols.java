@@ -4,6 +4,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.rules.HiveInsert;
+import io.commitbridge.internal.rules.SparkRule;
 import io.commitbridge.internal.settings.ObjectOptions;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
@@ -39,11 +40,15 @@ public final class OtherProtocols {
   public static FileCommitProtocol create(
       String jobId, String path, boolean dynamicPartitionOverwrite, Configuration conf) {
     String reason = new HiveInsert(conf).stockReason();
+    if (reason == null && Destination.isHiveStaging(new Path(path), conf)) {
+      reason = SparkRule.HIVE_TABLE.obstacle(conf);
+      reason = reason != null ? reason : SparkRule.HIVE_DIRECTORY.obstacle(conf);
+    }
     if (reason != null) {
-      LOG.warn("This insert does not go through Commitbridge, because {}. Hive moves the files from"
+      LOG.warn("This insert is left to Hive, because {}. Hive moves the files from"
           + " its staging directory {}", reason, path);
     } else if (Destination.isHiveStaging(new Path(path), conf)) {
-      LOG.warn("This write does not go through Commitbridge: Hive moves the files from its staging"
+      LOG.warn("This write is left to Hive, which moves the files from its staging"
           + " directory {}. Commitbridge commits Hive's own formats if {} is true. PySpark 3 also"
           + " needs spark.sql.extensions=io.commitbridge.spark.BridgeSessionCheck",
           path, ConfKeys.SPARK_HIVE_WRITES);

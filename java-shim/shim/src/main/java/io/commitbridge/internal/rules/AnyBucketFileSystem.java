@@ -54,6 +54,11 @@ public final class AnyBucketFileSystem extends FilterFileSystem {
   }
 
   @Override
+  public String getScheme() {
+    return fs.getScheme();
+  }
+
+  @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     return path.getFileSystem(getConf()).getFileStatus(path);
   }

@@ -5,6 +5,9 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import scala.Product;
@@ -18,18 +21,43 @@ import scala.collection.immutable.Seq;
 final class ByName {
   private ByName() {}
 
-  /** Calls a public method. */
+  /** Calls a public method. Parameters that a newer Spark has added get their defaults. */
   static Object call(Object target, String name, Object... args)
       throws ReflectiveOperationException {
-    for (Method method : target.getClass().getMethods()) {
-      if (method.getName().equals(name) && !Modifier.isStatic(method.getModifiers())
-          && method.getParameterCount() == args.length && takes(method, args)) {
-        // A public method of a class that isn't public.
-        method.setAccessible(true);
-        return result(() -> method.invoke(target, args));
+    Method method = Arrays.stream(target.getClass().getMethods())
+        .filter(it -> it.getName().equals(name) && !Modifier.isStatic(it.getModifiers())
+            && defaults(it, args.length) != null && takes(it, args))
+        .min(Comparator.comparingInt(Method::getParameterCount))
+        .orElseThrow(() -> new NoSuchMethodException(target.getClass().getName() + "." + name));
+    // A public method of a class that isn't public.
+    method.setAccessible(true);
+    return result(() -> method.invoke(target, withDefaults(method, target, args)));
+  }
+
+  /**
+   * Returns the methods in which Scala keeps the defaults of the parameters after the given ones, or
+   * null if the member cannot be called with that many arguments.
+   */
+  static List<Method> defaults(Executable member, int given) {
+    String name = member instanceof Method ? member.getName() : "$lessinit$greater";
+    List<Method> defaults = new ArrayList<>();
+    try {
+      for (int i = given; i < member.getParameterCount(); i++) {
+        defaults.add(member.getDeclaringClass().getMethod(name + "$default$" + (i + 1)));
       }
+    } catch (NoSuchMethodException e) {
+      return null;
     }
-    throw new NoSuchMethodException(target.getClass().getName() + "." + name);
+    return given <= member.getParameterCount() ? defaults : null;
+  }
+
+  private static Object[] withDefaults(Executable member, Object target, Object[] args)
+      throws ReflectiveOperationException {
+    List<Object> all = new ArrayList<>(Arrays.asList(args));
+    for (Method value : defaults(member, args.length)) {
+      all.add(value.invoke(target));
+    }
+    return all.toArray();
   }
 
   /** Calls a method of an {@code object} of Scala. */
@@ -42,13 +70,8 @@ final class ByName {
   /** Calls the constructor of a class; parameters that are left out have their defaults. */
   static Object create(Class<?> type, Object... args) throws ReflectiveOperationException {
     for (Constructor<?> constructor : type.getConstructors()) {
-      if (constructor.getParameterCount() >= args.length && takes(constructor, args)) {
-        Object[] all = new Object[constructor.getParameterCount()];
-        System.arraycopy(args, 0, all, 0, args.length);
-        for (int i = args.length; i < all.length; i++) {
-          all[i] = type.getMethod("$lessinit$greater$default$" + (i + 1)).invoke(null);
-        }
-        return result(() -> constructor.newInstance(all));
+      if (defaults(constructor, args.length) != null && takes(constructor, args)) {
+        return result(() -> constructor.newInstance(withDefaults(constructor, null, args)));
       }
     }
     throw new NoSuchMethodException(type.getName() + " with " + args.length + " parameters");

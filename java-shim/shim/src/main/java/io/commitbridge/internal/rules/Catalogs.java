@@ -14,6 +14,11 @@ import scala.Option;
 import scala.collection.Iterator;
 
 /** Access to Spark's catalog that works on Spark 3.5 and 4, and on Scala 2.12 and 2.13. */
+@CallsByName({
+    ".SparkSession sessionState() sharedState()",
+    ".catalyst.catalog.CatalogTable partitionColumnNames()",
+    ".catalyst.catalog.ExternalCatalog listPartitions(String,String,Option)",
+    ".catalyst.catalog.ExternalCatalogUtils$ generatePartitionPath(Map,Seq,Path)"})
 final class Catalogs {
   private Catalogs() {}
 

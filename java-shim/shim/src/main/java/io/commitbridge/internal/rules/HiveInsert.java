@@ -1,7 +1,6 @@
 package io.commitbridge.internal.rules;
 
 import java.net.URI;
-import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
@@ -21,7 +20,8 @@ public final class HiveInsert {
   private static final String KIND = PREFIX + "kind";
   private static final String MODE = PREFIX + "mode";
   private static final String DIRECTORY = PREFIX + "directory";
-  private static final String LOCATION = PREFIX + "location.";
+  /** The write option of an {@code INSERT OVERWRITE DIRECTORY} in one of Hive's formats. */
+  static final String OVERWRITES_DIRECTORY = PREFIX + "overwrites-directory";
 
   /** What the insert writes. */
   public enum Kind { UNPARTITIONED, STATIC, DYNAMIC }
@@ -56,16 +56,7 @@ public final class HiveInsert {
 
   /** Returns the job's destination: the directory of the table or of the static partition. */
   public Path directory() {
-    return path(conf.getRaw(DIRECTORY));
-  }
-
-  /**
-   * Returns the custom location of a dynamic partition, or null if it is at its default location.
-   *
-   * @param dynamicPart the partition's directory below {@link #directory}
-   */
-  public Path customLocation(String dynamicPart) {
-    return path(conf.getRaw(LOCATION + partitionName(dynamicPart)));
+    return new Path(URI.create(conf.getRaw(DIRECTORY)));
   }
 
   String partitionName(String dynamicPart) {
@@ -96,21 +87,15 @@ public final class HiveInsert {
     conf.set(STOCK_REASON, reason);
   }
 
-  void bridge(CatalogTable table, String staticPartition, Kind kind, Mode mode, Path directory,
-      Map<String, Path> customLocations) {
+  void bridge(CatalogTable table, String staticPartition, Kind kind, Mode mode, Path directory) {
     conf.set(DATABASE, table.database());
     conf.set(TABLE, table.identifier().table());
     conf.set(STATIC_PARTITION, staticPartition);
     conf.set(MODE, mode.name());
     conf.set(DIRECTORY, directory.toUri().toString());
-    customLocations.forEach((name, path) -> conf.set(LOCATION + name, path.toUri().toString()));
     // Spark checks this limit only after the commit, with a default of 1,000. HiveCommit checks it
     // before the commit, and only if it was set.
     conf.setInt(MAX_PARTITIONS, maxPartitions());
     conf.set(KIND, kind.name());
-  }
-
-  private static Path path(String uri) {
-    return uri == null ? null : new Path(URI.create(uri));
   }
 }

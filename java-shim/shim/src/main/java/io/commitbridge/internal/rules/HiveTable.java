@@ -5,17 +5,23 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import scala.Option;
@@ -25,21 +31,22 @@ import scala.Option;
  * such as {@code day=1/city=Oslo}. A name with only the first columns selects several partitions.
  */
 final class HiveTable {
-  /** The default of Spark's {@code spark.sql.addPartitionInBatch.size}. */
-  private static final int ADD_BATCH_SIZE = 100;
-  /** The position of {@code locationUri} among the fields of {@code CatalogStorageFormat}. */
-  private static final int LOCATION_FIELD = 0;
+  /** As many as Hive uses to load dynamic partitions. */
+  private static final int LISTING_THREADS = 15;
 
   private final ExternalCatalog catalog;
   private final CatalogTable table;
   private final Configuration conf;
   private final String[] columns;
+  private final Metastore metastore;
 
-  HiveTable(ExternalCatalog catalog, CatalogTable table, Configuration conf) {
+  HiveTable(ExternalCatalog catalog, CatalogTable table, Configuration conf)
+      throws ReflectiveOperationException {
     this.catalog = catalog;
     this.table = table;
     this.conf = conf;
     columns = table.partitionSchema().fieldNames();
+    metastore = new Metastore(catalog, table);
   }
 
   boolean isPartitioned() {
@@ -70,22 +77,53 @@ final class HiveTable {
     return name.isEmpty() ? location : new Path(location, name);
   }
 
-  /** Returns the location of each partition that the name selects. */
-  Map<String, Path> locations(String name) throws ReflectiveOperationException {
-    List<CatalogTablePartition> partitions = new ArrayList<>();
-    if (isOnePartition(name)) {
-      catalog.getPartitionOption(table.database(), table.identifier().table(), spec(name))
-          .foreach(partitions::add);
-    } else if (isPartitioned()) {
-      Option<?> filter = name.isEmpty() ? Option.empty() : Option.apply(spec(name));
-      partitions = Catalogs.partitions(catalog, table, filter);
-    }
-    Map<String, Path> locations = new HashMap<>();
-    for (CatalogTablePartition partition : partitions) {
-      locations.put(
-          nameOf(partition.spec()), Destination.qualify(new Path(partition.location()), conf));
-    }
+  /** Returns the location of each of the named partitions that exists. */
+  Map<String, Path> locations(Collection<String> names)
+      throws ReflectiveOperationException, IOException {
+    Map<String, Path> locations = metastore.locations(names);
+    locations.replaceAll((name, location) -> Destination.qualify(location, conf));
     return locations;
+  }
+
+  /** Returns why Hive must move the files of a partition with a custom location, or null. */
+  String unsupportedLocation(String name, Path location, Path staging) {
+    String subject = "partition " + name + " at " + location;
+    // Some Hive versions move such a partition into the table's directory, and some do not.
+    if (!isSameFileSystem(location, defaultLocation("")) || !isSameFileSystem(location, staging)) {
+      return subject + " is not on the filesystem of the table and its staging directory";
+    }
+    return isInside(location) ? subject + " contains the table's directory" : null;
+  }
+
+  /** Whether the table's directory is the given one or is below it. */
+  boolean isInside(Path directory) {
+    return (defaultLocation("") + "/")
+        .startsWith(directory.isRoot() ? directory.toString() : directory + "/");
+  }
+
+  private static boolean isSameFileSystem(Path one, Path other) {
+    return one.toUri().getScheme().equalsIgnoreCase(other.toUri().getScheme())
+        && Objects.equals(one.toUri().getAuthority(), other.toUri().getAuthority());
+  }
+
+  /** Returns those of the named partitions whose default directory has data. */
+  Set<String> withData(Collection<String> names) throws IOException, InterruptedException {
+    ExecutorService pool = Threads.pool(LISTING_THREADS);
+    try {
+      Map<String, Future<Boolean>> listings = new HashMap<>();
+      names.forEach(name -> listings.put(name, pool.submit(() -> hasData(defaultLocation(name)))));
+      Set<String> found = new TreeSet<>();
+      for (String name : names) {
+        if (listings.get(name).get()) {
+          found.add(name);
+        }
+      }
+      return found;
+    } catch (ExecutionException e) {
+      throw new IOException("Cannot list a partition of " + this + ": " + e.getCause(), e);
+    } finally {
+      pool.shutdownNow();
+    }
   }
 
   /** Whether a directory holds anything that readers of a table do not skip. */
@@ -107,51 +145,27 @@ final class HiveTable {
     }
   }
 
-  /**
-   * Adds partitions at their default locations.
-   *
-   * @param empty a directory that does not exist
-   */
-  void add(List<String> names, Path empty) throws ReflectiveOperationException {
-    // Spark's client for Hive 4 cannot add partitions whose column names have capital letters.
-    if (Arrays.stream(columns).anyMatch(name -> !name.equals(name.toLowerCase(Locale.ROOT)))) {
-      for (String name : names) {
-        update(name, empty);
-      }
-      return;
-    }
-    for (int from = 0; from < names.size(); from += ADD_BATCH_SIZE) {
-      List<Object> batch = new ArrayList<>();
-      for (String name : names.subList(from, Math.min(names.size(), from + ADD_BATCH_SIZE))) {
-        Object storage = ByName.copyAt(
-            table.storage(), LOCATION_FIELD, Option.apply(defaultLocation(name).toUri()));
-        batch.add(ByName.create(CatalogTablePartition.class, spec(name), storage));
-      }
-      ByName.call(catalog, "createPartitions", table.database(), table.identifier().table(),
-          ByName.seq(batch), true);
-    }
+  /** Adds partitions at their default locations. */
+  void add(Collection<String> names) throws ReflectiveOperationException, IOException {
+    metastore.add(names, this::defaultLocation);
   }
 
-  /**
-   * Has Hive append no files to a partition. Hive then adds or updates the partition as after any
-   * insert: it gets the table's current SerDe and new statistics.
-   *
-   * @param empty a directory that does not exist. Given one that exists, Hive would replace the
-   *     directory of a new partition.
-   */
-  void update(String name, Path empty) throws ReflectiveOperationException {
-    catalog.loadPartition(table.database(), table.identifier().table(), empty.toString(),
-        spec(name), false, true, false);
+  /** Updates existing partitions as Hive does after an insert. */
+  void update(Collection<String> names) throws ReflectiveOperationException, IOException {
+    metastore.update(names);
+  }
+
+  /** Has Hive move the files of a directory into a partition. */
+  void load(String name, Path directory, boolean isOverwrite) throws ReflectiveOperationException {
+    catalog.loadPartition(table.database(), table.identifier().table(), directory.toString(),
+        spec(name), isOverwrite, true, false);
   }
 
   @SuppressWarnings("unchecked")
   private scala.collection.immutable.Map<String, String> spec(String name)
       throws ReflectiveOperationException {
     Map<String, String> values = new LinkedHashMap<>();
-    for (String segment : name.split("/")) {
-      values.put(columns[values.size()],
-          ExternalCatalogUtils.unescapePathName(segment.substring(segment.indexOf('=') + 1)));
-    }
+    Metastore.values(name).forEach(value -> values.put(columns[values.size()], value));
     return (scala.collection.immutable.Map<String, String>) ByName.with(ByName.emptyMap(), values);
   }
 

@@ -1,6 +1,8 @@
 package io.commitbridge.internal.rules;
 
-import java.util.Arrays;
+import io.commitbridge.internal.engine.Destination;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
@@ -12,8 +14,14 @@ import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.PlanLater;
+import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.command.DDLUtils;
+import org.apache.spark.sql.execution.command.DataWritingCommand;
+import org.apache.spark.sql.execution.command.DataWritingCommandExec;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import scala.Option;
 import scala.collection.immutable.List$;
 
@@ -21,73 +29,74 @@ import scala.collection.immutable.List$;
  * Replaces {@code INSERT OVERWRITE DIRECTORY … STORED AS} by the command that file sources use, with
  * Hive's own writers. Spark's command would write to a staging directory and move the files.
  */
+@CallsByName({
+    ".catalyst.catalog.CatalogTable"
+        + " new(TableIdentifier,CatalogTableType,CatalogStorageFormat,StructType,Option)",
+    ".execution.command.DDLUtils$ checkTableColumns(CatalogTable)",
+    ".execution.datasources.InsertIntoHadoopFsRelationCommand"
+        + " new(Path,Map,boolean,Seq,Option,FileFormat,Map,LogicalPlan,SaveMode,Option,Option,Seq)",
+    ".hive.execution.HiveTempPath hadoopConf()",
+    ".hive.execution.InsertIntoHiveDirCommand storage() isLocal() query() overwrite()"
+        + " outputColumnNames()",
+    ".hive.execution.InsertIntoHiveTable fileFormat() hiveTmpPath()",
+    ".hive.execution.InsertIntoHiveTable$ apply(CatalogTable,Map,LogicalPlan,boolean,boolean,Seq)"})
 final class HiveWrites {
-  private static final String PACKAGE = "org.apache.spark.sql.hive.execution.";
-  static final String TABLE = PACKAGE + "InsertIntoHiveTable";
-  private static final String DIRECTORY = PACKAGE + "InsertIntoHiveDirCommand";
-  private static final String CLIENT = "org.apache.spark.sql.hive.client.HiveClientImpl";
-  /** Formats of others may write elsewhere than where they are told to. */
-  private static final String HIVES_FORMATS = "org.apache.hadoop.hive.ql.io.";
-
   private final SparkSession session;
 
   HiveWrites(SparkSession session) {
     this.session = session;
   }
 
-  /** Returns the directory that the command overwrites, or null for any other plan. */
-  static Path destination(LogicalPlan plan) throws ReflectiveOperationException {
-    if (!plan.getClass().getName().equals(DIRECTORY)) {
-      return null;
-    }
-    CatalogStorageFormat storage = (CatalogStorageFormat) ByName.call(plan, "storage");
-    boolean isLocal = (Boolean) ByName.call(plan, "isLocal");
-    return isLocal || storage.locationUri().isEmpty()
-        ? null : new Path(storage.locationUri().get());
-  }
-
-  /** The command in its place, or the same where the format can't be written by it. */
-  LogicalPlan replace(LogicalPlan insert) throws ReflectiveOperationException {
+  /**
+   * Replaces the command in the physical plan only, so that authorization and lineage tools find
+   * Spark's own in the logical plans. An empty result leaves the planning to Spark.
+   */
+  List<SparkPlan> plan(LogicalPlan insert) throws ReflectiveOperationException {
     CatalogStorageFormat storage = (CatalogStorageFormat) ByName.call(insert, "storage");
+    if ((Boolean) ByName.call(insert, "isLocal") || storage.locationUri().isEmpty()
+        || storage.serde().isEmpty()) {
+      return Collections.emptyList();
+    }
+    Path destination = new Path(storage.locationUri().get());
+    Configuration conf = Catalogs.state(session).newHadoopConf();
+    if (!Destination.isBridged(destination, conf)) {
+      return Collections.emptyList();
+    }
     LogicalPlan query = (LogicalPlan) ByName.call(insert, "query");
-    if (storage.serde().isEmpty()) {
-      return insert;
+    // The optimizer may have changed the case of the query's column names.
+    Object names = ByName.call(insert, "outputColumnNames");
+    StructType schema = new StructType();
+    for (StructField field : query.schema().fields()) {
+      schema = schema.add((String) ByName.call(names, "apply", schema.length()), field.dataType(),
+          field.nullable(), field.metadata());
     }
     // As the command itself does when it runs: a table that nobody else sees, for Hive's writers.
     CatalogTable table = (CatalogTable) ByName.create(CatalogTable.class,
         TableIdentifier.apply(storage.locationUri().get().toString(), Option.apply("default")),
-        CatalogTableType.EXTERNAL(), storage, query.schema(), Option.apply("hive"));
-    if (!isHives(table)) {
-      return insert;
+        CatalogTableType.EXTERNAL(), storage, schema, Option.apply("hive"));
+    if (!HiveFormats.isHives(table)) {
+      return Collections.emptyList();
     }
     ByName.callObject(DDLUtils.class, "checkTableColumns", table);
     Object none = ByName.emptyMap();
-    Object names = ByName.seq(Arrays.asList(query.schema().fieldNames()));
     boolean overwrite = (Boolean) ByName.call(insert, "overwrite");
-    LogicalPlan asTable = (LogicalPlan) ByName.callObject(Class.forName(TABLE), "apply",
+    LogicalPlan asTable = (LogicalPlan) ByName.callObject(Class.forName(HiveFormats.TABLE), "apply",
         table, none, query, overwrite, false, names);
-    return (LogicalPlan) ByName.create(InsertIntoHadoopFsRelationCommand.class, destination(insert),
+    Map<String, String> options = ownSettings(asTable, conf);
+    options.put(HiveInsert.OVERWRITES_DIRECTORY, Boolean.toString(overwrite));
+    Object write = ByName.create(InsertIntoHadoopFsRelationCommand.class, destination,
         none, false, List$.MODULE$.empty(), Option.empty(), ByName.call(asTable, "fileFormat"),
-        ByName.with(none, ownSettings(asTable)), query,
+        ByName.with(none, options), query,
         overwrite ? SaveMode.Overwrite : SaveMode.Append, Option.empty(), Option.empty(), names);
-  }
-
-  /** Whether Hive writes the table by a format of its own, which it also does in place of some others. */
-  static boolean isHives(CatalogTable table) throws ReflectiveOperationException {
-    Object hiveTable = ByName.callObject(Class.forName(CLIENT), "toHiveTable", table, Option.empty());
-    Class<?> format = (Class<?>) Class.forName(HIVES_FORMATS + "HiveFileFormatUtils")
-        .getMethod("getOutputFormatSubstitute", Class.class)
-        .invoke(null, ByName.call(hiveTable, "getOutputFormatClass"));
-    return format != null && format.getName().startsWith(HIVES_FORMATS)
-        && !format.getName().contains("PassThrough");
+    return Collections.singletonList(
+        new DataWritingCommandExec((DataWritingCommand) write, new PlanLater(query)));
   }
 
   /** What the command would set for its own job alone, by the table's properties and the session. */
-  private Map<String, String> ownSettings(LogicalPlan insert)
+  private Map<String, String> ownSettings(LogicalPlan insert, Configuration without)
       throws ReflectiveOperationException {
     Configuration conf =
         (Configuration) ByName.call(ByName.call(insert, "hiveTmpPath"), "hadoopConf");
-    Configuration without = WriteRule.configuration(session);
     Map<String, String> added = new TreeMap<>();
     for (Map.Entry<String, String> entry : conf) {
       if (!entry.getValue().equals(without.getRaw(entry.getKey()))) {

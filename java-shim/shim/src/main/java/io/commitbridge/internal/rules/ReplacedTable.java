@@ -2,7 +2,6 @@ package io.commitbridge.internal.rules;
 
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.DroppedTables;
-import io.commitbridge.internal.engine.SparkSettings;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +42,19 @@ import scala.collection.Iterator;
  * does not change, the table is never dropped. Otherwise it is dropped after the last task and
  * before the commit, when the drop cannot delete any new file. See docs/decisions/0019.
  */
+@CallsByName({
+    ".catalyst.catalog.CatalogStorageFormat copy() locationUri()",
+    ".catalyst.catalog.CatalogTable copy() identifier() partitionColumnNames() schema() storage()",
+    ".catalyst.catalog.CatalogTablePartition copy() parameters() stats()",
+    ".catalyst.catalog.SessionCatalog getTableMetadata(TableIdentifier)"
+        + " alterPartitions(TableIdentifier,Seq)",
+    ".catalyst.util.package$ removeInternalMetadata(StructType)",
+    ".execution.command.CommandUtils$ updateTableStats(SparkSession,CatalogTable)",
+    ".execution.command.CreateDataSourceTableAsSelectCommand outputColumnNames()",
+    ".execution.command.SaveAsV1TableCommand tableDesc() query()",
+    ".execution.datasources.DataSource new(SparkSession,String,Seq,Option,Seq,Option,Map)"
+        + " writeAndRead(SaveMode,LogicalPlan,Seq)",
+    ".sources.BaseRelation schema()"})
 public final class ReplacedTable {
   /** The write option that names the table to drop, as {@code database.table}. */
   public static final String DROP_BEFORE_COMMIT = "commitbridge.internal.drop-before-commit";
@@ -72,11 +84,10 @@ public final class ReplacedTable {
     conf = state.newHadoopConfWithOptions(given.storage().properties());
   }
 
-  /** Whether the command overwrites an existing table, and the daemon commits the write. */
-  boolean isBridged() throws ReflectiveOperationException {
-    return ByName.call(command, "mode") == SaveMode.Overwrite
-        && Destination.isBridged(new Path(location), conf)
-        && new SparkSettings(key -> conf.get(key, "")).isProtocolOurs()
+  /** Whether the table exists, and the write's own options leave it to this rule. */
+  boolean isBridged() {
+    return Destination.isBridged(new Path(location), conf)
+        && SparkRule.SAVE_AS_TABLE.obstacle(conf) == null
         && catalog.tableExists(name);
   }
 
@@ -217,7 +228,8 @@ public final class ReplacedTable {
   /** Returns the table with a query's schema, in the form in which Spark stores it. */
   private CatalogTable withSchema(CatalogTable table, StructType schema)
       throws ReflectiveOperationException {
-    StructType visible = package$.MODULE$.removeInternalMetadata(schema);
+    StructType visible =
+        (StructType) ByName.call(package$.MODULE$, "removeInternalMetadata", schema);
     return ByName.copy(table, "schema", CharVarcharUtils.getRawSchema(visible, state.conf()));
   }
 

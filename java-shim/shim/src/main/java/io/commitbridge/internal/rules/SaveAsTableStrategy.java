@@ -1,6 +1,7 @@
 package io.commitbridge.internal.rules;
 
 import java.util.Collections;
+import java.util.List;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -8,10 +9,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.SparkPlan;
-import org.apache.spark.sql.execution.SparkStrategy;
 import org.apache.spark.sql.execution.command.RunnableCommand;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
 
@@ -19,32 +17,17 @@ import scala.collection.immutable.Seq;
  * Plans an overwriting {@code saveAsTable} as a {@link ReplacedTable}. Spark has a command for it
  * since 4.1. Earlier versions drop the table before they plan anything.
  */
-public final class SaveAsTableStrategy extends SparkStrategy {
+public final class SaveAsTableStrategy {
   private static final String COMMAND = "SaveAsV1TableCommand";
-  private static final Logger LOG = LoggerFactory.getLogger(SaveAsTableStrategy.class);
 
-  private final SparkSession session;
-
-  /** Spark creates one strategy per session. */
-  public SaveAsTableStrategy(SparkSession session) {
-    this.session = session;
-  }
+  private SaveAsTableStrategy() {}
 
   /** An empty result leaves the planning to Spark. */
-  @Override
-  public Seq<SparkPlan> apply(LogicalPlan plan) {
-    try {
-      if (plan.getClass().getSimpleName().equals(COMMAND)) {
-        ReplacedTable table = new ReplacedTable(session, (RunnableCommand) plan);
-        if (table.isBridged()) {
-          return ByName.seq(Collections.singletonList(new Execution(table)));
-        }
-      }
-    } catch (ReflectiveOperationException | LinkageError e) {
-      LOG.warn("saveAsTable may drop the table before it writes, because Commitbridge does not know"
-          + " this version of Spark: {}", e.toString());
-    }
-    return ByName.seq(Collections.emptyList());
+  static List<SparkPlan> plan(SparkSession session, LogicalPlan command)
+      throws ReflectiveOperationException {
+    ReplacedTable table = new ReplacedTable(session, (RunnableCommand) command);
+    return table.isBridged()
+        ? Collections.singletonList(new Execution(table)) : Collections.emptyList();
   }
 
   /** The physical plan, in the forms of both Scalas. */

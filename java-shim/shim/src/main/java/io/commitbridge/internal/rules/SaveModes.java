@@ -24,6 +24,8 @@ import scala.collection.Iterator;
  * job, and treats every write to a missing directory as an append. The directory stays missing
  * until the commit, so two such writes could otherwise both publish their rows.
  */
+@CallsByName({
+    ".execution.datasources.InsertIntoHadoopFsRelationCommand partitionColumns()"})
 public final class SaveModes {
   private static final Logger LOG = LoggerFactory.getLogger(SaveModes.class);
 
@@ -48,6 +50,10 @@ public final class SaveModes {
 
   private static void passTo(FileCommitProtocol job, String path, Configuration conf,
       RunningStatement statement) throws ReflectiveOperationException {
+    if (conf.getBoolean(HiveInsert.OVERWRITES_DIRECTORY, false)) {
+      job.deleteWithJob(null, Destination.qualify(new Path(path), conf), true);
+      return;
+    }
     List<InsertIntoHadoopFsRelationCommand> writes = statement.writes();
     writes.removeIf(write -> !write.outputPath().toString().equals(path));
     // If a multi-insert writes one table twice, nothing tells which of the inserts this job is.

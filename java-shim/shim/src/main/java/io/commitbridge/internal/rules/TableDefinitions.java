@@ -9,6 +9,9 @@ import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 
 /** Tells whether dropping a table and creating it again would give the same catalog entry. */
+@CallsByName({
+    ".catalyst.catalog.CatalogTable provider() schema() partitionColumnNames() bucketSpec()"
+        + " comment() collation()"})
 final class TableDefinitions {
   private static final List<String> COMPARED_FIELDS = Arrays.asList(
       "provider", "schema", "partitionColumnNames", "bucketSpec", "comment", "collation");

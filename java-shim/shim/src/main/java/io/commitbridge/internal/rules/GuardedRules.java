@@ -1,0 +1,127 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.internal.engine.SparkSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.SparkStrategy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.collection.immutable.Seq;
+
+/**
+ * What Spark's analyzer and planner call. These classes recognize a command by its name, and load
+ * a rule's code only after {@link SparkRule} has checked it.
+ */
+public final class GuardedRules {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedRules.class);
+  private static final String SAVE_AS_TABLE =
+      "org.apache.spark.sql.execution.command.SaveAsV1TableCommand";
+  private static final String FILE_WRITE =
+      "org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand";
+
+  private GuardedRules() {}
+
+  /** Adjusts analyzed commands. */
+  public static final class Analysis extends Rule<LogicalPlan> {
+    private final SparkSession session;
+
+    /** Spark creates one per session. */
+    public Analysis(SparkSession session) {
+      this.session = session;
+    }
+
+    @Override
+    public LogicalPlan apply(LogicalPlan plan) {
+      try {
+        if (!plan.getClass().getName().equals(FILE_WRITE)) {
+          return plan.mapChildren(this::apply);
+        }
+        if (isOverwrite(plan) && applies(SparkRule.OTHER_BUCKETS, session,
+            "A static overwrite of partitions in another bucket fails with \"Wrong FS\"")) {
+          return new WriteRule(session).withOtherBuckets(plan);
+        }
+      } catch (ReflectiveOperationException | LinkageError e) {
+        warn(plan, e);
+      }
+      return plan;
+    }
+  }
+
+  /** Plans commands. An empty result leaves the planning to Spark. */
+  public static final class Planning extends SparkStrategy {
+    private final SparkSession session;
+
+    /** Spark creates one per session. */
+    public Planning(SparkSession session) {
+      this.session = session;
+    }
+
+    @Override
+    public Seq<SparkPlan> apply(LogicalPlan plan) {
+      try {
+        return ByName.seq(plan(plan));
+      } catch (ReflectiveOperationException | LinkageError e) {
+        warn(plan, e);
+        return ByName.seq(Collections.emptyList());
+      } catch (IOException e) {
+        throw new UncheckedIOException("The insert did not start, because the table could not be"
+            + " read. Check the driver's access to it: " + e.getMessage(), e);
+      }
+    }
+
+    private List<SparkPlan> plan(LogicalPlan plan)
+        throws ReflectiveOperationException, IOException {
+      String name = plan.getClass().getName();
+      if (name.equals(HiveFormats.TABLE) && isAvailable(SparkRule.HIVE_TABLE)) {
+        return new HiveInsertStrategy(session).planInsert(plan);
+      }
+      if (name.equals(HiveFormats.DIRECTORY) && isAvailable(SparkRule.HIVE_DIRECTORY)) {
+        return new HiveWrites(session).plan(plan);
+      }
+      if (name.equals(SAVE_AS_TABLE) && isOverwrite(plan) && applies(SparkRule.SAVE_AS_TABLE,
+          session, "saveAsTable drops a table before it writes, so a failed write loses it")) {
+        return SaveAsTableStrategy.plan(session, plan);
+      }
+      return Collections.emptyList();
+    }
+
+    /** Does not warn, because the commit protocol warns about each write that is left to Hive. */
+    private boolean isAvailable(SparkRule rule) throws ReflectiveOperationException {
+      Configuration conf = configuration(session);
+      return isProtocolOurs(conf) && rule.obstacle(conf) == null;
+    }
+  }
+
+  /** Returns Hadoop's configuration with the session's settings, as every write gets it. */
+  public static Configuration configuration(SparkSession session)
+      throws ReflectiveOperationException {
+    return (Configuration) ByName.call(ByName.call(session, "sessionState"), "newHadoopConf");
+  }
+
+  private static boolean applies(SparkRule rule, SparkSession session, String consequence)
+      throws ReflectiveOperationException {
+    Configuration conf = configuration(session);
+    return isProtocolOurs(conf) && rule.applies(conf, consequence);
+  }
+
+  private static boolean isProtocolOurs(Configuration conf) {
+    return new SparkSettings(key -> conf.get(key, "")).isProtocolOurs();
+  }
+
+  private static boolean isOverwrite(LogicalPlan plan) throws ReflectiveOperationException {
+    return ByName.call(plan, "mode") == SaveMode.Overwrite;
+  }
+
+  private static void warn(LogicalPlan plan, Throwable error) {
+    LOG.warn("Commitbridge does not know this version of Spark, so the write uses Spark's own"
+        + " command: command={} error={}", plan.getClass().getName(), error.toString());
+  }
+}

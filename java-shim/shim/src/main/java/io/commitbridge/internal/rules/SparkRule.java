@@ -1,0 +1,57 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.settings.Values;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.hadoop.conf.Configuration;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rules that adjust Spark's commands. A rule applies only if its switch is on and this Spark
+ * has everything that its classes use. Those classes are given by name, because they may not load.
+ */
+public enum SparkRule {
+  HIVE_TABLE(ConfKeys.SPARK_HIVE_WRITES, "HiveInsertStrategy", "HiveCommit", "PartitionLookup"),
+  HIVE_DIRECTORY(ConfKeys.SPARK_HIVE_WRITES, "HiveWrites"),
+  OTHER_BUCKETS(ConfKeys.SPARK_OTHER_BUCKETS, "WriteRule"),
+  SAVE_AS_TABLE(ConfKeys.SPARK_SAVE_AS_TABLE, "SaveAsTableStrategy"),
+  SAVE_MODES(ConfKeys.SPARK_SAVE_MODES, "SaveModes");
+
+  private final String key;
+  private final String[] classes;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  /** Null until the classes have been checked. */
+  private volatile Optional<String> missing;
+
+  SparkRule(String key, String... classes) {
+    this.key = key;
+    this.classes = classes;
+  }
+
+  /** Returns why the rule does not apply to a write, or null if it does. */
+  public String obstacle(Configuration conf) {
+    if (!isOn(conf)) {
+      return key + " is false";
+    }
+    if (missing == null) {
+      missing = Optional.ofNullable(Linkage.missing(SparkRule.class.getClassLoader(), classes));
+    }
+    return missing.map(what -> "the rule " + key + " does not support this version of Spark ("
+        + what + ")").orElse(null);
+  }
+
+  /** Whether the rule applies. If Spark lacks something, this logs the consequence once. */
+  public boolean applies(Configuration conf, String consequence) {
+    String obstacle = obstacle(conf);
+    if (obstacle != null && isOn(conf) && !hasWarned.getAndSet(true)) {
+      LoggerFactory.getLogger(SparkRule.class).warn("{}, because {}. Set that key to false to"
+          + " turn this warning off", consequence, obstacle);
+    }
+    return obstacle == null;
+  }
+
+  private boolean isOn(Configuration conf) {
+    return Values.oneOf(conf, key, "true", "true", "false").equals("true");
+  }
+}
