@@ -1,7 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildFormatProgram, type FormatProgram } from '../../support/hadoop/format-programs.js';
+import {
+  buildFormatProgram,
+  formatPrograms,
+  type FormatProgram,
+} from '../../support/hadoop/format-programs.js';
 import { Program } from '../../support/hadoop/program.js';
 import { errorBody } from '../../support/observer/index.js';
 import { smallJvm } from '../../support/servers/index.js';
@@ -16,9 +20,9 @@ interface Job {
   readonly rows: string[];
 }
 
-interface Run {
+interface Run<Report = Job> {
   readonly program: FormatProgram;
-  readonly jobs: Readonly<Record<string, Job>>;
+  readonly jobs: Readonly<Record<string, Report>>;
   readonly warnings: readonly string[];
 }
 
@@ -45,7 +49,7 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     await stage.stop();
   });
 
-  async function runProgram(program: FormatProgram): Promise<Run> {
+  async function runProgram<Report = Job>(program: FormatProgram): Promise<Run<Report>> {
     const { home, jars, confDir, bundleJar } = stage.gateway;
     const own = await buildFormatProgram(program, version, bundleJar);
     const report = join(home, `${program}.json`);
@@ -57,7 +61,7 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
       ...[`io.commitbridge.it.formats.${program}`, uri(program), report],
     ]);
     const { output } = await stage.succeeds(new Program(child));
-    const jobs = JSON.parse(await readFile(report, 'utf8')) as Run['jobs'];
+    const jobs = JSON.parse(await readFile(report, 'utf8')) as Run<Report>['jobs'];
     // The jobs that give the expected results must really bypass the daemon.
     expect(stage.daemon.output).not.toContain(`${program}/stock/`);
     expect(output).not.toMatch(/^WARN io\.commitbridge.*\/stock\//m);
@@ -180,5 +184,52 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     it('a failed HFileOutputFormat2 job leaves no files or uploads', async () => {
       await expectNoTrace(run);
     });
+  });
+
+  if (formatPrograms.includes('BeamWrite'))
+    it('Beam’s HadoopFormatIO commits the files of two reducers, although each calls setupJob', async () => {
+      await expectAsStock(await runProgram('BeamWrite'), 'rows', rowsIn('row'));
+      expect(await stage.files('BeamWrite/bridged/rows')).toHaveLength(1 + 2);
+      expect(stage.copiesBelow('BeamWrite/bridged/rows')).toEqual([]);
+    });
+
+  describe('the wrapper around the destination’s FileSystem', () => {
+    it('passes every method of FileSystem to the connector, but never with a work path', async () => {
+      const { jobs } = await runProgram<{ name: string; reached: string[]; leaks: boolean }>(
+        'WrapperMethods',
+      );
+      const methods = Object.values(jobs);
+      expect(methods.length).toBeGreaterThan(140);
+      expect(methods.filter(({ leaks }) => leaks).map(({ name }) => name)).toEqual([]);
+      const indirect = methods.filter(({ name, reached }) => !reached.includes(name));
+      expect(Object.fromEntries(indirect.map(({ name, reached }) => [name, reached]))).toEqual({
+        // Hadoop defines these as a call of another method.
+        getBlockSize: ['getFileStatus'],
+        getLength: ['getFileStatus'],
+        getReplication: ['getFileStatus'],
+        getName: ['getUri'],
+        getPathHandle: ['createPathHandle'],
+        moveFromLocalFile: ['copyFromLocalFile'],
+        moveToLocalFile: ['copyToLocalFile'],
+        // Hadoop 3.3 lacks its return type. The inherited implementation calls delete for each path.
+        createBulkDelete: [],
+        // All tasks of the JVM share the connector.
+        close: [],
+        setConf: [],
+        // FilterFileSystem returns the connector itself.
+        getChildFileSystems: [],
+      });
+    });
+
+    if (formatPrograms.includes('WrapperContract'))
+      it('gives the same results as S3A in Hadoop’s contract tests', async () => {
+        const { plain = {}, wrapped } = (await runProgram<Record<string, string>>('WrapperContract')).jobs;
+        const passed = Object.values(plain).filter((result) => result === 'SUCCESSFUL');
+        console.info(
+          `S3A passes ${passed.length} of ${Object.keys(plain).length} contract tests on this server`,
+        );
+        expect(passed.length).toBeGreaterThan(60);
+        expect(wrapped).toEqual(plain);
+      });
   });
 });

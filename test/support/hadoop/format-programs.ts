@@ -8,10 +8,17 @@ const poms = {
   NamedOutputs: undefined,
   HcatalogTables: join(repoRoot, 'java-shim/it/mapreduce/formats/hcatalog-jars/pom.xml'),
   BulkLoadFiles: join(repoRoot, 'java-shim/it/mapreduce/formats/hbase-jars/pom.xml'),
+  BeamWrite: join(repoRoot, 'java-shim/it/mapreduce/formats/beam-jars/pom.xml'),
+  WrapperMethods: join(repoRoot, 'java-shim/it/mapreduce/formats/contract-jars/pom.xml'),
+  WrapperContract: join(repoRoot, 'java-shim/it/mapreduce/formats/contract-jars/pom.xml'),
 } as const;
 
 export type FormatProgram = keyof typeof poms;
-export const formatPrograms = Object.keys(poms) as FormatProgram[];
+/** Only `npm run test:all` runs these. */
+const slow: FormatProgram[] = ['BeamWrite', 'WrapperContract'];
+export const formatPrograms = (Object.keys(poms) as FormatProgram[]).filter(
+  (program) => process.env['COMMITBRIDGE_TEST_ALL'] === '1' || !slow.includes(program),
+);
 
 /** Fetches a program's jars, compiles the program, and returns the entries that it adds to Hadoop's class path. */
 export async function buildFormatProgram(

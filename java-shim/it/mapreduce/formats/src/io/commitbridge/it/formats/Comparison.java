@@ -67,7 +67,7 @@ final class Comparison {
     run("bridged/" + name, conf, scenario);
   }
 
-  private static Configuration stock() {
+  static Configuration stock() {
     Configuration conf = new JobConf();
     conf.set("mapreduce.outputcommitter.factory.scheme.s3a",
         "org.apache.hadoop.mapreduce.lib.output.FileOutputCommitterFactory");

@@ -3,11 +3,13 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.DaemonClient;
+import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.MRJobConfig;
 
 /** Tells a second SetupJob of the same run from the SetupJob of an unrelated job. */
 final class SetupRequests {
@@ -24,7 +26,19 @@ final class SetupRequests {
     if (TezDags.isDag(conf)) {
       return TezDags.setupId(conf);
     }
+    if (isBeam(conf, jobId)) {
+      return "beam-" + Settings.shortHash(jobId.toString());
+    }
     return FlinkJobs.subtask(conf, jobId) == null ? null : FlinkJobs.setupId(conf);
+  }
+
+  /**
+   * Beam's HadoopFormatIO calls setupJob in every task. It builds its JobID around the configured
+   * id, whereas other engines put the whole JobID into that key.
+   */
+  private static boolean isBeam(Configuration conf, JobID jobId) {
+    return jobId != null && !FlinkJobs.isAnonymous(jobId)
+        && jobId.getJtIdentifier().equals(conf.get(MRJobConfig.ID));
   }
 
   /**
@@ -55,6 +69,8 @@ final class SetupRequests {
     } else if (exists && !JobTokens.given(conf).isEmpty()) {
       advice = "If this job has several outputs, leave " + ConfKeys.JOB_TOKEN
           + " unset, because that token covers only one destination";
+    } else if (isUsed && isBeam(conf, jobId)) {
+      advice = "Under Beam, give each run and each window its own " + MRJobConfig.ID;
     } else {
       return e;
     }

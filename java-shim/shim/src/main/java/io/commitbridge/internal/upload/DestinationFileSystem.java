@@ -1,30 +1,25 @@
 package io.commitbridge.internal.upload;
 
-import java.io.FileNotFoundException;
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.settings.Settings;
+import io.commitbridge.internal.settings.Values;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.util.EnumSet;
+import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.CreateFlag;
-import org.apache.hadoop.fs.FSDataInputStream;
-import org.apache.hadoop.fs.FSDataOutputStream;
-import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.FilterFileSystem;
-import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RemoteIterator;
-import org.apache.hadoop.fs.permission.FsPermission;
-import org.apache.hadoop.util.Progressable;
+import org.apache.hadoop.fs.StorageStatistics;
+import org.apache.hadoop.security.Credentials;
+import org.apache.hadoop.security.token.DelegationTokenIssuer;
+import org.apache.hadoop.security.token.Token;
 
 /**
  * The destination's FileSystem, which takes files below a work path too. Programs put side files below
  * {@code getWorkOutputPath} by the FileSystem that the engine hands them, or that of the output path:
  * with Hadoop's own committers it's the same one.
  */
-public final class DestinationFileSystem extends FilterFileSystem {
+public final class DestinationFileSystem extends RoutingFileSystem {
   /** Before the keys that this class took the place of. */
   private static final String BEFORE = "fs.commitbridge.before.";
 
@@ -32,6 +27,8 @@ public final class DestinationFileSystem extends FilterFileSystem {
   private Configuration task;
   /** Whether the other one is in Hadoop's cache, for the whole JVM. */
   private boolean isShared;
+  /** The working directory if it is in a work path, or null. */
+  private volatile Path workingDirectory;
 
   /** Hadoop makes it, by reflection. */
   public DestinationFileSystem() {}
@@ -44,6 +41,9 @@ public final class DestinationFileSystem extends FilterFileSystem {
   public static void install(String scheme, Configuration conf) {
     if ("file".equals(scheme)) {
       return; // Hadoop casts that one to LocalFileSystem, for the task's own spills.
+    }
+    if (Values.oneOf(conf, ConfKeys.WRAP_FILE_SYSTEM, "true", "true", "false").equals("false")) {
+      return;
     }
     String type = typeKey(scheme);
     if (!DestinationFileSystem.class.getName().equals(conf.get(type))) {
@@ -91,23 +91,49 @@ public final class DestinationFileSystem extends FilterFileSystem {
       before.unset(key);
       move(before, BEFORE + key, key);
     }
-    isShared = !before.getBoolean(uncachedKey(name.getScheme()), false);
-    fs = FileSystem.get(name, before);
+    boolean isNew = isNewInstance();
+    isShared = !isNew && !before.getBoolean(uncachedKey(name.getScheme()), false);
+    fs = isNew ? FileSystem.newInstance(name, before) : FileSystem.get(name, before);
     task = conf;
     statistics = getStatistics(name.getScheme(), fs.getClass());
   }
 
-  private FileSystem of(Path path) throws IOException {
-    return isWork(path) ? path.getFileSystem(task) : fs;
-  }
-
-  private static boolean isWork(Path path) {
-    return WorkPath.SCHEME.equals(path.toUri().getScheme());
+  /** Whether the caller asked for a FileSystem of its own, perhaps with other credentials. */
+  private static boolean isNewInstance() {
+    // Hadoop does not tell a FileSystem which of its factory methods was called.
+    return Arrays.stream(new Throwable().getStackTrace()).anyMatch(call ->
+        call.getClassName().equals(FileSystem.class.getName())
+            && call.getMethodName().equals("newInstance"));
   }
 
   @Override
-  public Path makeQualified(Path path) {
-    return isWork(path) ? path : fs.makeQualified(path);
+  FileSystem of(Path path) {
+    Path routed = at(path);
+    return isWork(routed) ? DestinationRoot.undeclared(() -> routed.getFileSystem(task)) : fs;
+  }
+
+  /** Also recognizes a work path that has lost its scheme, or has been given the destination's. */
+  @Override
+  Path at(Path path) {
+    if (path == null || isWork(path)) {
+      return path;
+    }
+    if (!path.isAbsolute() && workingDirectory != null) {
+      return new Path(workingDirectory, path);
+    }
+    String key = path.toUri().getPath();
+    WorkPath.Location location;
+    try {
+      location = WorkPath.isReserved(key) ? WorkPath.parse(path) : null;
+    } catch (IOException e) {
+      return path; // It only starts like a work path.
+    }
+    return location == null ? path : new Path(
+        WorkPath.SCHEME, WorkPath.authority(new Settings(task), location.work.destination), key);
+  }
+
+  private static boolean isWork(Path path) {
+    return path != null && WorkPath.SCHEME.equals(path.toUri().getScheme());
   }
 
   @Override
@@ -118,113 +144,58 @@ public final class DestinationFileSystem extends FilterFileSystem {
   }
 
   @Override
-  public Path resolvePath(Path path) throws IOException {
-    return of(path).resolvePath(path);
-  }
-
-  @Override
-  public FSDataOutputStream create(Path path, FsPermission permission, boolean overwrite,
-      int bufferSize, short replication, long blockSize, Progressable progress)
-      throws IOException {
-    return of(path)
-        .create(path, permission, overwrite, bufferSize, replication, blockSize, progress);
-  }
-
-  @Override
-  public FSDataOutputStream createNonRecursive(Path path, FsPermission permission,
-      EnumSet<CreateFlag> flags, int bufferSize, short replication, long blockSize,
-      Progressable progress) throws IOException {
-    return of(path).createNonRecursive(
-        path, permission, flags, bufferSize, replication, blockSize, progress);
-  }
-
-  @Override
-  @SuppressWarnings("rawtypes") // as in FileSystem
-  public FSDataOutputStreamBuilder createFile(Path path) {
-    try {
-      return of(path).createFile(path);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  public void setWorkingDirectory(Path path) {
+    Path routed = at(path);
+    workingDirectory = isWork(routed) ? routed : null;
+    if (workingDirectory == null) {
+      fs.setWorkingDirectory(path);
     }
   }
 
   @Override
-  public void copyFromLocalFile(boolean delete, Path from, Path to) throws IOException {
-    of(to).copyFromLocalFile(delete, from, to);
+  public Path getWorkingDirectory() {
+    return workingDirectory != null ? workingDirectory : fs.getWorkingDirectory();
+  }
+
+  /** Overrides a method of Hadoop 3.4 and later, which the jar is not compiled against. */
+  public Path getEnclosingRoot(Path path) throws IOException {
+    try {
+      return (Path) FileSystem.class.getMethod("getEnclosingRoot", Path.class)
+          .invoke(of(path), at(path));
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("Cannot find the enclosing root of " + path, e);
+    }
   }
 
   @Override
-  public void copyFromLocalFile(boolean delete, boolean overwrite, Path from, Path to)
+  public String getScheme() {
+    return fs.getScheme();
+  }
+
+  @Override
+  public String getCanonicalServiceName() {
+    return fs.getCanonicalServiceName();
+  }
+
+  @Override
+  public Token<?> getDelegationToken(String renewer) throws IOException {
+    return fs.getDelegationToken(renewer);
+  }
+
+  @Override
+  public Token<?>[] addDelegationTokens(String renewer, Credentials credentials)
       throws IOException {
-    of(to).copyFromLocalFile(delete, overwrite, from, to);
+    return fs.addDelegationTokens(renewer, credentials);
   }
 
   @Override
-  public void copyFromLocalFile(boolean delete, boolean overwrite, Path[] from, Path to)
-      throws IOException {
-    of(to).copyFromLocalFile(delete, overwrite, from, to);
+  public DelegationTokenIssuer[] getAdditionalTokenIssuers() throws IOException {
+    return fs.getAdditionalTokenIssuers();
   }
 
   @Override
-  public boolean mkdirs(Path path) throws IOException {
-    return of(path).mkdirs(path);
-  }
-
-  @Override
-  public boolean mkdirs(Path path, FsPermission permission) throws IOException {
-    return of(path).mkdirs(path, permission);
-  }
-
-  @Override
-  public boolean delete(Path path, boolean recursive) throws IOException {
-    return of(path).delete(path, recursive);
-  }
-
-  @Override
-  public FileStatus getFileStatus(Path path) throws IOException {
-    return of(path).getFileStatus(path);
-  }
-
-  @Override
-  public FileStatus[] listStatus(Path path) throws IOException {
-    return of(path).listStatus(path);
-  }
-
-  @Override
-  public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
-    return of(path).listStatusIterator(path);
-  }
-
-  @Override
-  public RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path)
-      throws FileNotFoundException, IOException {
-    return of(path).listLocatedStatus(path);
-  }
-
-  @Override
-  public boolean hasPathCapability(Path path, String capability) throws IOException {
-    return of(path).hasPathCapability(path, capability);
-  }
-
-  @Override
-  public FSDataInputStream open(Path path, int bufferSize) throws IOException {
-    return of(path).open(path, bufferSize);
-  }
-
-  @Override
-  public FSDataOutputStream append(Path path, int bufferSize, Progressable progress)
-      throws IOException {
-    return of(path).append(path, bufferSize, progress);
-  }
-
-  @Override
-  public boolean rename(Path from, Path to) throws IOException {
-    return of(isWork(to) ? to : from).rename(from, to);
-  }
-
-  @Override
-  public boolean deleteOnExit(Path path) throws IOException {
-    return of(path).deleteOnExit(path);
+  public StorageStatistics getStorageStatistics() {
+    return fs.getStorageStatistics();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.commitbridge.testing.LocalStoreFileSystem;
 import java.io.File;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FileContext;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
@@ -92,6 +94,40 @@ class SideFilesTest extends Fixture {
     assertEquals(1, committedOf("side/one").length);
     assertArrayEquals(bytes(10), store.bytes(daemon.uploadOf(DESTINATION + "/side/one")));
     assertFalse(LocalStoreFileSystem.folder.exists(), "nothing goes to the destination itself");
+  }
+
+  @Test
+  void workPathIsRecognizedWithoutItsScheme() throws Exception {
+    FileSystem destination = DESTINATION.getFileSystem(conf);
+    String bare = work.toUri().getPath();
+    destination.create(new Path(bare, "bare")).close();
+    destination.create(new Path("s3a://bucket" + bare, "qualified")).close();
+    destination.setWorkingDirectory(work);
+    destination.create(new Path("relative")).close();
+    assertEquals(
+        Arrays.asList(DESTINATION + "/bare", DESTINATION + "/qualified", DESTINATION + "/relative"),
+        committed());
+    assertFalse(LocalStoreFileSystem.folder.exists());
+  }
+
+  @Test
+  void newInstanceDoesNotShareTheCachedConnector() throws Exception {
+    committer.abortTask(task);
+    assertSame(cached, ((FilterFileSystem) DESTINATION.getFileSystem(conf)).getRawFileSystem());
+    conf.set("fs.s3a.access.key", "other");
+    try (FileSystem own = FileSystem.newInstance(DESTINATION.toUri(), conf)) {
+      assertFalse(cached == ((FilterFileSystem) own).getRawFileSystem());
+      assertEquals("other", own.getConf().get("fs.s3a.access.key"));
+    }
+  }
+
+  @Test
+  void switchLeavesTheConnectorUnwrapped() throws Exception {
+    committer.abortTask(task);
+    Configuration other = new Configuration(false);
+    other.setBoolean("commitbridge.wrap-file-system", false);
+    DestinationFileSystem.install("s3a", other);
+    assertSame(cached, DESTINATION.getFileSystem(other));
   }
 
   private String[] committedOf(String name) throws Exception {
