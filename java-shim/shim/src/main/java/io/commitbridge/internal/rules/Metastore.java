@@ -44,9 +44,9 @@ final class Metastore {
   /** What Hive copies from the table to a partition when it loads files into that partition. */
   private static final List<String> INHERITED = Arrays.asList(
       "InputFormat", "OutputFormat", "SerdeInfo", "BucketCols", "NumBuckets", "SortCols");
-  /** Parameters that describe the old files. The metastore computes the last three again. */
+  /** Parameters that describe the old files. As in Hive, sizes are left to the metastore. */
   private static final List<String> OUTDATED =
-      Arrays.asList("COLUMN_STATS_ACCURATE", "numFiles", "totalSize", "transient_lastDdlTime");
+      Arrays.asList("COLUMN_STATS_ACCURATE", "transient_lastDdlTime");
 
   private final Object sparkClient;
   private final ClassLoader loader;
@@ -94,7 +94,7 @@ final class Metastore {
     }
   }
 
-  /** Gives the named partitions the table's current format and new statistics. */
+  /** Gives the named partitions the table's current format. */
   void update(Collection<String> names) throws ReflectiveOperationException, IOException {
     for (List<String> batch : batches(names)) {
       Object ofTable = tableStorage();
