@@ -24,7 +24,13 @@ final class ByName {
   /** Calls a public method. Parameters that a newer Spark has added get their defaults. */
   static Object call(Object target, String name, Object... args)
       throws ReflectiveOperationException {
-    Method method = Arrays.stream(target.getClass().getMethods())
+    return callAs(target.getClass(), target, name, args);
+  }
+
+  /** Calls a method that the given supertype of the target declares. */
+  static Object callAs(Class<?> type, Object target, String name, Object... args)
+      throws ReflectiveOperationException {
+    Method method = Arrays.stream(type.getMethods())
         .filter(it -> it.getName().equals(name) && !Modifier.isStatic(it.getModifiers())
             && defaults(it, args.length) != null && takes(it, args))
         .min(Comparator.comparingInt(Method::getParameterCount))

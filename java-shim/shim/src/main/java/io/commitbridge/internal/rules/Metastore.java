@@ -22,7 +22,7 @@ import scala.Function0;
  */
 @CallsByName({
     ".hive.HiveExternalCatalog client()",
-    ".hive.client.HiveClientImpl withHiveState(Function0)"})
+    ".hive.client.HiveClient withHiveState(Function0)"})
 final class Metastore {
   /** The default of Spark's {@code spark.sql.addPartitionInBatch.size}. */
   private static final int BATCH_SIZE = 100;
@@ -143,7 +143,9 @@ final class Metastore {
         throw new IllegalStateException("Cannot call " + method + " of Hive's metastore client", e);
       }
     };
-    return ByName.call(sparkClient, "withHiveState", call);
+    // Reflection on the client's own class fails with Hive 4, which lacks a class that it mentions.
+    return ByName.callAs(Class.forName("org.apache.spark.sql.hive.client.HiveClient"), sparkClient,
+        "withHiveState", call);
   }
 
   private static List<List<String>> batches(Collection<String> names) {
