@@ -12,11 +12,11 @@ it.each([
   const files = Object.fromEntries(Array.from('abcdef', (name) => [`part-${name}`, name.repeat(size)]));
   let release = (): void => undefined;
   const renewed = new Promise<void>((resolve) => (release = resolve));
-  let [hung, renewals] = [0, 0];
+  let [sent, renewals] = [0, 0];
   table.server.options.before = async ({ kind, key }) => {
-    if (hung >= 2 && key.includes('.intent.') && ++renewals === 3) release();
-    if (!key.startsWith('t/part-') || (kind !== 'complete' && kind !== 'put') || renewals >= 3) return;
-    hung++;
+    if (sent >= 2 && key.includes('.intent.') && ++renewals === 3) release();
+    if (!key.startsWith('t/part-') || (kind !== 'complete' && kind !== 'put')) return;
+    sent++;
     await renewed;
   };
   const flags = ['--set', 'stores.main.maxConnections=2', '--set', 'recovery.after=15s'];
@@ -29,6 +29,6 @@ it.each([
     await table.close();
   });
   expect(await result).toMatchObject({ code: 0 });
-  // A third request would mean that the renewals had to wait until a hung request timed out.
-  expect([hung, await table.read()]).toEqual([2, digests({ ...files, _SUCCESS: '' })]);
+  // A repeated request would mean that the renewals had to wait until a hung request timed out.
+  expect([sent, await table.read()]).toEqual([6, digests({ ...files, _SUCCESS: '' })]);
 });

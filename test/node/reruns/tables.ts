@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonPidOf } from '../../support/daemon/daemon-pid.js';
-import { S3Double } from '../../support/s3-double/index.js';
+import { Refusal, S3Double } from '../../support/s3-double/index.js';
 import { digests, type Disk, type Files, type Variables } from '../lakes.js';
 
 export interface Kill {
@@ -68,10 +68,16 @@ export async function tableOnS3(): Promise<Table & { readonly server: S3Double }
     arm({ atWrite, hitsDaemon }, killDriver) {
       let daemon: number | undefined;
       let writes = 0;
+      let isCutOff = false;
       server.options.before = ({ kind, key }) => {
+        // The dead daemon's later requests are lost, so that the test knows which files it has published. The next
+        // process begins with a listing.
+        isCutOff &&= kind !== 'list';
+        if (isCutOff && key.startsWith('t/day=')) throw new Refusal(503, 'SlowDown');
         daemon ??= daemonPidOf(key);
         const isWrite = ['put', 'complete', 'delete', 'delete_many'].includes(kind);
         if (daemon === undefined || !isWrite || ++writes !== atWrite) return;
+        isCutOff = hitsDaemon;
         if (hitsDaemon) process.kill(daemon, 'SIGKILL');
         killDriver();
       };
