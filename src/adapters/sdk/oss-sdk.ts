@@ -1,7 +1,9 @@
+import { buffer } from 'node:stream/consumers';
 import OSS, { type Sender } from 'ali-oss';
 import urllib from 'urllib';
 import type { Clock } from '../../ports/clock.js';
 import { StoreError, type PreparedRequest } from '../../ports/object-store.js';
+import { pieceBytes } from '../http/http1/connection.js';
 import type { HttpRequest } from '../http/lean-transport.js';
 import { splitUrl } from '../http/url-encoding.js';
 import { addressingOf } from '../oss/oss-addresses.js';
@@ -97,10 +99,13 @@ function rethrow(cause: unknown): never {
 const noTimeoutMs = 2 ** 31 - 1;
 
 export const sendByOssSdk: SdkSend = async ({ origin, path, method, headers, body }, agent, signal) => {
+  // If a streamed request fails, urllib prints its URL. So a presigned request is never streamed.
+  const isStreamed = Number(headers['content-length']) > pieceBytes && !/signature=/i.test(path);
+  const payload = body && (isStreamed ? { stream: body } : { content: await buffer(body) });
   const { status, res } = await urllib.request(`${origin}${path}`, {
     method,
     headers,
-    ...(body !== undefined && { stream: body }),
+    ...payload,
     agent,
     httpsAgent: agent as never,
     timeout: noTimeoutMs,

@@ -91,8 +91,6 @@ function streamed({ body, ...request }: HttpRequest, signal: CallSignal | undefi
       const piece = body.subarray(sent, (sent += pieceBytes));
       this.push(piece.length > 0 ? piece : null);
     },
-    // The request reports its own failure. If the body failed too, urllib would print a warning with the signed URL.
-    destroy: (_error, done) => done(null),
   });
   const headers = { ...request.headers, 'content-length': String(body.length) };
   return { ...request, headers, body: pieces };
