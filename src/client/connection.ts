@@ -15,7 +15,11 @@ export interface Connection {
   readonly wantsWholeFiles?: true;
   limits(destination: string): Promise<Limits>;
   /** @param signal ends the job's waits for the repair of other jobs. */
-  setupJob(job: JobRef, setup: JobSetup, signal?: AbortSignal): Promise<void>;
+  setupJob(
+    job: JobRef,
+    setup: JobSetup,
+    signal?: AbortSignal,
+  ): Promise<{ readonly warnings: readonly string[] }>;
   commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Totals>;
   /** Says what the job is waiting for. The text is empty if the job does not wait. */
   explainWait(job: JobRef): Promise<string>;

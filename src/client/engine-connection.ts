@@ -30,9 +30,9 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
     commandOptions: ctx.options.commandOptions,
     limits: (destination) => call(destination, async () => serverInfo(ctx, destination, principal).limits),
     setupJob: (job, setup, signal) =>
-      call(job.destination, async () => {
-        await setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal);
-      }),
+      call(job.destination, () =>
+        setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal),
+      ),
     commitJob: (job, exactWinners) =>
       call(job.destination, () => commitJob(ctx, { job, exactWinners }, principal)),
     explainWait: (job) =>

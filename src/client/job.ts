@@ -67,7 +67,8 @@ async function setUp(session: Session, request: JobRequest): Promise<void> {
   try {
     await refuseExistingData(session, request);
     const setup = setupOf(request.options);
-    await session.firstCall((connection) => connection.setupJob(job, setup, signal));
+    const { warnings } = await session.firstCall((connection) => connection.setupJob(job, setup, signal));
+    for (const warning of warnings) process.emitWarning(warning, 'CommitbridgeWarning');
   } catch (error) {
     throw signal.aborted ? signal.reason : error;
   }

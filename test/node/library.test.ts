@@ -300,3 +300,19 @@ it('an AbortSignal aborts a job whose callback never returns', async () => {
   await expect(running).rejects.toThrow('stopped');
   expect([await disk.read(table), await disk.openUploads(table)]).toEqual([{}, 0]);
 });
+
+it.each(onS3)(
+  'on %s, a job that replaces a whole bucket warns before it writes',
+  async (_name, lake, options) => {
+    const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    const warns = async (destination: string): Promise<boolean> => {
+      const job = runJob(destination, { ...options(), conflictMode: 'replace' }, () =>
+        Promise.reject(new Error('stop')),
+      );
+      await expect(job).rejects.toThrow('stop');
+      return emitWarning.mock.calls.some(([warning]) => String(warning).includes('deletes every table'));
+    };
+    expect([await warns(lake.newTable()), await warns('s3://lake/')]).toEqual([false, true]);
+    emitWarning.mockRestore();
+  },
+);

@@ -689,8 +689,10 @@ type SetupJobResponse struct {
 	// True if the job has `options.replace_hidden`. A daemon that does not know
 	// that option leaves this false.
 	ReplacesHidden bool `protobuf:"varint,2,opt,name=replaces_hidden,json=replacesHidden,proto3" json:"replaces_hidden,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Likely mistakes in the request. A client SHOULD show them to its user.
+	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetupJobResponse) Reset() {
@@ -735,6 +737,13 @@ func (x *SetupJobResponse) GetReplacesHidden() bool {
 		return x.ReplacesHidden
 	}
 	return false
+}
+
+func (x *SetupJobResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // The request of SetupTask.
@@ -2867,10 +2876,11 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\aoptions\x18\x03 \x01(\v2\x1b.commitbridge.v1.JobOptionsR\aoptions\x12 \n" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12)\n" +
 	"\x10protocol_version\x18\x05 \x01(\x05R\x0fprotocolVersion\x12*\n" +
-	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\"Q\n" +
+	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\"m\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12'\n" +
-	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\"x\n" +
+	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\x12\x1a\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\xdc\x01\n" +

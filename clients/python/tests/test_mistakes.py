@@ -307,3 +307,13 @@ def test_an_outdated_daemon_still_overwrites_but_cannot_list_or_remove(
         job.add(write(job.task(0), "new"))
     daemon.close()
     assert sorted(lake.read(destination)) == ["_SUCCESS", "new"]
+
+
+def test_a_job_that_replaces_a_whole_bucket_warns_before_it_writes(
+    destination: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    bucket = "/".join(destination.split("/")[:3])
+    for uri, warns in ((destination, False), (f"{bucket}/", True)):
+        with pytest.raises(KeyError), commitbridge.job(uri, conflict_mode="replace"):
+            raise KeyError
+        assert ("deletes every table" in caplog.text) == warns

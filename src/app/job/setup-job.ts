@@ -7,6 +7,7 @@ import {
   type JobRecord,
 } from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
+import { setupWarnings } from '../../core/setup-warnings.js';
 import { stagingOptions } from '../../core/staging-layout.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf } from '../../core/uri.js';
 import { isStoreError, type ObjectHead } from '../../ports/object-store.js';
@@ -45,7 +46,7 @@ export async function setupJob(
   ctx: AppContext,
   input: SetupJobInput,
   principal: string,
-): Promise<{ token: string; replacesHidden: boolean }> {
+): Promise<{ token: string; replacesHidden: boolean; warnings: string[] }> {
   const address = ctx.jobs.address(input.job, principal);
   const setupId = parseSetupId(input.setupId);
   refuseUnsupported(address, input);
@@ -117,7 +118,8 @@ export async function setupJob(
     destination,
     replay: created.status === 'exists',
   });
-  return { token, replacesHidden: job.record.options.replaceHidden === true };
+  const warnings = setupWarnings(address.destination, input.options);
+  return { token, replacesHidden: job.record.options.replaceHidden === true, warnings };
 }
 
 /** Runs the checks of {@link setupJob} that write nothing to the store, for a dry run. */

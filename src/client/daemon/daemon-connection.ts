@@ -22,7 +22,7 @@ export function connectToDaemon(daemon: Daemon): Connection {
     async setupJob(job, setup, signal) {
       const request = { ...setup, job: wireJob(job), options: wireOptions(setup.options) };
       try {
-        await channels.call(jobService.SetupJob, [request], undefined, signal);
+        return await channels.call(jobService.SetupJob, [request], undefined, signal);
       } catch (error) {
         // The daemon may set the job up although the call was cancelled.
         if (signal?.aborted === true) await this.abortJob(job, 'cancelled during its setup');

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import zlib
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
@@ -100,7 +101,9 @@ class JobClient:
 
     def setup_job(self, request: SetupJobRequest) -> None:
         request.job.CopyFrom(self._job)
-        self._call_watched("SetupJob", request, SetupJobResponse, TRY_SECONDS)
+        answer = self._call_watched("SetupJob", request, SetupJobResponse, TRY_SECONDS)
+        for warning in answer.warnings:
+            logging.getLogger("commitbridge").warning("%s", warning)
 
     def commit_job(self, winners: Iterable[TaskAttemptRef]) -> CommitJobResponse:
         request = CommitJobRequest(job=self._job, exact_winners=ExactWinners(attempts=winners))

@@ -117,12 +117,14 @@ class SetupJobRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
-    __slots__ = ("token", "replaces_hidden")
+    __slots__ = ("token", "replaces_hidden", "warnings")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     REPLACES_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     token: str
     replaces_hidden: bool
-    def __init__(self, token: _Optional[str] = ..., replaces_hidden: bool = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, token: _Optional[str] = ..., replaces_hidden: bool = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class SetupTaskRequest(_message.Message):
     __slots__ = ("job", "attempt")

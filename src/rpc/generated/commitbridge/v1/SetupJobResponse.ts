@@ -4,9 +4,11 @@
 export interface SetupJobResponse {
   'token'?: (string);
   'replacesHidden'?: (boolean);
+  'warnings'?: (string)[];
 }
 
 export interface SetupJobResponse__Output {
   'token': (string);
   'replacesHidden': (boolean);
+  'warnings': (string)[];
 }
