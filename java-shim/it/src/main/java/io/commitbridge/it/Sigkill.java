@@ -9,7 +9,8 @@ public final class Sigkill {
   /** Doesn't return. */
   public static void self() {
     try {
-      new ProcessBuilder("kill", "-9", Long.toString(ProcessHandle.current().pid())).start().waitFor();
+      // Java 8 has no ProcessHandle. The shell's parent is this JVM.
+      new ProcessBuilder("sh", "-c", "kill -9 $PPID").start().waitFor();
       Thread.sleep(Long.MAX_VALUE);
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException("this JVM could not be killed", e);

@@ -41,6 +41,11 @@ public final class RunningStatement {
     return writes;
   }
 
+  /** Returns the statement's plan, or null if Spark has none. */
+  LogicalPlan plan() {
+    return planOf(id);
+  }
+
   /** Whether another statement has started this one. */
   public boolean isNested() {
     return !Objects.equals(id, rootId());

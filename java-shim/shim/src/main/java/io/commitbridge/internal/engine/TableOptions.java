@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +76,18 @@ public final class TableOptions {
   /** Returns the existing tables that the running statement inserts into, at any depth of its plan. */
   private static List<CatalogTable> tablesWritten(SparkSession session) {
     List<CatalogTable> tables = new ArrayList<>();
-    for (InsertIntoHadoopFsRelationCommand write : new RunningStatement(session).writes()) {
+    RunningStatement statement = new RunningStatement(session);
+    for (InsertIntoHadoopFsRelationCommand write : statement.writes()) {
       write.catalogTable().foreach(tables::add);
+    }
+    // Spark 3.3 runs the insert of an appending saveAsTable as a part of this command.
+    Object plan = statement.plan();
+    if (tables.isEmpty() && plan instanceof CreateDataSourceTableAsSelectCommand) {
+      CatalogTable table = ((CreateDataSourceTableAsSelectCommand) plan).table();
+      // A new table has no schema yet, and its options are those of this write.
+      if (table.schema().fields().length > 0) {
+        tables.add(table);
+      }
     }
     return tables;
   }
