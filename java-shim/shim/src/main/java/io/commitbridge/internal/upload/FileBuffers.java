@@ -19,11 +19,13 @@ final class FileBuffers {
     return buffer;
   }
 
+  /** For the thread that used the buffer last. */
   synchronized void release(PartBuffer buffer) {
     held.remove(buffer);
-    buffer.release();
+    buffer.recycle();
   }
 
+  /** Recycles nothing: a writer that is still running would write into another file's part. */
   synchronized void releaseAll() {
     ended = true;
     held.forEach(PartBuffer::release);

@@ -15,24 +15,19 @@ import java.util.zip.Checksum;
 import org.apache.hadoop.io.IOUtils.NullOutputStream;
 
 /**
- * The bytes of one part. In order, they are stored in full arrays on the heap, in a local file if
- * the memory budget ran out, and in the array that is being filled. The arrays grow with the part,
- * so a small file takes little memory and a large one is never copied to grow.
+ * The bytes of one part, in pieces. A full array stays on the heap if the memory budget allows
+ * another one. Otherwise it is written to a local file and filled again. The arrays grow with the
+ * part, so a small file takes little memory and a large one is never copied to grow.
  *
  * <p>One thread writes the buffer, and then any thread may read it. A thread that aborts the task
- * may release it at any time, so all access to the full arrays and the file is synchronized.
+ * may release it at any time, so all access to the full pieces and the file is synchronized.
  */
 final class PartBuffer {
   /** Every buffer has this much outside the budget, to collect small writes for the disk. */
   private static final int FIRST_PIECE = 16 * 1024;
-  /**
-   * G1 gives whole regions to an array of half a region or more. Four of these arrays, with their
-   * headers, fill its smallest region.
-   */
-  private static final int LARGEST_PIECE = 256 * 1024 - 64;
 
   private final BufferSpace space;
-  private final List<byte[]> full = new ArrayList<>();
+  private final List<Piece> full = new ArrayList<>();
   /** Updated before bytes reach the disk, which saves a read and detects damage there too. */
   private final CRC32 crc32 = new CRC32();
   private boolean crc32IsFinal;
@@ -43,6 +38,19 @@ final class PartBuffer {
   private int usedInLast;
   private long length;
   private boolean released;
+
+  /** An array, or a range of the local file if the array is null. */
+  private static final class Piece {
+    final byte[] array;
+    final long position;
+    int length;
+
+    Piece(byte[] array, long position, int length) {
+      this.array = array;
+      this.position = position;
+      this.length = length;
+    }
+  }
 
   PartBuffer(BufferSpace space) {
     this.space = space;
@@ -79,19 +87,39 @@ final class PartBuffer {
   private synchronized void storeLast() throws IOException {
     requireNotReleased();
     crc32.update(last, 0, last.length);
-    int size = Math.min(LARGEST_PIECE, last.length * 2);
-    if (spill == null && space.reserve(size)) {
+    int size = Math.min(BufferSpace.LARGEST_ARRAY, last.length * 2);
+    if (space.reserve(size)) {
       reserved += size;
-      full.add(last);
-      last = new byte[size];
+      full.add(new Piece(last, 0, last.length));
+      last = space.array(size);
     } else {
-      if (spill == null) {
-        spill = space.newSpillFile();
-      }
-      spill.append(last);
-      spilled += last.length;
+      spillLast();
     }
     usedInLast = 0;
+  }
+
+  private void spillLast() throws IOException {
+    if (spill == null) {
+      spill = space.newSpillFile();
+    }
+    spill.append(last);
+    Piece previous = full.isEmpty() ? null : full.get(full.size() - 1);
+    if (previous != null && previous.array == null
+        && previous.length + last.length <= BufferSpace.LARGEST_ARRAY) {
+      previous.length += last.length;
+    } else {
+      full.add(new Piece(null, spilled, last.length));
+    }
+    spilled += last.length;
+  }
+
+  /** Releases the buffer and lets others reuse its arrays. No other thread may be using it. */
+  synchronized void recycle() {
+    if (!released) {
+      full.stream().filter(piece -> piece.array != null).forEach(piece -> space.recycle(piece.array));
+      space.recycle(last);
+      release();
+    }
   }
 
   /** Frees the memory and the local file. Later reads fail. */
@@ -114,24 +142,28 @@ final class PartBuffer {
 
   private synchronized int pieceCount() throws IOException {
     requireNotReleased();
-    int inFile = (int) ((spilled + LARGEST_PIECE - 1) / LARGEST_PIECE);
-    return full.size() + inFile + (usedInLast > 0 ? 1 : 0);
+    return full.size() + (usedInLast > 0 ? 1 : 0);
   }
 
-  private synchronized ByteBuffer piece(int index) throws IOException {
+  /** A piece of the file is read into the scratch array, or into a new one if that is null. */
+  private synchronized ByteBuffer piece(int index, byte[] scratch) throws IOException {
     requireNotReleased();
-    if (index < full.size()) {
-      return ByteBuffer.wrap(full.get(index));
+    if (index == full.size()) {
+      return ByteBuffer.wrap(last, 0, usedInLast);
     }
-    long position = (long) (index - full.size()) * LARGEST_PIECE;
-    return position < spilled
-        ? ByteBuffer.wrap(spill.read(position, (int) Math.min(LARGEST_PIECE, spilled - position)))
-        : ByteBuffer.wrap(last, 0, usedInLast);
+    Piece piece = full.get(index);
+    if (piece.array != null) {
+      return ByteBuffer.wrap(piece.array);
+    }
+    byte[] bytes = scratch == null ? new byte[piece.length] : scratch;
+    spill.read(piece.position, bytes, piece.length);
+    return ByteBuffer.wrap(bytes, 0, piece.length);
   }
 
   void writeTo(OutputStream out) throws IOException {
+    byte[] scratch = new byte[(int) Math.min(spilled, BufferSpace.LARGEST_ARRAY)];
     for (int index = 0, count = pieceCount(); index < count; index++) {
-      ByteBuffer piece = piece(index);
+      ByteBuffer piece = piece(index, scratch);
       out.write(piece.array(), 0, piece.limit());
     }
   }
@@ -140,7 +172,7 @@ final class PartBuffer {
   void copyTo(PartBuffer other, long from, long count) throws IOException {
     long pieceStart = 0;
     for (int index = 0; pieceStart < from + count; index++) {
-      ByteBuffer piece = piece(index);
+      ByteBuffer piece = piece(index, null);
       long start = Math.max(from, pieceStart);
       long stop = Math.min(from + count, pieceStart + piece.limit());
       if (start < stop) {
@@ -154,7 +186,7 @@ final class PartBuffer {
   ByteString toByteString() throws IOException {
     ByteString content = ByteString.EMPTY;
     for (int index = 0, count = pieceCount(); index < count; index++) {
-      content = content.concat(ByteString.copyFrom(piece(index)));
+      content = content.concat(ByteString.copyFrom(piece(index, null)));
     }
     return content;
   }
@@ -171,7 +203,7 @@ final class PartBuffer {
       @Override
       public ByteString get(int index) {
         try {
-          return UnsafeByteOperations.unsafeWrap(piece(index));
+          return UnsafeByteOperations.unsafeWrap(piece(index, null));
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }

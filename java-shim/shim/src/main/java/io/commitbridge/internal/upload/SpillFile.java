@@ -69,15 +69,13 @@ final class SpillFile {
     }
   }
 
-  byte[] read(long position, int count) throws IOException {
-    byte[] bytes = new byte[count];
+  void read(long position, byte[] bytes, int count) throws IOException {
     try {
       file.seek(position);
-      file.readFully(bytes);
+      file.readFully(bytes, 0, count);
     } catch (IOException e) {
       throw failed("read", path.getParent(), e);
     }
-    return bytes;
   }
 
   void delete() {

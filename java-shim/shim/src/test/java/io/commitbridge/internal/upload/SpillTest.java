@@ -45,13 +45,18 @@ class SpillTest extends UploadFixture {
   @Test
   void bufferReturnsWhatWasWrittenWhereverTheBudgetEnds() throws IOException {
     Random random = new Random(1);
-    for (int round = 0; round < 100; round++) {
+    for (int round = 0; round < 60; round++) {
       conf.setInt(ConfKeys.UPLOAD_MEMORY, random.nextInt(1 << random.nextInt(22)));
       BufferSpace space = new BufferSpace(new Settings(conf));
       byte[] content = new byte[random.nextInt(64) * 16 * 1024 + random.nextInt(2)];
       random.nextBytes(content);
       PartBuffer buffer = new PartBuffer(space);
+      PartBuffer rival = new PartBuffer(space);
       for (int at = 0; at < content.length; ) {
+        // Another task takes memory and gives it back, so the buffer alternates with the disk.
+        rival.recycle();
+        rival = new PartBuffer(space);
+        rival.write(content, 0, random.nextInt(4) == 0 ? content.length : 0);
         buffer.write(content[at++]);
         int count = Math.min(content.length - at, (1 << random.nextInt(19)) - 1);
         buffer.write(content, at, count);
@@ -65,8 +70,9 @@ class SpillTest extends UploadFixture {
       PartBuffer range = new PartBuffer(space);
       buffer.copyTo(range, from, to - from);
       assertArrayEquals(Arrays.copyOfRange(content, from, to), range.toByteString().toByteArray());
+      rival.release();
       range.release();
-      buffer.release();
+      buffer.recycle();
       assertThrows(IOException.class, buffer::toByteString);
     }
   }
