@@ -42,7 +42,7 @@ export function currentFiles(): (readonly [path: string, text: string])[] {
   const bars = Object.entries(spark.committers)
     .map(([name, { wall_s }]) => [labels[name] ?? name, wall_s] as const)
     .sort(([, a], [, b]) => a - b);
-  const headline = `On a simulated store, Commitbridge took ${Math.round(100 * spark.wall_vs_best_peer)}% of the time of the fastest S3A committer:`;
+  const headline = `In one run on a simulated store, with files small enough to send inline, Commitbridge took ${Math.round(100 * spark.wall_vs_best_peer)}% of the time of the fastest S3A committer:`;
   return [
     filled('docs/performance.md', `![${title}](small-files.svg)\n${sections.join('')}`),
     filled('README.md', `${headline}\n\n![${title}](docs/small-files.svg)\n`),
