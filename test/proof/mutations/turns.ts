@@ -119,7 +119,7 @@ export const turnMutations: readonly Mutation[] = [
   {
     name: 'marker: a job begins while a sibling is about to write it',
     edits: [edit(oldMarkers, '  await outwaitClosingSiblings(ctx, place);\n', '')],
-    tryFirst: ['turns, an append follows the end of an append'],
+    tryFirst: ['turns, a slow marker'],
   },
   {
     name: 'marker: it is left to an undecided sibling',
@@ -129,7 +129,7 @@ export const turnMutations: readonly Mutation[] = [
   {
     name: 'marker: the queue is not listed again after the decision',
     edits: [edit(oldMarkers, 'await place.listAgain(patiently(ctx));', 'void 0;')],
-    tryFirst: ['turns, two appends', 'turns, an append follows the end of an append'],
+    tryFirst: ['turns, a slow marker'],
   },
   {
     name: 'marker: that of a replaced partition stays while files appear',

@@ -72,6 +72,21 @@ export const turnScenarios: readonly Scenario[] = [
     },
   },
   sharedTable({
+    name: 'turns, a slow marker',
+    about:
+      'an append decides while the marker of a job that began later is in flight, and waits for that marker',
+    completeMs: 1_000,
+    jobs: [job('a', 'append', { files: ['a'] }), job('b', 'append', { files: Array.from('1234') })],
+    commit({ world }, a, b) {
+      const put = world.raw.put.bind(world.raw);
+      world.raw.put = async (...request) => {
+        if (/\/(?:_SUCCESS|b\/0\/decision\.json)$/.test(request[0].key)) await world.pass(3_000);
+        return put(...request);
+      };
+      return Promise.all([b.commit(), world.pass(500).then(() => a.commit())]);
+    },
+  }),
+  sharedTable({
     name: 'turns, nested destinations',
     about: 'an overwrite of a table, and one whose destination is a partition of that table',
     old: ['out/day=1/old'],
