@@ -34,7 +34,8 @@ public final class S3aSettings {
     ANSWERS.put("create.storage.class", "stores.NAME.storageClass");
     ANSWERS.put("acl.default", "stores.NAME.acl");
     ANSWERS.put("requester.pays.enabled", "stores.NAME.requesterPays");
-    for (String name : new String[] {"object.content.encoding", "create.checksum.algorithm",
+    ANSWERS.put("object.content.encoding", ConfKeys.OBJECT_CONTENT_ENCODING);
+    for (String name : new String[] {"create.checksum.algorithm",
         "accesspoint.arn", "endpoint.fips", "proxy.ssl.enabled", "assumed.role.policy"}) {
       ANSWERS.put(name, UNSUPPORTED);
     }
@@ -51,7 +52,7 @@ public final class S3aSettings {
   public static void warn(Path destination, Configuration conf) {
     List<String> found = of(destination, conf);
     if (!found.isEmpty() && SAID.add(found.toString())) {
-      LOG.warn("These S3A settings do not apply to files that Commitbridge writes. Set the daemon"
+      LOG.warn("These S3A settings do not apply to files that Commitbridge writes. Set the"
           + " keys in parentheses instead: {}", String.join(", ", found));
     }
     String bucket = destination.toUri().getAuthority();
@@ -84,7 +85,7 @@ public final class S3aSettings {
         String value = ofJob.value(names);
         // Hadoop's own defaults have some as false.
         boolean isSet = !value.isEmpty() && !value.equals("false") && !value.equals("NONE");
-        if (isSet && (ofDaemon == null || answer.getValue().equals(UNSUPPORTED)
+        if (isSet && (ofDaemon == null || !answer.getValue().startsWith("stores.")
             || !value.equals(ofDaemon.value(names)))) {
           found.add(ofJob.key(names) + " (" + answer.getValue() + ")");
         }
