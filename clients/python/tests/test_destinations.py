@@ -76,6 +76,8 @@ def test_jobs_on_azure_gcs_and_oss_accept_fsspec_storage_options(
             {"endpoint": "oss-cn-hangzhou-internal.aliyuncs.com"},
             {
                 "type": "oss",
+                "region": "cn-hangzhou",
+                "internal": False,
                 "pathStyle": False,
                 "endpoint": "https://oss-cn-hangzhou-internal.aliyuncs.com",
             },
