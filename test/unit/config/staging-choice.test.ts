@@ -2,14 +2,9 @@ import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync } fro
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
+import * as paths from '../../../src/config/destination/local-paths.js';
 import { localRootOf } from '../../../src/config/destination/local-root.js';
 import { loadConfig } from '../../../src/config/load.js';
-
-// Mounting needs privileges, so a directory called `volume` stands for a mount point.
-vi.mock(import('../../../src/config/destination/local-paths.js'), async (original) => ({
-  ...(await original()),
-  isSameMount: (a: string, b: string) => a.startsWith(volume) === b.startsWith(volume),
-}));
 
 let top: string;
 let volume: string;
@@ -18,7 +13,14 @@ beforeEach(() => {
   volume = join(top, 'volume');
   mkdirSync(volume);
   chmodSync(volume, 0o755);
-  return () => rmSync(top, { recursive: true });
+  // Mounting needs privileges, so the directory only stands for a mount point.
+  const mounts = vi
+    .spyOn(paths, 'isSameMount')
+    .mockImplementation((a, b) => a.startsWith(volume) === b.startsWith(volume));
+  return () => {
+    mounts.mockRestore();
+    rmSync(top, { recursive: true });
+  };
 });
 
 function stagingsOf(type: string, ...roots: object[]): string[] {
