@@ -66,7 +66,8 @@ const bannedSyntax = [
 ].map((selector) => ({ selector, message: clockMessage }));
 const bannedSpread = {
   selector: "CallExpression[callee.property.name='push'] > SpreadElement",
-  message: 'push(...items) overflows the stack on a large job. Use pushAll from src/core/push-all.ts.',
+  message:
+    'push(...items) overflows the stack on a large job. Use pushAll from src/core/collections/push-all.ts.',
 };
 /**
  * On Node 20, every object built as `{ ...a, b }` gets its own hidden class. That fills the old generation with garbage

@@ -1,5 +1,5 @@
 import { isCommitterError, type CommitterError } from '../core/errors.js';
-import { isoTime } from '../core/iso-time.js';
+import { isoTime } from '../core/text/iso-time.js';
 import type { Wait } from '../core/queue/wait.js';
 import type { PendingSet } from '../core/records/attempt-record.js';
 import type { Retention } from '../core/records/job-record.js';

@@ -1,6 +1,6 @@
 import { abandonedAfterDays } from '../app/gc/abandoned-after.js';
 import type { GcJob, GcReport } from '../app/gc/collect-garbage.js';
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 import { olderThanOption, parseOlderThan } from './age.js';
 import type { Command } from './command.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';

@@ -1,4 +1,4 @@
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 
 /** The parts of the process that a command may use. Tests substitute their own. */
 export interface CliIo {

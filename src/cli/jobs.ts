@@ -1,6 +1,6 @@
 import type { Config } from '../config/config.js';
-import { jobCommand } from '../core/job-command.js';
-import { printable } from '../core/printable.js';
+import { jobCommand } from '../core/text/job-command.js';
+import { printable } from '../core/text/printable.js';
 import type { JobsAdmin, JobView } from './app.js';
 import type { Command, CommandDeps } from './command.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';

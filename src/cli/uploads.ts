@@ -1,5 +1,5 @@
 import type { OpenUpload } from '../app/uploads/open-uploads.js';
-import { showAge } from '../core/amounts.js';
+import { showAge } from '../core/text/amounts.js';
 import { olderThanOption, parseAge, parseOlderThan } from './age.js';
 import type { App } from './app.js';
 import type { Command, CommandDeps } from './command.js';

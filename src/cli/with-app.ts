@@ -1,7 +1,7 @@
 import { toCommitterError } from '../app/support/store-errors.js';
 import { type ErrorReasonName, isCommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 import { isStoreError } from '../ports/object-store.js';
 import { resolveStagings } from '../staging/resolve-stagings.js';
 import type { App } from './app.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { AttemptRef } from '../app/requests/attempt-ref.js';
-import { jobCommand } from '../core/job-command.js';
+import { jobCommand } from '../core/text/job-command.js';
 import { quote } from '../core/uri.js';
 import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
 import type { Connection, Totals } from './connection.js';

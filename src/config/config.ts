@@ -1,5 +1,5 @@
 import type { StoreUri } from '../core/uri.js';
-import type { OssEncryptionConfig, S3EncryptionConfig } from './encryption.js';
+import type { OssEncryptionConfig, S3EncryptionConfig } from './stores/encryption.js';
 import type { Secret } from './secret.js';
 import type { SchemaValues } from './schema.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve as absolute } from 'node:path';
-import { textOf } from '../core/text-file.js';
+import { textOf } from '../core/text/text-file.js';
 import { type Config, ConfigError } from './config.js';
 import { refuseContradictions } from './contradictions.js';
 import type { DerivedKeys } from './destination/derive.js';

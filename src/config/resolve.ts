@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { pushAll } from '../core/push-all.js';
+import { pushAll } from '../core/collections/push-all.js';
 import { allKeys, dotted, type Key, keyAt, type Path } from './keys.js';
 import { nearest } from './nearest.js';
 import { missingQuotes } from './quotes.js';

@@ -3,7 +3,7 @@ import { canonicalScheme, formatUri, isWithin, parseUri, type StoreUri } from '.
 import type { RootConfig, StoreConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
 import { defaultStagingOf, searchedStaging, stagingsOn } from './staging.js';
-import { store as storeSchema } from './store-schema.js';
+import { store as storeSchema } from './stores/store-schema.js';
 
 /** The name of the store that is added for a staging root on a disk. */
 const implicitDisk = 'staging-disk';

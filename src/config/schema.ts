@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { store, storeName } from './store-schema.js';
+import { store, storeName } from './stores/store-schema.js';
 import { duration, flag, integer, oneOf, path, section, size, text } from './values.js';
 
 const root = section('A URI prefix that jobs may write to. If roots are nested, the longest match applies.', {

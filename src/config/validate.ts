@@ -3,7 +3,7 @@ import type { Config, ListenAddress, TcpAddress, TlsConfig } from './config.js';
 import { pageOf } from './page.js';
 import { rootsOf, urisOf, withStagingStores } from './roots.js';
 import type { SchemaValues } from './schema.js';
-import { storeOf } from './stores.js';
+import { storeOf } from './stores/stores.js';
 
 /** Checks the rules that involve more than one key. `given` has already passed schema validation. */
 export function validate(

@@ -1,6 +1,6 @@
 import type { AttemptRecord, UploadIdentity } from './records/attempt-record.js';
 import { uploadsIn } from './records/attempt-record.js';
-import { TextSet } from './text-set.js';
+import { TextSet } from './collections/text-set.js';
 
 /**
  * Returns the uploads that can be aborted before the job is decided. The attempt's tombstone must have been

@@ -1,4 +1,4 @@
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 import type { LogFields } from '../ports/logger.js';
 
 /** Formats a log event for a terminal: the local time, the level, the message, then `name=value` for each field. */

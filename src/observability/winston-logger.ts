@@ -1,5 +1,5 @@
 import { createLogger, format, type Logger as Winston, transports } from 'winston';
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 import type { LogFields, Logger } from '../ports/logger.js';
 import { textLine } from './text-line.js';
 

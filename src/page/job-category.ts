@@ -1,5 +1,5 @@
 import type { WatchedJob } from '../app/operator/job-watch.js';
-import { showAge } from '../core/amounts.js';
+import { showAge } from '../core/text/amounts.js';
 
 /** The categories of jobs on the status page, most urgent first. */
 export const jobCategories = ['stuck', 'failed', 'committing', 'running', 'done'] as const;

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import type { JobWatch } from '../app/operator/job-watch.js';
 import { formatListen } from '../config/addresses.js';
 import type { PageConfig } from '../config/config.js';
-import { printable } from '../core/printable.js';
+import { printable } from '../core/text/printable.js';
 import type { RecentErrors } from '../observability/recent-errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';

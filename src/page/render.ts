@@ -1,4 +1,4 @@
-import { showAge, showSize } from '../core/amounts.js';
+import { showAge, showSize } from '../core/text/amounts.js';
 import { type Html, html } from './html.js';
 import type { JobCategory } from './job-category.js';
 import { style } from './style.js';

@@ -1,6 +1,6 @@
 import type { WatchedJob, WatchedRoot } from '../app/operator/job-watch.js';
-import { isoTime } from '../core/iso-time.js';
-import { jobCommand } from '../core/job-command.js';
+import { isoTime } from '../core/text/iso-time.js';
+import { jobCommand } from '../core/text/job-command.js';
 import type { RecentError } from '../observability/recent-errors.js';
 import { adviceOn } from './advice.js';
 import {

@@ -1,6 +1,6 @@
 /** Reads credentials files of any store. No error quotes a file's content, because that is secret. */
 import { readFile } from 'node:fs/promises';
-import { textOf } from '../../core/text-file.js';
+import { textOf } from '../../core/text/text-file.js';
 import { StoreError } from '../../ports/object-store.js';
 
 export const CREDENTIALS_FILE_SETTING = 'stores.NAME.credentials.file';

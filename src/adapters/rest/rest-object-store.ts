@@ -289,20 +289,8 @@ export abstract class RestObjectStore implements ObjectStore {
   }
 
   private whole(request: RestRequest): RestRequest {
-    const { method, bucket, key, query, body, parts, deletion, isPart } = request;
     const headers = Object.assign({}, this.dialect.always, request.headers);
-    return {
-      method,
-      bucket,
-      key,
-      query,
-      headers,
-      body,
-      parts,
-      deletion,
-      isPart,
-      needs: neededAction(this.dialect, request),
-    };
+    return Object.assign({}, request, { headers, needs: neededAction(this.dialect, request) });
   }
 
   protected ask(call: CallOptions | undefined): Ask {

@@ -1,6 +1,6 @@
 import { losers, UploadSet } from '../../core/abort-rule.js';
 import type { CommitterError } from '../../core/errors.js';
-import { PackedList } from '../../core/packed-list.js';
+import { PackedList } from '../../core/collections/packed-list.js';
 import type { AttemptRecord, UploadIdentity } from '../../core/records/attempt-record.js';
 import { abortUploads } from './abort-uploads.js';
 import { readClaims } from '../records/claims.js';

@@ -1,4 +1,4 @@
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import { compareUtf8 } from '../../core/utf8.js';
 import { isStoreError, type ListedObject, type ObjectStore } from '../../ports/object-store.js';
 import type { AppOptions } from '../context.js';

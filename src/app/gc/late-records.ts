@@ -1,6 +1,6 @@
 import { losers, UploadSet } from '../../core/abort-rule.js';
 import { isUndone } from '../../core/job-state.js';
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import {
   pendingSetDigest,
   pendingSetIn,

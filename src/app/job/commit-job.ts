@@ -3,7 +3,7 @@ import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { jobStep } from '../../core/job-rules.js';
 import { hasEnded, type JobState } from '../../core/job-state.js';
-import { PackedList } from '../../core/packed-list.js';
+import { PackedList } from '../../core/collections/packed-list.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { CallSignal } from '../../ports/call-signal.js';

@@ -1,6 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import { parseToken, type JobToken } from '../../core/ids.js';
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import { parseTokens, recordsInGroup } from '../../core/staging-layout.js';
 import type { AppContext } from '../context.js';

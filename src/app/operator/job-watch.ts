@@ -1,5 +1,5 @@
 import type { JobToken } from '../../core/ids.js';
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import type { AppContext } from '../context.js';
 import { findBlocker } from '../queue/blockers.js';
 import { listQueue } from '../queue/list-queue.js';

@@ -3,7 +3,7 @@ import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/
 import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { unreadable } from '../../core/records/codec.js';
 import { notCommitted } from '../../core/winners.js';
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import { leaveOutUnreadable, type AppContext } from '../context.js';
 import { withoutContent } from './files-of.js';
 import type { JobAttempt } from './job-attempt.js';

@@ -1,4 +1,4 @@
-import { TextSet } from '../../core/text-set.js';
+import { TextSet } from '../../core/collections/text-set.js';
 
 interface Version {
   readonly key: string;

@@ -1,4 +1,4 @@
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import { isStoreError, lacksDeleteMany, type ObjectStore } from '../../ports/object-store.js';
 import { eachLimit } from './map-limit.js';
 

@@ -1,4 +1,4 @@
-import { pushAll } from '../../core/push-all.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import type { CallOptions, ListedObject, ListPageOptions, ObjectStore } from '../../ports/object-store.js';
 
 /** Every object under a prefix, page by page, in key order. */

@@ -1,4 +1,4 @@
-import { jobCommand } from '../../core/job-command.js';
+import { jobCommand } from '../../core/text/job-command.js';
 import type { AppContext } from '../context.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { Config, RootConfig } from '../../config/config.js';
-import { canUseSdk } from '../../config/stores.js';
+import { canUseSdk } from '../../config/stores/stores.js';
 import { subjectOf, type Finding } from './findings.js';
 
 export interface SdkTrial {

@@ -1,7 +1,7 @@
-import { showAge } from '../../core/amounts.js';
+import { showAge } from '../../core/text/amounts.js';
 import type { JobState } from '../../core/job-state.js';
 import { isWithin, parseUri } from '../../core/uri.js';
-import { printable } from '../../core/printable.js';
+import { printable } from '../../core/text/printable.js';
 import { parseAge } from '../age.js';
 import type { JobView } from '../app.js';
 import type { CommandDeps } from '../command.js';

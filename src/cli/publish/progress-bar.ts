@@ -1,5 +1,5 @@
 import { Presets, SingleBar } from 'cli-progress';
-import { showSize } from '../../core/amounts.js';
+import { showSize } from '../../core/text/amounts.js';
 import type { CliIo } from '../io.js';
 import type { Inventory } from './source.js';
 import type { UploadListener } from './upload.js';

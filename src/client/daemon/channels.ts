@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
 import { Client, credentials, Metadata, status, type ServiceError } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
-import { textOf } from '../../core/text-file.js';
+import { textOf } from '../../core/text/text-file.js';
 import { reasonOf } from '../../rpc/status.js';
 import type { Daemon } from '../api.js';
 import { engineFailure, failure, messageOf } from '../errors.js';

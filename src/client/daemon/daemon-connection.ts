@@ -1,6 +1,6 @@
 import { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { SystemClock } from '../../adapters/system/clock.js';
-import { caBundlesOf } from '../../config/ca-variables.js';
+import { caBundlesOf } from '../../config/stores/ca-variables.js';
 import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
 import { decodeAlgorithm } from '../../rpc/checksums.js';
 import type { Daemon } from '../api.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { textOf } from '../../core/text-file.js';
+import { textOf } from '../../core/text/text-file.js';
 import { versionOf, watchFiles } from '../../files/watched-files.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { PackedList } from '../../../src/core/packed-list.js';
+import { PackedList } from '../../../src/core/collections/packed-list.js';
 
 describe('PackedList', () => {
   it('PackedList yields its values in order on every iteration, whether they fill one block or many', () => {

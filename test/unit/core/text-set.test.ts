@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TextSet } from '../../../src/core/text-set.js';
+import { TextSet } from '../../../src/core/collections/text-set.js';
 import fc from '../../support/fast-check.js';
 
 describe('TextSet', () => {

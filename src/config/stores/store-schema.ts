@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { duration, flag, integer, oneOf, path, secret, section, size, text } from './values.js';
+import { duration, flag, integer, oneOf, path, secret, section, size, text } from '../values.js';
 
 const capabilities = section(
   'Overrides the capabilities that are assumed for this type of store. The daemon probes the first nine keys in the staging ' +

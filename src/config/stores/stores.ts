@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { ossHostOf } from '../core/bucket-name.js';
+import { ossHostOf } from '../../core/bucket-name.js';
 import { azureStoreOf } from './azure-store.js';
 import { caBundlesOf } from './ca-variables.js';
 import type {
@@ -10,11 +10,11 @@ import type {
   ProxyConfig,
   S3StoreConfig,
   StoreConfig,
-} from './config.js';
-import { credentialsOf, ossCredentialsOf, roleOf, type Environment } from './credentials.js';
+} from '../config.js';
+import { credentialsOf, ossCredentialsOf, roleOf, type Environment } from '../credentials.js';
 import { ossEncryptionOf, s3EncryptionOf } from './encryption.js';
 import { refuseOtherKeys } from './other-keys.js';
-import type { SchemaValues } from './schema.js';
+import type { SchemaValues } from '../schema.js';
 
 export type StoreValues = SchemaValues['stores'][string];
 

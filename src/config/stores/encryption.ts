@@ -1,4 +1,4 @@
-import type { SchemaValues } from './schema.js';
+import type { SchemaValues } from '../schema.js';
 
 type EncryptionValues = SchemaValues['stores'][string]['encryption'];
 

@@ -1,4 +1,4 @@
-import type { SchemaValues } from './schema.js';
+import type { SchemaValues } from '../schema.js';
 
 /**
  * Rejects every key that is set but is not in `own`, the keys that this type of store supports. Such a key would have

@@ -1,4 +1,4 @@
-import type { Environment } from './credentials.js';
+import type { Environment } from '../credentials.js';
 
 const ofOneCloud: Readonly<Record<string, string>> = {
   s3: 'AWS_CA_BUNDLE',

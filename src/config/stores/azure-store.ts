@@ -1,7 +1,7 @@
-import { azureHostOf } from '../core/bucket-name.js';
-import type { AzureStoreConfig, CommonStoreConfig } from './config.js';
+import { azureHostOf } from '../../core/bucket-name.js';
+import type { AzureStoreConfig, CommonStoreConfig } from '../config.js';
 import { refuseOtherKeys } from './other-keys.js';
-import type { SchemaValues } from './schema.js';
+import type { SchemaValues } from '../schema.js';
 
 const ownKeys = ['endpoint', 'pathStyle', 'caFile', 'proxy', 'storageClass', 'credentials.accountKey'];
 
