@@ -9,9 +9,7 @@ const castagnoli = Uint32Array.from({ length: 256 }, (_, byte) => {
 });
 
 function crc32c(bytes: Uint8Array): number {
-  let sum = -1;
-  for (let at = 0; at < bytes.length; at++) sum = castagnoli[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
-  return ~sum >>> 0;
+  return ~bytes.reduce((sum, byte) => castagnoli[(sum ^ byte) & 255]! ^ (sum >>> 8), -1) >>> 0;
 }
 
 /** The value of the header `x-amz-checksum-ALGORITHM`. */
