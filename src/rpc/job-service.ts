@@ -37,7 +37,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         protocolVersion: protocolVersion === 0 ? 1 : protocolVersion,
         mayGroupRecords,
         // The last quarter of the caller's time is for the setup itself.
-        patienceMs: 0.75 * (Number(call.getDeadline()) - Date.now()),
+        patienceMs: 0.75 * (Number(call.getDeadline()) - ctx.clock.nowMs()),
         isCancelled: () => call.cancelled && !isAnswered,
       };
       return setupJob(ctx, input, principal).finally(() => (isAnswered = true));

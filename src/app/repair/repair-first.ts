@@ -128,7 +128,7 @@ export class Predecessors implements DestinationGate {
     const { root, token, isCancelled } = this.newcomer;
     await reportingWaits(this.ctx, this.newcomer, async (ctx) => {
       const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
-      for (const poller = new Poller(ctx); ; await this.#listAgain()) {
+      for (const poller = new Poller(ctx); ;) {
         const nowMs = ctx.clock.monotonicMs() + offsetMs;
         const isAwaited = (job: QueuedJob): boolean =>
           !this.#failures.has(idOf(job)) && !(trustsFresh && livenessOf(ctx, job, nowMs) === 'alive');
@@ -146,6 +146,7 @@ export class Predecessors implements DestinationGate {
         if (awaited === undefined) return;
         ctx.onWait?.(waitFor(ctx, awaited, nowMs));
         await poller.pause();
+        await this.#listAgain();
       }
     });
   }
