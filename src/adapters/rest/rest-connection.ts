@@ -24,7 +24,7 @@ export interface RestRequest {
   readonly headers?: Headers;
   readonly body?: Uint8Array | undefined;
   /** The content of an XML `body`, for an SDK that writes the XML itself. */
-  readonly parts?: readonly CompletedPart[] | undefined;
+  readonly completion?: readonly CompletedPart[] | undefined;
   readonly deletion?: Deletion | undefined;
   /** Whether this is a part upload. Its body may be large, so hashing it would cost more than sending it. */
   readonly isPart?: boolean | undefined;

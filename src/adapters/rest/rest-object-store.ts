@@ -95,7 +95,8 @@ export abstract class RestObjectStore implements ObjectStore {
     checkComplete(this.capabilities, parts, options);
     const headers = { 'content-type': 'application/xml', ...conditionHeaders(this.dialect, options) };
     const body = Buffer.from(completeXml(parts));
-    const request = { method: 'POST', bucket, key, query: { uploadId }, headers, body, parts } as const;
+    const query = { uploadId };
+    const request = { method: 'POST', bucket, key, query, headers, body, completion: parts } as const;
     try {
       return { etag: completedEtag(await this.send(request, call), this.dialect) };
     } catch (error) {

@@ -75,15 +75,15 @@ const metadataPrefix = 'x-amz-meta-';
 
 /** Expresses a request as a command of the AWS SDK, which then chooses the URL, the headers and the XML body. */
 export function commandOf(request: RestRequest): AwsCommand {
-  const { bucket, key, query, headers, body, parts, deletion } = request;
+  const { bucket, key, query, headers, body, completion, deletion } = request;
   const Metadata: Record<string, string> = {};
   const input: Record<string, unknown> = {
     Bucket: bucket,
     Key: key,
     Body: body,
     Metadata,
-    MultipartUpload: parts && {
-      Parts: parts.map(({ partNumber, etag }) => ({ PartNumber: partNumber, ETag: quotedEtag(etag) })),
+    MultipartUpload: completion && {
+      Parts: completion.map(({ partNumber, etag }) => ({ PartNumber: partNumber, ETag: quotedEtag(etag) })),
     },
     Delete: deletion && {
       Quiet: deletion.isQuiet,

@@ -7,7 +7,7 @@ import { isSubresource, operationOf } from './operation.js';
 
 /** Expresses a request as a call of ali-oss, which then chooses the URL, the headers and the XML body. */
 export function callOss(client: OSS, request: RestRequest): Promise<unknown> {
-  const { bucket, key = '', body = new Uint8Array(), parts = [], deletion } = request;
+  const { bucket, key = '', body = new Uint8Array(), completion: parts = [], deletion } = request;
   const { uploadId = '', partNumber } = request.query ?? {};
   const query = Object.fromEntries(
     Object.entries(request.query ?? {}).filter(([name]) => !isSubresource(name)),
