@@ -74,7 +74,7 @@ async function setUp(session: Session, request: JobRequest): Promise<void> {
   }
 }
 
-/** Only the commit decides. This earlier check saves the upload, and keeps SetupJob from removing the old `_SUCCESS`. */
+/** Only the commit decides. This earlier check saves the upload. */
 async function refuseExistingData(
   session: Session,
   { options, refuseExistingPartitions }: JobRequest,

@@ -18,11 +18,14 @@ afterEach(closeAllDaemons);
 const markers = (): string[] => memory.objects().flatMap(({ key }) => (key.endsWith('/_SUCCESS') ? key : []));
 
 describe('the marker of a complete table', () => {
-  it('stays if mode fail refuses a job', async () => {
-    const { job } = await table.job(['a'], fail);
-    await expectError(job.commit(), 'DESTINATION_EXISTS');
-    expect(job.marker()).toBe('old');
-  });
+  it.each([fail, { ...replace, publishManifest: true }])(
+    'stays if a job with %j is refused',
+    async (options) => {
+      const { job } = await table.job(['day=1/old'], options);
+      await expectError(job.commit(), 'DESTINATION_EXISTS');
+      expect(job.marker()).toBe('old');
+    },
+  );
 
   it('is gone while a job in mode fail publishes a new partition', async () => {
     const ready = await table.job(['day=3/a', 'day=3/b'], { ...fail, ...partitions });

@@ -70,8 +70,8 @@ type JobServiceClient interface {
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
 	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there. With CONFLICT_MODE_FAIL, or in an append with
-	// `single_file`, the marker stays until the job publishes.
+	// nothing else there. With CONFLICT_MODE_FAIL or `publish_manifest`, or in an
+	// append with `single_file`, the marker stays until the job publishes.
 	//
 	// Errors:
 	//
@@ -558,8 +558,8 @@ type JobServiceServer interface {
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
 	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there. With CONFLICT_MODE_FAIL, or in an append with
-	// `single_file`, the marker stays until the job publishes.
+	// nothing else there. With CONFLICT_MODE_FAIL or `publish_manifest`, or in an
+	// append with `single_file`, the marker stays until the job publishes.
 	//
 	// Errors:
 	//

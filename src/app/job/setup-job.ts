@@ -83,7 +83,8 @@ export async function setupJob(
   await endPredecessors(ctx, predecessors, input.options, input.patienceMs);
   const adopts = await supersedeEarlierAttempts(ctx, attempt);
   // A job that may be refused because of existing data leaves the marker of that data in place until it publishes.
-  const keepsMarker = adopts !== undefined || forbidsOverwrites(input.options);
+  const keepsMarker =
+    adopts !== undefined || forbidsOverwrites(input.options) || input.options.publishManifest === true;
   // Read the marker before writing job.json. A marker that appears later may be this job's own and must be kept.
   const oldMarker = keepsMarker ? undefined : await root.store.head(markerOf({ destination }));
   const record: JobRecord = {
