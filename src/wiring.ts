@@ -29,6 +29,7 @@ import { createServices } from './rpc/services.js';
 import { countedStatusOf } from './rpc/status.js';
 import { traced } from './rpc/traced-service.js';
 import { OtherStagings } from './staging/other-stagings.js';
+import { refuseSplitQueue } from './staging/split-queues.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
 import { buildProbe } from './store-probes.js';
@@ -76,7 +77,9 @@ export const buildApp: BuildApp = async ({
   const otherStagings = new OtherStagings(config.roots, stores);
   const committer = new CommitterApp({
     roots: buildRoots(config, stores, probes),
-    tryOutput: async ({ uri, store, staging }, destination) => {
+    tryOutput: async (root, destination, isExclusive) => {
+      if (isExclusive) await refuseSplitQueue(root, destination);
+      const { uri, store, staging } = root;
       const trial = { store, destination, staging: staging.scheme === undefined ? staging : undefined };
       const [warnings] = await Promise.all([
         otherStagings.warningsForJob(destination),

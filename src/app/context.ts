@@ -60,7 +60,7 @@ export interface AppContext {
 }
 
 /** Tests whether the store accepts output files at a destination. @throws StoreError if it does not. */
-export type TryOutput = (root: Root, destination: StoreUri) => Promise<void>;
+export type TryOutput = (root: Root, destination: StoreUri, isExclusive: boolean) => Promise<void>;
 
 /** Tests whether the store applies the attributes to files in a directory. @throws StoreError if it does not. */
 export type TryAttributes = (root: Root, directory: StoreUri, attributes: ObjectAttributes) => Promise<void>;

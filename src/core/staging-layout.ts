@@ -12,7 +12,7 @@ export function defaultStagingIn(directory: StoreUri): StoreUri {
   return { ...directory, key: joinKey(directory.key, defaultStagingKey) };
 }
 
-/** An empty object that lets writers find a staging root in a bucket while it holds no job. Nothing reads it. */
+/** An empty object that lets writers find a staging root in a bucket while it holds no job. */
 export const stagingMarkerName = '.staging-root';
 
 /**

@@ -11,7 +11,6 @@ import { OtherStagings } from './other-stagings.js';
 import { resolveStagings, type BuildStores } from './resolve-stagings.js';
 
 const ignore = (): void => undefined;
-const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 const questionSchema = z.object({
   destination: z.string(),
@@ -29,13 +28,18 @@ export async function describeRoot(
   buildApp: BuildStores,
 ): Promise<object> {
   const { destination: written, staging, store } = questionSchema.parse(question);
+  const warnings: unknown[] = [];
+  const warn: Logger['warn'] = (message, fields) => {
+    warnings.push(fields?.['why'] ?? message);
+  };
+  const logger: Logger = { debug: ignore, info: ignore, warn, error: warn };
   let invalid = 'argument';
   try {
     const destination = parseDestination(written, env);
     const options = { store, staging: chosenStaging(staging ?? undefined, env) };
     invalid = 'configuration';
     const { config, derived } = libraryConfig(destination, options, env);
-    const { roots } = await resolveStagings(config, { buildApp, logger: silentLogger, destination });
+    const { roots } = await resolveStagings(config, { buildApp, logger, destination });
     const main = config.stores.get('main');
     // The URIs below are canonical, so they no longer name an OSS endpoint.
     const named = main?.type === 'oss' ? { region: main.region, internal: main.internal } : {};
@@ -47,7 +51,7 @@ export async function describeRoot(
         staging: formatUri(root.staging),
         formerStaging: (root.formerStagings ?? []).map(formatUri),
       })),
-      warnings: await new OtherStagings(roots, new Map()).warningsForJob(destination),
+      warnings: [...warnings, ...(await new OtherStagings(roots, new Map()).warningsForJob(destination))],
     };
   } catch (error) {
     if (error instanceof UnwritableError) return { reason: 'STORE_ACCESS_DENIED', message: error.message };

@@ -6,6 +6,7 @@ import type { Logger } from '../ports/logger.js';
 import { noMetrics, type Metrics } from '../ports/metrics.js';
 import { isStoreError, type ObjectStore } from '../ports/object-store.js';
 import { searchStaging, type Found } from './search.js';
+import { unreachableCommits } from './split-queues.js';
 
 /** What the search needs of the composition root. */
 export type BuildStores = (deps: {
@@ -46,8 +47,12 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
     const store = app.stores.get(root.store);
     if (store === undefined || !hasChoice(root)) return root;
     try {
-      const found = await searchStaging({ store, random: app.random, isReadOnly, call }, startOf(root));
-      return found === undefined ? root : withFound(root, found);
+      const search = { store, random: app.random, isReadOnly, call };
+      const found = await searchStaging(search, startOf(root));
+      if (found === undefined) return root;
+      for (const why of await unreachableCommits(search, found, startOf(root)))
+        logger.warn('staging root needs attention', { why });
+      return withFound(root, found);
     } catch (error) {
       if (!isStoreError(error)) throw error;
       if (!mustStart) throw toError(error, formatUri(startOf(root)));

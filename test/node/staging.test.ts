@@ -2,10 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { intentFor, intentKey } from '../../src/core/queue/layout.js';
+import { parseToken } from '../../src/core/ids.js';
+import { parseUri } from '../../src/core/uri.js';
 import { runJob, runTask } from '../../src/index.js';
 import { prefixPolicy, Refusal, S3Double } from '../support/s3-double/index.js';
 import { repoRoot } from '../support/servers/index.js';
-import { digests, Disk, mainFile, start, startCommand, type Result, type Variables } from './lakes.js';
+import { digests, Disk, mainFile, serve, start, startCommand, type Result, type Variables } from './lakes.js';
 
 const disk = new Disk();
 const files = { small: 'a', medium: randomBytes(40_000) };
@@ -100,6 +103,34 @@ describe('writers with rights on one prefix of a bucket', () => {
     expect(s3.memory.uploads('lake')).toEqual([]);
     const apart = await succeeded(run('publish', source, table, '--staging', 's3://lake/.commitbridge/jobs'));
     expect(apart.stderr).toContain('other writers there may use s3://lake/team/.commitbridge/jobs');
+  });
+
+  it('tools for the whole bucket neither abort the uploads of a team nor overwrite outside its queue', async () => {
+    await abandonJob(table, env);
+    s3.options.policy = undefined;
+    const { stdout } = await succeeded(run('uploads', 'list', 's3://lake', '--json'));
+    expect(stdout).toContain('"isOfRunningJob":true');
+    const daemon = await serve('s3://lake', env);
+    try {
+      const overwrite = (uri: string): Promise<unknown> =>
+        runJob(uri, { daemon: daemon.address, conflictMode: 'replace' }, (job) => job.writeFile('a', 'a'));
+      await expect(overwrite(table)).rejects.toThrow(
+        'use the staging root s3://lake/team/.commitbridge/jobs',
+      );
+      await overwrite('s3://lake/other/t');
+    } finally {
+      await daemon.stop();
+    }
+  });
+
+  it('a writer warns of a commit to its table in a staging root that it can only list', async () => {
+    const intent = intentFor(parseUri(table, 'table'), false);
+    const key = intentKey('.commitbridge/jobs', { token: parseToken('dead'), jobAttempt: 0 }, intent, 'a');
+    await s3.memory.put({ bucket: 'lake', key }, new Uint8Array(), {});
+    s3.options.policy = [...policy, { Action: 's3:ListBucket', Resource: '*' }];
+    expect((await succeeded(run('publish', source, table))).stderr).toContain(
+      'Job dead has an unfinished commit',
+    );
   });
 
   it('with rights on the table only, an overwrite keeps the state inside it and warns', async () => {

@@ -24,8 +24,11 @@ export async function refuseUnwritable(
     ? `; check the bucket policy and these settings: ${store}.encryption, ${store}.acl, requesterPays and credentials`
     : '';
   await allDone(
-    refusalOf(ctx.tryOutput?.(root, destination), ['access-denied', 'invalid'], (storeMessage, hasAdvice) =>
-      denied(`the store refuses files at ${uri}: ${storeMessage}${hasAdvice ? '' : advice}`),
+    refusalOf(
+      ctx.tryOutput?.(root, destination, conflictMode !== 'append'),
+      ['access-denied', 'invalid'],
+      (storeMessage, hasAdvice) =>
+        denied(`the store refuses files at ${uri}: ${storeMessage}${hasAdvice ? '' : advice}`),
     ),
     // Without permission to delete, an overwrite would leave the old files next to the new ones.
     refusalOf(

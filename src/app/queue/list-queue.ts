@@ -1,4 +1,5 @@
 import type { Caller } from '../../core/queue/caller.js';
+import { pushAll } from '../../core/collections/push-all.js';
 import {
   parseGcLeaseKey,
   parseQueueKey,
@@ -81,7 +82,7 @@ async function listBelow({ uri, store, staging }: Root, prefix: string, call?: C
     if (entry.kind !== 'ticket' && entry.caller.isRepair)
       job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
     else job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
-    if (entry.kind === 'intent') job.intents.push(...spell(entry));
+    if (entry.kind === 'intent') pushAll(job.intents, spell(entry));
     else if (entry.kind === 'ticket') job.hasTicket = true;
     else job.closingMs = Math.max(job.closingMs ?? 0, lastModifiedMs);
   }

@@ -1,13 +1,15 @@
 import { uploadName } from '../../core/abort-rule.js';
 import { CommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { formatUri, isKeyWithin, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
+import { defaultStagingIn } from '../../core/staging-layout.js';
+import { formatUri, isKeyWithin, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedUpload, type StoreError } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { mapLimit } from '../support/map-limit.js';
 import { toCommitterError } from '../support/store-errors.js';
 import type { Root } from '../records/roots.js';
+import { withTeamStaging } from './team-stagings.js';
 import { findOwners, type UploadOwners } from './upload-owners.js';
 
 /** An upload that the store lists as open. */
@@ -111,7 +113,7 @@ async function findUploads(
   }
   const nameOf = ({ key, uploadId }: ListedUpload): string =>
     uploadName({ scheme, bucket, key, uploadId, commitbridgeId: '' });
-  const owners = await findOwners(ctx, new Set(listed.map(nameOf)));
+  const owners = await findOwners(ctx, new Set(listed.map(nameOf)), await teamRootsOf(root, listed));
   const uploads = listed.map((upload): OpenUpload => {
     const owner = owners.byName.get(nameOf(upload));
     const { initiatedMs } = upload;
@@ -124,6 +126,18 @@ async function findUploads(
     };
   });
   return { place, root, uploads, owners };
+}
+
+/** A running job may keep its records in a staging root between its files and the top of the bucket. */
+async function teamRootsOf(root: Root, uploads: readonly ListedUpload[]): Promise<Root[]> {
+  const keys = new Set<string>();
+  for (const upload of uploads)
+    for (let key = parentKey(upload.key); key !== ''; key = parentKey(key)) keys.add(key);
+  const teams = await withTeamStaging(
+    root.store,
+    Array.from(keys, (key) => ({ ...root.uri, key })),
+  );
+  return teams.map((uri) => ({ ...root, uri, staging: defaultStagingIn(uri) }));
 }
 
 /**

@@ -11,6 +11,7 @@ import { filesOf } from '../records/files-of.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { loadRecords } from '../records/load-records.js';
 import { listState, type StagedState } from '../records/staged-objects.js';
+import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 
 /** The job whose record or ledger segment lists an upload. */
@@ -28,11 +29,15 @@ export interface UploadOwners {
 }
 
 /** Finds the owners of the wanted uploads by reading every job that still has records or ledger segments. */
-export async function findOwners(ctx: AppContext, wanted: ReadonlySet<string>): Promise<UploadOwners> {
+export async function findOwners(
+  ctx: AppContext,
+  wanted: ReadonlySet<string>,
+  teamRoots: readonly Root[] = [],
+): Promise<UploadOwners> {
   const byName = new Map<string, UploadOwner>();
   const unreadable: JobToken[] = [];
   if (wanted.size === 0) return { byName, unreadable };
-  for (const root of stagingRoots(ctx.roots.all)) {
+  for (const root of stagingRoots([...ctx.roots.all, ...teamRoots])) {
     for await (const { token, jobAttempts, hasRecords } of stagedJobs(root, () => undefined)) {
       if (!hasRecords) continue;
       const attempts = jobAttempts.map((number) => new JobAttempt(root, token, number));

@@ -1,6 +1,7 @@
-import { randomUUID } from 'node:crypto';
 import { lstatSync, mkdirSync, rmdirSync, statSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { threadId } from 'node:worker_threads';
 import { defaultStagingKey, probePrefix } from '../../core/staging-layout.js';
 import { ancestry, isDirectory, mayWrite } from './local-paths.js';
 
@@ -58,9 +59,9 @@ function isTeamDirectory(directory: string): boolean {
 
 /** Creates a directory to find out, because a default ACL takes precedence over the umask. */
 function sharesWithGroup(directory: string): boolean {
-  const probe = join(directory, `${probePrefix}${randomUUID()}`);
+  const probe = join(directory, `${probePrefix}${hostname()}-${process.pid}-${threadId}`);
   try {
-    mkdirSync(probe);
+    mkdirSync(probe, { recursive: true });
   } catch {
     // On a full disk, the commands that free space must still find the staging root.
     return true;

@@ -1,0 +1,24 @@
+import { defaultStagingIn, stagingMarkerName } from '../../core/staging-layout.js';
+import { joinKey, type StoreUri } from '../../core/uri.js';
+import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { mapLimit } from '../support/map-limit.js';
+
+const headsAtOnce = 32;
+
+/** Returns those of the directories in which a writer with rights on one prefix has created a staging root. */
+export async function withTeamStaging(
+  store: ObjectStore,
+  directories: readonly StoreUri[],
+): Promise<StoreUri[]> {
+  const markers = await mapLimit(directories, headsAtOnce, async (directory) => {
+    const { scheme, bucket, key } = defaultStagingIn(directory);
+    if (scheme === 'file') return undefined;
+    try {
+      return await store.head({ bucket, key: joinKey(key, stagingMarkerName) });
+    } catch (error) {
+      if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid')) return undefined;
+      throw error;
+    }
+  });
+  return directories.filter((_, index) => markers[index] !== undefined);
+}

@@ -1,0 +1,68 @@
+import { listQueue } from '../app/queue/list-queue.js';
+import type { Root } from '../app/records/roots.js';
+import { toError } from '../app/support/store-errors.js';
+import { withTeamStaging } from '../app/uploads/team-stagings.js';
+import { CommitterError } from '../core/errors.js';
+import { intentFor } from '../core/queue/layout.js';
+import { areasOverlap } from '../core/queue/order.js';
+import { defaultStagingIn } from '../core/staging-layout.js';
+import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
+import { isStoreError } from '../ports/object-store.js';
+import { ancestorsOf, type Found, type Search } from './search.js';
+
+/**
+ * Refuses a destination whose other writers use a nearer staging root than the root's default one. The daemon does not
+ * join that one unasked, because it would act with its own rights on records that a team can write.
+ *
+ * @throws CommitterError UNSUPPORTED
+ */
+export async function refuseSplitQueue(
+  { store, staging, formerStagings = [] }: Root,
+  destination: StoreUri,
+): Promise<void> {
+  const holds = (directory: StoreUri, { bucket, key }: Root['staging']): boolean =>
+    bucket === directory.bucket && key === defaultStagingIn(directory).key;
+  const directories = ancestorsOf(destination);
+  const own = directories.findIndex((directory) => holds(directory, staging));
+  const nearer = directories
+    .slice(0, Math.max(0, own))
+    .filter((directory) => !formerStagings.some((former) => holds(directory, former)));
+  const [team] = await withTeamStaging(store, nearer).catch((error: unknown) => {
+    throw toError(error, formatUri(destination));
+  });
+  if (team === undefined) return;
+  throw new CommitterError(
+    'UNSUPPORTED',
+    `other writers of ${formatUri(destination)} use the staging root ${formatUri(defaultStagingIn(team))}, so their commits would not wait for this job and files could be lost. Give the daemon a root for ${formatUri(team)} with that staging root (roots[].staging or --staging), or add ${formatUri(team)} to commitbridge.daemon.roots`,
+  );
+}
+
+/** Describes the commits to a destination in higher staging roots, which this writer can list but not use. */
+export async function unreachableCommits(
+  { store, call }: Search,
+  found: Found,
+  destination: StoreUri,
+): Promise<string[]> {
+  const area = [intentFor(destination, false)];
+  const describe = async (staging: StoreUri): Promise<string[]> => {
+    if (found.formerStagings?.some((former) => isWithin(former, staging)) === true) return [];
+    try {
+      const { jobs } = await listQueue(
+        { uri: destination, storeName: '', store, staging, principals: [] },
+        call,
+      );
+      return jobs
+        .filter(({ intents }) => areasOverlap(area, intents))
+        .map(
+          ({ token }) =>
+            `Job ${token} has an unfinished commit that may affect ${formatUri(destination)}. These credentials cannot write to ${formatUri(staging)}, so new jobs neither wait for it nor repair it. If it has died, ask someone who can write there to repair it.`,
+        );
+    } catch (error) {
+      if (isStoreError(error)) return [];
+      throw error;
+    }
+  };
+  return (
+    await Promise.all(ancestorsOf(found.directory).slice(1).map(defaultStagingIn).map(describe))
+  ).flat();
+}
