@@ -150,8 +150,8 @@ function manualCommitWarning({ token, tasks }: JobView): string {
 function unreadableRecordsWarning(unreadable: readonly unknown[]): string {
   return (
     `${unreadable.length} records could not be read and were left in place. The uploads and objects that ` +
-    'only these records list were also left, because they may not belong to this job. Inspect the records, ' +
-    'abort the uploads with `commitbridge uploads abort --prefix`, and then delete the records manually:' +
+    'only these records list were also left, because they may not belong to this job. The table may still hold ' +
+    'a part of the job, so check it or overwrite it. Then delete these records manually:' +
     `\n${unreadable.map((why) => `  ${printable(String(why))}`).join('\n')}`
   );
 }

@@ -169,6 +169,17 @@ describe('a table that somebody has changed since the crash', () => {
     });
   });
 
+  it('is reported even if no file is provably the job’s any more', async () => {
+    await halfPublished();
+    await put('a', 'touched');
+    const daemon = await start();
+    await run(['x'], append, daemon);
+    expect(table.names()).toEqual(['a', 'x']);
+    expect(daemon.logs.find(({ message }) => message === 'job repaired')?.fields['reason']).toMatch(
+      /left 1 of its keys as they were.*t\/a since/,
+    );
+  });
+
   it('keeps those files also if a rollback had begun before the copy', async () => {
     const dead = await halfPublished();
     const daemon = await start();

@@ -124,7 +124,12 @@ async function carryOut(
   }
   if (ending === 'roll-back') {
     const isForced = decision.overwrites > 0 && wish === 'force';
-    const why = isForced ? `${reason}, by force: ${found.obstacle ?? ''}` : reason;
+    // On a disk, even `touch` makes one of the job's own files look like another writer's.
+    const kept =
+      found.changed === 0
+        ? ''
+        : `. The rollback left ${found.changed} of its keys as they were, because ${found.obstacle ?? ''}. Check them for rows of this job`;
+    const why = isForced ? `${reason}, by force: ${found.obstacle ?? ''}` : reason + kept;
     if (state.state === 'publishing' && !(await beginRollback(ctx, job, why))) return undefined;
     await finishRollback(ctx, job, decision, isForced ? observe : undefined);
     return ending;

@@ -125,8 +125,8 @@ async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promi
   if (ending === undefined) return;
   if (ending === 'abort') abortLeftovers(ctx, job);
   ctx.metrics.count('commitbridge_repairs_total', { result: ending });
-  const outcome = ending === 'leave' ? (await job.readOutcome())?.value : undefined;
-  const told = outcome?.keepsFiles === true ? outcome.reason : reason;
+  const outcome = (await job.readOutcome())?.value;
+  const told = outcome !== undefined && 'reason' in outcome ? outcome.reason : reason;
   ctx.logger.warn('job repaired', { ...fields, result: ending, reason: told });
 }
 
