@@ -9,7 +9,7 @@ import { installPlatformTools } from './tools.js';
 export interface ApiServer {
   /** Runs kubectl or helm against this server. */
   run(program: string, ...args: string[]): Promise<Result>;
-  stop(): Promise<void>;
+  stop(): Promise<unknown>;
 }
 
 /** Starts etcd and kube-apiserver on loopback. There is no node, so pods are admitted but never run. */
@@ -69,5 +69,5 @@ export async function startApiServer(home: string): Promise<ApiServer> {
     if (ended !== undefined) throw new Error(`The API server did not start:\n${ended.output}`);
     await sleep(500);
   }
-  return { run, stop: async () => void (await Promise.all(children.map((child) => child.stop(0)))) };
+  return { run, stop: () => Promise.all(children.map((child) => child.stop(0))) };
 }

@@ -13,14 +13,23 @@ import {
   ListPartsCommand,
   PutObjectCommand,
   UploadPartCommand,
-  type S3Client,
+  type $Command,
+  type S3ClientResolvedConfig,
+  type ServiceInputTypes,
+  type ServiceOutputTypes,
 } from '@aws-sdk/client-s3';
 import { StoreError } from '../../ports/object-store.js';
 import { quotedEtag } from '../rest/complete-xml.js';
 import type { RestRequest } from '../rest/rest-connection.js';
 import { isSubresource, operationOf, type Operation } from './operation.js';
 
-export type AwsCommand = Parameters<S3Client['send']>[0];
+export type AwsCommand = $Command<
+  ServiceInputTypes,
+  ServiceOutputTypes,
+  S3ClientResolvedConfig,
+  ServiceInputTypes,
+  ServiceOutputTypes
+>;
 
 const commands: Readonly<Record<Operation, new (input: never) => unknown>> = {
   PutObject: PutObjectCommand,

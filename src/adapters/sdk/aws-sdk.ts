@@ -65,9 +65,7 @@ class AwsSdkSigner extends S3Signer {
     });
     const options = { expiresIn: seconds, signingDate: new Date(atMs), unhoistableHeaders };
     const client = this.clientFor(request.bucket, credentials);
-    const url = await getSignedUrl(client, command as Parameters<typeof getSignedUrl>[1], options).catch(
-      rethrow,
-    );
+    const url = await getSignedUrl(client, command, options).catch(rethrow);
     return { url, ...content };
   }
 
