@@ -270,7 +270,7 @@ export class FileObjectStore implements ObjectStore {
       const reserve = new Reserve(this.#stagingOf(object));
       if (!object.key.endsWith('/job.json')) return reserve.spendOn(object.key, () => work(stillWanted));
       const result = await work(stillWanted);
-      await reserve.refill();
+      await reserve.refill(this.random);
       return result;
     };
     return this.#run(call, write, expiresAtMs);

@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto';
 import { appendFile, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Random } from '../../ports/clock.js';
 import { hasCode, ifThere } from './file-errors.js';
 import { statOf } from './files.js';
 
@@ -20,10 +20,10 @@ export class Reserve {
   }
 
   /** The bytes are random, so that a file system cannot compress them. A job can run without the reserve. */
-  async refill(): Promise<void> {
+  async refill(random: Pick<Random, 'bytes'>): Promise<void> {
     const missing = fullBytes - (await this.#size());
     if (missing <= 0) return;
-    await appendFile(this.#path, randomBytes(missing)).catch(() => undefined);
+    await appendFile(this.#path, random.bytes(missing)).catch(() => undefined);
     // Jobs that start together have each appended the missing bytes.
     if ((await this.#size()) > fullBytes) await ifThere(truncate(this.#path, fullBytes));
   }
