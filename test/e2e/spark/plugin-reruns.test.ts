@@ -49,7 +49,11 @@ it.each(process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? rounds : rounds.slice(0, 
     } as const;
     const killed: SparkRun = await start(
       [write],
-      table.arm({ atWrite: 10, hitsDaemon }, () => killed.kill()),
+      table.arm({ atWrite: 10, hitsDaemon }, () => {
+        killed.kill();
+        // A JVM takes a while to die. A daemon that publishes all files in that time keeps them.
+        return killed.result;
+      }),
     );
     const died = await killed.result;
     expect(died.steps, died.log).toEqual([]);

@@ -18,8 +18,8 @@ export interface Table {
   read(): Promise<Record<string, string>>;
   write(files: Files): Promise<unknown>;
   remove(names: readonly string[]): Promise<unknown>;
-  /** Arranges the death of the next job. Returns more variables for that job. */
-  arm(kill: Kill, killDriver: () => void): Variables;
+  /** Arranges the death of the next job. On S3, the fatal write awaits `killDriver`. Returns more variables for the job. */
+  arm(kill: Kill, killDriver: () => unknown): Variables;
   close(): Promise<void>;
 }
 
@@ -69,7 +69,7 @@ export async function tableOnS3(): Promise<Table & { readonly server: S3Double }
       let daemon: number | undefined;
       let writes = 0;
       let isCutOff = false;
-      server.options.before = ({ kind, key }) => {
+      server.options.before = async ({ kind, key }) => {
         // The dead daemon's later requests are lost, so that the test knows which files it has published. The next
         // process begins with a listing.
         isCutOff &&= kind !== 'list';
@@ -79,7 +79,7 @@ export async function tableOnS3(): Promise<Table & { readonly server: S3Double }
         if (daemon === undefined || !isWrite || ++writes !== atWrite) return;
         isCutOff = hitsDaemon;
         if (hitsDaemon) process.kill(daemon, 'SIGKILL');
-        killDriver();
+        await killDriver();
       };
       return {};
     },
