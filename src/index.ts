@@ -87,7 +87,7 @@ async function withConnection<T>(
   const connection = await configured(async () =>
     daemon === undefined
       ? (await import('./embedded-engine.js')).startEngine(destination, { store, staging }, process.env)
-      : (await import('./client/daemon/daemon-connection.js')).connectToDaemon(daemon),
+      : (await import('./client/daemon/daemon-connection.js')).connectToDaemon(daemon, process.env),
   );
   try {
     return await use(connection);

@@ -51,6 +51,7 @@ export async function sharedSettings(configuredProfile: string | undefined): Pro
 }
 
 function variable(name: string): string | undefined {
+  // eslint-disable-next-line no-restricted-properties -- the SDK reads its keys and the files' paths from here too
   const value = process.env[name]?.trim();
   return value === '' ? undefined : value;
 }

@@ -97,7 +97,7 @@ async function withConnection(
 ): Promise<void> {
   const useAndClose = (connection: Connection): Promise<void> =>
     use(connection).finally(() => connection.close());
-  if (daemon !== undefined) return useAndClose(connectToDaemon(daemon));
+  if (daemon !== undefined) return useAndClose(connectToDaemon(daemon, deps.io.env));
   const isReadOnly = parsed.values['dry-run'] === true;
   const { config: loaded } = loadCommandConfig(
     { ...parsed, root: { location: source.destination, isExact: false, isWritten: !isReadOnly } },

@@ -16,6 +16,7 @@ export function contextOfBundles(bundles: readonly string[]): SecureContext | un
   if (cached?.version === version) return cached.context;
   const own = bundles.flatMap(certificatesIn);
   // Node drops NODE_EXTRA_CA_CERTS from a context that has its own list.
+  // eslint-disable-next-line no-restricted-properties -- this must be the value that Node itself has read
   const extra = certificatesIn(process.env['NODE_EXTRA_CA_CERTS'] ?? '');
   const context =
     own.length === 0 ? cached?.context : createSecureContext({ ca: [...rootCertificates, ...extra, ...own] });
