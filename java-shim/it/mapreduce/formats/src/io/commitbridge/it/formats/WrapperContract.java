@@ -49,6 +49,9 @@ public final class WrapperContract {
 
   private static Map<String, String> run(
       Path root, Configuration conf, Class<? extends FileSystem> type) throws IOException {
+    // A server on a disk cannot store a file below a file. Do not retry such errors for minutes.
+    conf.setInt("fs.s3a.attempts.maximum", 1);
+    conf.setInt("fs.s3a.retry.limit", 1);
     directory = root;
     tested = type.cast(root.getFileSystem(conf));
     Map<String, String> results = new TreeMap<>();
