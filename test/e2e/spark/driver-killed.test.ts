@@ -14,8 +14,7 @@ const decisionPut = { kind: 'put', key: /\/decision\.json$/ } as const;
 
 /**
  * One driver runs five jobs, and each job is held at a different store request. Then the driver and its executors are
- * killed. When the requests are released, the daemon resumes its work, because it does not know that the driver is
- * dead.
+ * killed. When the requests are released, the daemon resumes the commits that it has decided.
  */
 describe('the Spark driver is killed with SIGKILL', () => {
   let stage: Stage;
@@ -102,8 +101,13 @@ describe('the Spark driver is killed with SIGKILL', () => {
 
     const since = stage.observer.lastSeq;
     atPlan.open();
-    const late = await stage.observer.seen(decisionPut, since);
-    await expect.poll(() => late.status).toBe(412);
+    await atPlan.settled();
+    // The commit has no caller any more, so it leaves the queue without trying to decide.
+    const token = tokens.get('decided/abort') ?? 'none';
+    await expect.poll(() => stage.reader.listObjects(`.commitbridge/jobs/.queue/${token}/`)).toEqual([]);
+    expect(stage.observer.counts({ kind: 'put', key: new RegExp(`/${token}/\\d+/decision`) }, since)).toEqual(
+      {},
+    );
     await expectNothing('decided/abort');
   });
 
