@@ -157,6 +157,7 @@ export const suites = {
   },
   scale: {
     about: 'large jobs in a heap of 256 MB, many jobs in a row',
+    onlyWithAll: true,
     needs: ['daemon', 'versitygw'],
     takes: {},
     run: () =>
@@ -197,6 +198,8 @@ export const suites = {
     run: ({ only = [], except = [] } = {}) =>
       runProof([
         ...(isAll() ? [] : ['--quick']),
+        // CI has no time for every request of the scenarios that the quick tier leaves out.
+        ...(except.length > 0 ? ['--stride=5'] : []),
         ...only.map((name) => `--only==${name}`),
         ...except.map((name) => `--except==${name}`),
       ]),

@@ -70,6 +70,8 @@ export class Enumeration {
     private readonly seeds: number,
     /** Whether to stop at the first violation. */
     private readonly stopsEarly: boolean,
+    /** Faults are injected at one in this many requests. */
+    private readonly stride = 1,
   ) {}
 
   /**
@@ -89,6 +91,7 @@ export class Enumeration {
       // The number of requests can differ with and without store retries, so cover the longer run.
       const last = Math.max(base.requests, bare.requests);
       for (let request = 1; request <= last && !this.isOver; request++) {
+        if ((Math.floor(request / this.unit.parts) + this.firstTurn + seed) % this.stride !== 0) continue;
         if (request % this.unit.parts === this.unit.part) await this.failAt(seed, request, base);
       }
     }

@@ -17,6 +17,7 @@ In the scenario 'impatient user', a user reruns the job or changes the table bef
   --only NAME        run the scenarios whose name starts with NAME, or equals it with =NAME; repeatable
   --except NAME      skip these scenarios; takes names like --only
   --quick            use fixed seeds and only some of the faults at each request, as CI does
+  --stride N         inject faults at only one in N requests of each scenario
   --all              run every combination of faults and recoveries, with more seeds
   --store NAME       simulate the capabilities of a store: ${storeNames.join(', ')}
   --seeds N|small    run N schedules per scenario; small is the same as --quick
@@ -38,6 +39,7 @@ interface Options {
   readonly seeds: number;
   readonly store: string | undefined;
   readonly workers: number;
+  readonly stride: number;
   readonly stops: boolean;
   /** The number of random histories. */
   readonly histories: number;
@@ -80,12 +82,15 @@ export async function main(args: readonly string[]): Promise<number> {
     seeds: seeds === undefined || seeds === 'small' ? 0 : Number(seeds),
     store: flags.get('--store'),
     workers: Number(flags.get('--workers') ?? availableParallelism()),
+    stride: Number(flags.get('--stride') ?? 1),
     stops: flags.has('--stop'),
     histories: Number(flags.get('--model') ?? modelSeeds[extent]),
     isJson: flags.has('--json'),
   };
   if (!Number.isInteger(options.seeds) || !(options.workers >= 1))
     return refuse('--seeds takes a whole number, and --workers a number of at least 1.');
+  if (!Number.isInteger(options.stride) || options.stride < 1)
+    return refuse('--stride takes a whole number of at least 1.');
   if (options.store !== undefined && !storeNames.includes(options.store))
     return refuse(`There is no store ${options.store}.`);
   if (flags.has('--worker')) {
@@ -108,6 +113,7 @@ const valued = new Set([
   '--only',
   '--except',
   '--store',
+  '--stride',
   '--seeds',
   '--workers',
   '--replay',
@@ -144,7 +150,14 @@ function enumerate(unit: Unit, options: Options): Promise<UnitResult> {
   const found = scenarios.find((each) => each.name === name);
   if (found === undefined) throw new Error(`there is no scenario ${unit.scenario}`);
   const scenario = onStore(found, store);
-  return new Enumeration(scenario, unit, options.extent, seedsOf(scenario, options), options.stops).run();
+  return new Enumeration(
+    scenario,
+    unit,
+    options.extent,
+    seedsOf(scenario, options),
+    options.stops,
+    options.stride,
+  ).run();
 }
 
 async function prove(options: Options, args: readonly string[]): Promise<number> {

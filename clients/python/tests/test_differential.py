@@ -183,6 +183,7 @@ def _finalizers_run() -> Iterator[None]:
     gc.collect()
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("_finalizers_run")
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_an_exception_at_a_random_write_publishes_no_truncated_file(
