@@ -26,8 +26,8 @@ export const otherText = Buffer.from('Overwritten by commitbridge to see what th
 export const otherEtag = '"00000000000000000000000000000000"';
 /** Options for cleanup requests. They run even if the caller has cancelled, but have a short deadline. */
 export const cleanup: CallOptions = { withinMs: 5_000 };
-/** A forgotten upload is invisible and costs money, so starting and aborting one get more time. */
-const forUpload: CallOptions = { withinMs: 20_000 };
+/** A forgotten upload is invisible and costs money, so its abort gets more time. */
+const forUpload: CallOptions = { withinMs: 30_000 };
 
 export const signedSeconds = 60;
 
@@ -75,9 +75,7 @@ export async function withUpload<T>(
   use: (upload: UploadRef) => Promise<T>,
   options: InitiateOptions = { mayReplaceParent: true },
 ): Promise<T> {
-  // A request that is cancelled in flight may still start an upload, whose ID is then lost.
-  const start = call?.signal?.aborted === false ? forUpload : call;
-  const upload = { ...object, uploadId: await store.initiate(object, options, start) };
+  const upload = { ...object, uploadId: await store.initiate(object, options, call) };
   try {
     return await use(upload);
   } finally {

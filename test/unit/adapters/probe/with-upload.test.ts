@@ -2,20 +2,14 @@ import { expect, it, vi } from 'vitest';
 import { MemoryObjectStore } from '../../../../src/adapters/memory/memory-object-store.js';
 import { text, withUpload } from '../../../../src/adapters/probe/probe-basics.js';
 
-it('a probe that is cancelled while its upload starts leaves no upload open', async () => {
+it('a probe aborts its upload on a store that needs ten seconds per abort', async () => {
   const store = new MemoryObjectStore({ buckets: ['b'] });
-  const controller = new AbortController();
-  const initiate = store.initiate.bind(store);
-  vi.spyOn(store, 'initiate').mockImplementation(async (object, options, call) => {
-    const uploadId = await initiate(object, options, call);
-    controller.abort();
-    call?.signal?.throwIfAborted();
-    return uploadId;
-  });
-  const call = { signal: controller.signal };
-  const probe = withUpload(store, { bucket: 'b', key: 'k' }, call, (upload) =>
-    store.uploadPart(upload, 1, text, call),
+  const abort = store.abort.bind(store);
+  vi.spyOn(store, 'abort').mockImplementation((upload, call) =>
+    (call?.withinMs ?? Infinity) < 10_000 ? Promise.reject(new Error('timeout')) : abort(upload),
   );
-  await expect(probe).rejects.toThrow();
+  await withUpload(store, { bucket: 'b', key: 'k' }, undefined, (upload) =>
+    store.uploadPart(upload, 1, text),
+  );
   expect(store.uploads()).toEqual([]);
 });
