@@ -309,6 +309,7 @@ def test_an_outdated_daemon_still_overwrites_but_cannot_list_or_remove(
     assert sorted(lake.read(destination)) == ["_SUCCESS", "new"]
 
 
+@pytest.mark.usefixtures("lake")
 def test_a_job_that_replaces_a_whole_bucket_warns_before_it_writes(
     destination: str, caplog: pytest.LogCaptureFixture
 ) -> None:
