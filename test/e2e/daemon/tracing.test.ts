@@ -70,18 +70,19 @@ it('the daemon exports a trace span for each RPC of a job, with its store reques
   expect(calls.map(({ name }) => name)).toEqual([
     `${services.Job}/SetupJob`,
     `${services.Upload}/OpenFile`,
+    `${services.Upload}/SignParts`,
     `${services.Job}/CommitTask`,
     `${services.Job}/CommitJob`,
     `${services.Job}/CommitTask`,
     'commitbridge.v1.AdminService/GetServerInfo',
   ]);
   expect(calls[0]?.attributes['commitbridge.job.description']).toBe('nightly (alice)');
-  const ofJob = calls.slice(0, 5);
+  const ofJob = calls.slice(0, 6);
   expect(ofJob.map(({ attributes }) => attributes['commitbridge.job.token'])).toEqual(
     ofJob.map(() => job.token),
   );
   expect(ofJob.map(({ attributes }) => attributes['rpc.response.status_code'])).toEqual([
-    ...['OK', 'OK', 'OK', 'OK'],
+    ...['OK', 'OK', 'OK', 'OK', 'OK'],
     'FAILED_PRECONDITION',
   ]);
   expect(calls[0]?.resource).toMatchObject({ 'service.name': 'commitbridge', team: 'lake' });
@@ -92,8 +93,8 @@ it('the daemon exports a trace span for each RPC of a job, with its store reques
       .filter(({ parentSpanId }) => parentSpanId === calls[call]?.spanId)
       .map(({ name, attributes }) => `${name} ${attributes['commitbridge.store.key'] ?? ''}`);
   expect(requestsOf(1)).toContain('store initiate tables/t/part-0');
-  expect(requestsOf(2)).toContain(`store put .commitbridge/jobs/${job.token}/0/tasks/m-000000/0`);
-  expect(requestsOf(3)).toContain('store complete tables/t/part-0');
+  expect(requestsOf(3)).toContain(`store put .commitbridge/jobs/${job.token}/0/tasks/m-000000/0`);
+  expect(requestsOf(4)).toContain('store complete tables/t/part-0');
 });
 
 it('the daemon exports spans over OTLP/gRPC', async () => {
