@@ -96,10 +96,12 @@ def transfers() -> Transfers:
 
 def _forget() -> None:
     """Resets a forked child, which lacks the parent's threads and must not use its connections."""
-    global _transfers, _lock
+    global _transfers
     _transfers = None
-    _lock = threading.Lock()
+    _lock.release()
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_forget)
+    # If the process forked while another thread loads certificates for Transfers, the child would
+    # inherit a lock of OpenSSL that is never released.
+    os.register_at_fork(before=_lock.acquire, after_in_parent=_lock.release, after_in_child=_forget)
