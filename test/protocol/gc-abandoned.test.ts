@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { day, GcScene } from '../support/gc-scene.js';
 import {
   bucket,
@@ -188,12 +188,10 @@ describe('gc of an abandoned job', () => {
     await job.runTask(0, { a: 'old attempt' });
     await job.runTask(0, { a: 'a' }, 1);
     // The commit aborts the loser concurrently with the marker's PUT, so either may come first.
-    const abort = vi.spyOn(job.memory, 'abort').mockResolvedValue('aborted');
     await scene.dieAt(
       () => job.commit(),
-      (key, op) => op === 'sendPut' && key.endsWith('_SUCCESS'),
+      (key, op) => op === 'abort' || (op === 'sendPut' && key.endsWith('_SUCCESS')),
     );
-    abort.mockRestore();
     expect(job.openUploads()).toEqual(['a']);
 
     scene.later(8 * day);
