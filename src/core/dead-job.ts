@@ -36,7 +36,7 @@ export const noFindings: Findings = { visible: 0, lost: 0, changed: 0 };
 export function decideEnding(state: JobState, found: Findings, wish: Wish): Ending | 'refuse' | 'nothing' {
   const now = jobStep('abandoned', state);
   if (now.step === 'nothing' || now.step === 'abort') return now.step;
-  // Whoever changed the table has seen the job's visible files, and may rely on them.
+  // The writer that changed the table has seen the job's visible files, and may rely on them.
   const retreat = found.changed > 0 && found.visible > 0 ? 'leave' : 'roll-back';
   if (now.step === 'finish the rollback') return now.outcome.keepsFiles === true ? 'leave' : retreat;
   if (wish === 'commit') return found.changed > 0 ? 'refuse' : 'finish';

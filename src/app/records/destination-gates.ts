@@ -11,7 +11,7 @@ export interface DestinationGate {
 /** A gate matters for a few minutes, so the oldest can be dropped if many jobs never commit. */
 const maxJobs = 1_000;
 
-/** The gates of the jobs that this daemon set up while another commit was under way in their destination. */
+/** The gates of the jobs that this daemon set up while another commit was in progress in their destination. */
 export class DestinationGates {
   readonly #gates = new Map<string, readonly DestinationGate[]>();
 

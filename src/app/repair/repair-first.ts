@@ -30,7 +30,7 @@ export interface Newcomer {
 }
 
 /**
- * The commits that were under way in a job's destination when the job was set up (docs/decisions/0037). The job may be
+ * The commits that were in progress in a job's destination when the job was set up (docs/decisions/0037). The job may be
  * the rerun of one of them. A later rollback would delete files that the job has seen, and on S3 it would also
  * invalidate the job's uploads to the same keys.
  */

@@ -18,7 +18,7 @@ export interface KnownKey {
 /**
  * Verifies a Signature Version 4 in the headers or in the query. The code follows
  * https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html. Like AWS, it encodes the path
- * and the query anew, so a client that signs another encoding is rejected.
+ * and the query again, so a client that signs another encoding is rejected.
  */
 export function verifySignature(call: S3Call, path: string, keys: ReadonlyMap<string, KnownKey>): void {
   const { method, query, headers, body } = call;
