@@ -42,7 +42,7 @@ export const entries: Readonly<Record<string, Entry>> = {
   data: {
     title: 'CPU time per gigabyte (10⁹ bytes)',
     benchmark: 'data',
-    args: `--rounds 1 --planes direct,direct_unchecked,s3a,stream,stream_against,disk,disk_against ${against}`,
+    args: '--rounds 3 --planes direct,direct_unchecked,s3a,stream,disk',
   },
   turns: { title: 'Cost of the commit queue', benchmark: 'turns', args: `--rounds 2 ${against}` },
   publish: {
