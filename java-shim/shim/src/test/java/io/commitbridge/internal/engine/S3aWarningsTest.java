@@ -44,7 +44,8 @@ class S3aWarningsTest {
   void settingsThatTheDaemonLacksAreNamed() {
     conf.set("fs.s3a.object.content.encoding", "gzip");
     S3aSettings.passedToDaemon(conf);
-    assertEquals(Arrays.asList("fs.s3a.object.content.encoding (commitbridge.object.content-encoding)"),
+    assertEquals(
+        Arrays.asList("fs.s3a.object.content.encoding (commitbridge.object.content-encoding)"),
         ignored());
   }
 }
