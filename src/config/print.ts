@@ -1,7 +1,6 @@
 import { stringify } from 'yaml';
 import { allKeys, dotted, type Key, type Path } from './keys.js';
 import type { Effective } from './resolve.js';
-import { envName } from './sources.js';
 
 /** Renders one line `key: value  # origin` for each key that has a value. Secrets are already masked. */
 export function renderEffective(effective: readonly Effective[]): string {
@@ -45,14 +44,15 @@ export function renderConfigDocs(): string {
     '- Quote a string that YAML would read as a number or a map. Put a path with backslashes in single quotes.',
     '- To read a secret `x` from a file, set `xFile` to the path of that file.',
     '- Relative paths are resolved against the working directory of the process, not the directory of the YAML file.',
+    '- Environment variables are named after their keys: `stores.main.pathStyle` is `COMMITBRIDGE_STORES_MAIN_PATH_STYLE`.',
     '- In environment variables, separate list items with commas, and write `-` in a store name as `_`. `COMMITBRIDGE_ROOTS` takes YAML or JSON.',
     '- Flags are named after their keys, such as `--log-level debug` for `log.level`. `--set KEY=VALUE` sets any key.',
     '- If `COMMITBRIDGE_ENDPOINTS` is set, the daemon ignores [the variables that configure clients](../clients/python/README.md#the-environment).',
     '',
     '## All keys',
     '',
-    '| key | environment variable | type | default | description |',
-    '|---|---|---|---|---|',
+    '| key | type | default | description |',
+    '|---|---|---|---|',
     ...docRows(allKeys, []),
     '',
   ];
@@ -66,17 +66,16 @@ function docRows(key: Key, path: Path): string[] {
     const { description = '', items, named, takes } = child;
     if (items !== undefined) return [row(own, child), ...docRows(items, [...path, `${name}[]`])];
     if (takes !== undefined) return [row(own, child)];
-    const head = `| **\`${dotted(own)}\`** | | | | ${escape(description)} |`;
+    const head = `| **\`${dotted(own)}\`** | | | ${escape(description)} |`;
     return [head, ...(named === undefined ? docRows(child, own) : docRows(named, [...own, 'NAME']))];
   });
 }
 
 function row(path: Path, { description = '', default: given, isOptional = false, ...key }: Key): string {
   const takes = key.takes ?? (key.items?.takes === undefined ? 'list' : `list of ${key.items.takes}`);
-  const env = path.some((part) => String(part).endsWith('[]')) ? '' : `\`${envName(path)}\``;
   const text = given?.toString() ?? '';
   const otherwise = given === undefined && !isOptional ? 'required' : text === '' ? '' : `\`${text}\``;
-  return `| \`${dotted(path)}\` | ${env} | ${escape(takes)} | ${otherwise} | ${escape(description)} |`;
+  return `| \`${dotted(path)}\` | ${escape(takes)} | ${otherwise} | ${escape(description)} |`;
 }
 
 function escape(text: string): string {

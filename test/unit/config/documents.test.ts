@@ -12,9 +12,9 @@ describe('deploy/config.example.yaml', () => {
 });
 
 describe('renderConfigDocs', () => {
-  it('the generated configuration reference shows each key’s environment variable, type, default and description', () => {
+  it('the generated configuration reference shows each key’s type, default and description', () => {
     expect(renderConfigDocs()).toContain(
-      '| `log.level` | `COMMITBRIDGE_LOG_LEVEL` | debug \\| info \\| warn \\| error | `info` | Minimum level to log. |',
+      '| `log.level` | debug \\| info \\| warn \\| error | `info` | Minimum level to log. |',
     );
   });
 
