@@ -186,7 +186,8 @@ public final class DaemonCommitter implements CommitterCalls {
           || !(binding.isToldOfCommits() || FailedCommit.isFollowedByAbort(conf))) {
         throw e;
       }
-      failedCommit.resolve(e, () -> requestAbort(context, JobStatus.State.FAILED), commit);
+      failedCommit.resolve(
+          jobOfDriver(context), e, () -> requestAbort(context, JobStatus.State.FAILED), commit);
     }
     committed = true;
     if (hadoopWorkPaths != null) {

@@ -3,6 +3,7 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.engine.SparkApplication;
+import io.commitbridge.proto.v1.JobRef;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.mapreduce.MRJobConfig;
@@ -44,9 +45,12 @@ final class FailedCommit {
    * @param failure what the commit threw
    * @param commit sends the same commit again
    */
-  void resolve(IOException failure, Abort abort, Interrupts.Action commit) throws IOException {
+  void resolve(JobRef job, IOException failure, Abort abort, Interrupts.Action commit)
+      throws IOException {
+    String advice = JobCommands.advice("show", job.getTokens(0), job.getDestination())
+        + " before you repeat the write";
     Interrupts.putOff(() -> {
-      if (!isPublished(failure, abort)) {
+      if (!isPublished(failure, abort, advice)) {
         throw failure;
       }
       // "Published" alone is not enough: an operator may have committed only some of the tasks.
@@ -54,14 +58,14 @@ final class FailedCommit {
       try {
         commit.run();
       } catch (IOException e) {
-        throw reason(e).equals("JOB_COMMITTED") ? e : unconfirmed(e, failure);
+        throw reason(e).equals("JOB_COMMITTED") ? e : unconfirmed(e, failure, advice);
       }
     });
     LOG.warn("The job is committed, although the first commitJob call failed: {}",
         failure.getMessage());
   }
 
-  private boolean isPublished(IOException failure, Abort abort) {
+  private boolean isPublished(IOException failure, Abort abort, String advice) {
     try {
       boolean published = abort.send();
       remember(null);
@@ -70,15 +74,15 @@ final class FailedCommit {
     } catch (IOException e) {
       remember(e);
       failure.addSuppressed(new IOException("The job could not be aborted either, so its output may"
-          + " be published. Run `commitbridge jobs show TOKEN` before you repeat the write", e));
+          + " be published. " + advice, e));
       return false;
     }
   }
 
-  private static IOException unconfirmed(IOException cause, IOException first) {
+  private static IOException unconfirmed(IOException cause, IOException first, String advice) {
     IOException error = new CommitbridgeException(reason(cause), "The job's output is published,"
-        + " but the daemon did not confirm that it is complete. Run `commitbridge jobs show TOKEN`"
-        + " before you repeat the write. Cause: " + cause.getMessage(), cause);
+        + " but the daemon did not confirm that it is complete. " + advice
+        + ". Cause: " + cause.getMessage(), cause);
     error.addSuppressed(first);
     return error;
   }

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.protocol;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.committer.JobCommands;
 import io.commitbridge.internal.engine.PropertySources;
 import io.commitbridge.internal.rules.ReplacedTable;
 import java.io.IOException;
@@ -143,9 +144,8 @@ public final class DaemonProtocol extends PortableProtocol {
       driver(context).abortJob(context);
     } catch (IOException e) {
       // As Spark's own: what made the job fail is what people must see.
-      LOG.warn("The job could not be aborted, so its uploads stay open. Run `commitbridge jobs"
-          + " repair {} {}` with the daemon's configuration: error={}", token, path,
-          e.getMessage());
+      LOG.warn("The job could not be aborted, so its uploads stay open. {}: error={}",
+          JobCommands.advice("repair", token, path), e.getMessage());
     }
   }
 

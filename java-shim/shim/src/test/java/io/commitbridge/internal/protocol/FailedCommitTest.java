@@ -113,6 +113,9 @@ class FailedCommitTest extends ProtocolFixture {
         assertThrows(IOException.class, () -> committer.commitJob(job())).getSuppressed();
     assertEquals(1, notes.length);
     assertTrue(notes[0].getMessage().contains("may be published"), notes[0].getMessage());
+    AbortJobRequest abort = daemon.only(AbortJobRequest.class);
+    assertTrue(notes[0].getMessage().contains("`commitbridge jobs show "
+        + abort.getJob().getTokens(0) + " " + abort.getJob().getDestination() + "`"));
     assertThrows(IOException.class, () -> committer.abortJob(job(), JobStatus.State.FAILED));
     committer.abortJob(job(), JobStatus.State.KILLED);
     assertEquals(2, daemon.calls(AbortJobRequest.class).size());
