@@ -18,8 +18,19 @@ const layers = {
 };
 /** The modules of src/app. Each may import only the modules that follow it in this list. */
 const appModules = [
-  ...['operator', 'gc', 'job', 'decision', 'repair', 'publication', 'queue', 'task', 'cleanup'],
-  ...['uploads', 'requests', 'records', 'support'],
+  'operator',
+  'gc',
+  'job',
+  'decision',
+  'repair',
+  'publication',
+  'queue',
+  'task',
+  'cleanup',
+  'uploads',
+  'requests',
+  'records',
+  'support',
 ];
 const allFolders = [...Object.keys(layers), 'cli'];
 const zones = Object.entries(layers).map(([folder, allowed]) => ({
@@ -77,6 +88,10 @@ const bannedExtension = {
   selector: 'ObjectExpression[properties.length>1] > SpreadElement:first-child',
   message:
     'A leading spread is slow, and this code runs for every output file. Put the spread last, or use Object.assign({}, …).',
+};
+const noOpSpread = {
+  selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+  message: 'Spreading a literal has no effect. Write its items in place.',
 };
 const perFileHotPath = [
   'src/adapters/decorators/deadline.ts',
@@ -139,6 +154,7 @@ function importBansWithout(...names) {
 export default tseslint.config(
   { ignores: ['dist/', 'node_modules/', 'java-shim/', 'src/rpc/generated/', '.cache/', 'test-results/'] },
   eslint.configs.recommended,
+  { rules: { 'no-restricted-syntax': ['error', noOpSpread] } },
   {
     files: ['**/*.ts'],
     extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
@@ -184,14 +200,14 @@ export default tseslint.config(
       ],
       'no-restricted-globals': ['error', ...bannedGlobals],
       'no-restricted-properties': ['error', ...bannedProperties],
-      'no-restricted-syntax': ['error', ...bannedSyntax, bannedSpread],
+      'no-restricted-syntax': ['error', noOpSpread, ...bannedSyntax, bannedSpread],
       'no-restricted-imports': importBansWithout(),
       'max-lines': ['error', { max: 300 }],
     },
   },
   {
     files: perFileHotPath,
-    rules: { 'no-restricted-syntax': ['error', ...bannedSyntax, bannedSpread, bannedExtension] },
+    rules: { 'no-restricted-syntax': ['error', noOpSpread, ...bannedSyntax, bannedSpread, bannedExtension] },
   },
   { files: ['src/rpc/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('grpc') } },
   { files: ['src/adapters/s3/**/*.ts'], rules: { 'no-restricted-imports': importBansWithout('aws') } },
@@ -221,7 +237,7 @@ export default tseslint.config(
     rules: {
       'no-restricted-globals': 'off',
       'no-restricted-properties': 'off',
-      'no-restricted-syntax': 'off',
+      'no-restricted-syntax': ['error', noOpSpread],
       'no-restricted-imports': importBansWithout('timers', 'random'),
     },
   },
@@ -230,14 +246,14 @@ export default tseslint.config(
     rules: {
       'no-restricted-globals': 'off',
       'no-restricted-properties': 'off',
-      'no-restricted-syntax': 'off',
+      'no-restricted-syntax': ['error', noOpSpread],
       'no-restricted-imports': importBansWithout('grpc', 'timers', 'random'),
     },
   },
   {
     files: ['test/**/*.ts', 'scripts/**/*.ts', 'bench/**/*.ts'],
     rules: {
-      'no-restricted-syntax': ['error', ...vacuousMatch],
+      'no-restricted-syntax': ['error', noOpSpread, ...vacuousMatch],
       '@typescript-eslint/no-non-null-assertion': 'off',
       // Vitest's matchers have the type `any`, and a test may deliberately check what the types already promise.
       '@typescript-eslint/no-unsafe-assignment': 'off',

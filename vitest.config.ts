@@ -47,9 +47,20 @@ function project(name: string, include: string[], exclude: string[] = []) {
  * minutes, so only `npm run test:all` runs them.
  */
 const onOss = [
-  ...['lifecycle', 'publication', 'inline', 'task-attempts', 'job-attempts', 'zombies', 'closed-files'],
-  ...['carried-pendingsets', 'unreadable-records', 'bugs-of-others'],
-  ...['gc-abandoned', 'gc-by-hand', 'gc-ended', 'gc-prefix'],
+  'lifecycle',
+  'publication',
+  'inline',
+  'task-attempts',
+  'job-attempts',
+  'zombies',
+  'closed-files',
+  'carried-pendingsets',
+  'unreadable-records',
+  'bugs-of-others',
+  'gc-abandoned',
+  'gc-by-hand',
+  'gc-ended',
+  'gc-prefix',
   ...(isAll ? ['concurrency', 'store-faults', 'gc-running'] : []),
 ];
 

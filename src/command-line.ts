@@ -23,7 +23,9 @@ export async function main(onListening?: () => void): Promise<void> {
   }
   process.exitCode = await runCli(process.argv.slice(2), {
     io: {
-      ...{ env: process.env, stdout: process.stdout, stderr: process.stderr },
+      env: process.env,
+      stdout: process.stdout,
+      stderr: process.stderr,
       isTerminal: process.stderr.isTTY,
       screenRows: process.stdout.isTTY ? process.stdout.rows : undefined,
     },

@@ -61,7 +61,9 @@ export function ossCredentials(credentials: OssCredentialsConfig): OssCredential
 
 export function assumed({ roleArn, sessionName, durationMs, endpoint, externalId }: RoleConfig) {
   return {
-    ...{ roleArn, sessionName, durationSeconds: Math.floor(durationMs / 1_000) },
+    roleArn,
+    sessionName,
+    durationSeconds: Math.floor(durationMs / 1_000),
     ...(endpoint !== undefined && { endpoint }),
     ...(externalId !== undefined && { externalId }),
   };

@@ -74,7 +74,10 @@ async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Pr
   const { OssObjectStore } = await import('./adapters/oss/oss-object-store.js');
   const { region, internal, addressing, signature } = store;
   const options = {
-    ...{ region, internal, addressing, signature },
+    region,
+    internal,
+    addressing,
+    signature,
     capabilities: unprobed(store.capabilities),
     credentials: ossCredentials(store.credentials),
     ...transportOf(store, config),
@@ -91,7 +94,10 @@ async function buildGcs(store: GcsStoreConfig, config: Config, clock: Clock): Pr
   const { GcsObjectStore } = await import('./adapters/gcs/gcs-object-store.js');
   const { endpoint, encryption, userProject, storageClass } = store;
   const options = {
-    ...{ endpoint, ...encryption, userProject, storageClass },
+    endpoint,
+    ...encryption,
+    userProject,
+    storageClass,
     capabilities: unprobed(store.capabilities),
     credentials: revealed(store.credentials),
     ...transportOf(store, config),
@@ -103,7 +109,11 @@ async function buildAzure(store: AzureStoreConfig, config: Config, deps: Deps): 
   const { AzureObjectStore } = await import('./adapters/azure/azure-object-store.js');
   const { account, endpoint, pathStyle, accountKey, storageClass } = store;
   const options = {
-    ...{ account, endpoint, pathStyle, accountKey: accountKey?.reveal(), accessTier: storageClass },
+    account,
+    endpoint,
+    pathStyle,
+    accountKey: accountKey?.reveal(),
+    accessTier: storageClass,
     roots: rootsOf(store, config),
     capabilities: unprobed(store.capabilities),
     ...transportOf(store, config),

@@ -119,15 +119,13 @@ try {
     chosen.json,
     [
       [
-        ...[
-          '',
-          'time ÷ ideal',
-          '÷ go',
-          'Completes ÷ ideal',
-          'seconds',
-          'CPU µs per file',
-          'share of the sink’s maximum rate',
-        ],
+        '',
+        'time ÷ ideal',
+        '÷ go',
+        'Completes ÷ ideal',
+        'seconds',
+        'CPU µs per file',
+        'share of the sink’s maximum rate',
         'peak RSS MB',
       ],
       ...rows,
@@ -177,7 +175,10 @@ async function commitJob(round: number): Promise<Run> {
 
 async function goLoop(round: number): Promise<Run> {
   return loop('go', round, programs.complete, [
-    ...['-endpoint', sink.access.endpoint, '-concurrency', String(concurrency)],
+    '-endpoint',
+    sink.access.endpoint,
+    '-concurrency',
+    String(concurrency),
   ]);
 }
 

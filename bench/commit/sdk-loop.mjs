@@ -29,7 +29,10 @@ async function complete(uploads) {
         const [Bucket, Key, UploadId] = uploads[next++].split('\t');
         await client.send(
           new CompleteMultipartUploadCommand({
-            ...{ Bucket, Key, UploadId, IfNoneMatch: '*' },
+            Bucket,
+            Key,
+            UploadId,
+            IfNoneMatch: '*',
             MultipartUpload: { Parts: [{ PartNumber: 1, ETag: '"e"' }] },
           }),
         );

@@ -144,8 +144,12 @@ async function write(program: readonly string[], name: string, round: number): P
   const written = await runExecutor(
     [
       `-Xmx${chosen['heap-mib']}m`,
-      ...[`-Djavax.net.ssl.trustStore=${trustStore}`, `-Djavax.net.ssl.trustStorePassword=${password}`],
-      ...[...program, writer, directory, ...counts],
+      `-Djavax.net.ssl.trustStore=${trustStore}`,
+      `-Djavax.net.ssl.trustStorePassword=${password}`,
+      ...program,
+      writer,
+      directory,
+      ...counts,
       ...Object.entries(hadoop).map(([key, value]) => `${key}=${value}`),
     ],
     () => (cpuBefore = daemonCpu()),
@@ -219,8 +223,14 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
     chosen.json,
     [
       [
-        ...['', 'MB/s', 'CPU s per GB', '÷ S3A', 'in the executor', 'in the daemon'],
-        ...['÷ other release’s daemon', 'daemon’s peak MB'],
+        '',
+        'MB/s',
+        'CPU s per GB',
+        '÷ S3A',
+        'in the executor',
+        'in the daemon',
+        '÷ other release’s daemon',
+        'daemon’s peak MB',
       ],
       ...rows.map((row) => [
         row.name,

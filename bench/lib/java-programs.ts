@@ -21,8 +21,12 @@ export async function completeLoop(): Promise<string[]> {
 export async function dataPlane(): Promise<string[]> {
   const jars = await installSparkJars(benchSpark);
   const program = await compileJar({
-    ...{ name: 'bench-data-plane', directory: join(sources, 'data'), jars, bundleJar },
-    ...{ version: benchSpark, purpose: 'the writer of bench:data' },
+    name: 'bench-data-plane',
+    directory: join(sources, 'data'),
+    jars,
+    bundleJar,
+    version: benchSpark,
+    purpose: 'the writer of bench:data',
   });
   return ['-cp', [program, bundleJar, join(jars, '*')].join(delimiter), 'DataPlane'];
 }

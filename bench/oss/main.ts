@@ -83,7 +83,11 @@ try {
         'share of the server’s maximum rate',
       ],
       ...rows.map((row) => [
-        ...[row.server, row.signature, String(row.c), String(row.a_second), row.ratio_to_ideal.toFixed(2)],
+        row.server,
+        row.signature,
+        String(row.c),
+        String(row.a_second),
+        row.ratio_to_ideal.toFixed(2),
         String(row.cpu_us_per_complete),
         `${Math.round((100 * row.a_second) / row.server_ceiling_per_s)} %${row.counts ? '' : ' (server-bound)'}`,
       ]),
@@ -99,7 +103,11 @@ async function measure(server: Server, signature: 'v1' | 'v4', concurrency: numb
   const { region, endpoint, accessKey } = server;
   const store = new OssObjectStore(
     {
-      ...{ region, endpoint, addressing: 'path', signature, maxSockets: concurrency },
+      region,
+      endpoint,
+      addressing: 'path',
+      signature,
+      maxSockets: concurrency,
       credentials: { kind: 'static', ...accessKey },
     },
     new SystemClock(),
@@ -121,7 +129,10 @@ async function measure(server: Server, signature: 'v1' | 'v4', concurrency: numb
   const idealSeconds = (Math.ceil(files / concurrency) * latencyMs) / 1_000;
   const aSecond = Math.round(files / seconds);
   return {
-    ...{ server: server.name, signature, c: concurrency, a_second: aSecond },
+    server: server.name,
+    signature,
+    c: concurrency,
+    a_second: aSecond,
     ratio_to_ideal: rounded(seconds / idealSeconds),
     cpu_us_per_complete: Math.round(median(runs.map((run) => run.cpuUs)) / files),
     server_ceiling_per_s: ceiling,

@@ -38,12 +38,28 @@ const env = {
 /** rclone transfers only four files at a time by default, so it gets the concurrency that `publish` has. */
 const tools = {
   publish: (source: string, key: string) => [
-    ...[process.execPath, join(repoRoot, 'dist/main.js'), 'publish', source, `s3://${bucket}/${key}`],
-    ...['--endpoint-url', server.endpoint, '--no-success-marker'],
+    process.execPath,
+    join(repoRoot, 'dist/main.js'),
+    'publish',
+    source,
+    `s3://${bucket}/${key}`,
+    '--endpoint-url',
+    server.endpoint,
+    '--no-success-marker',
   ],
   rclone: (source: string, key: string) => [
-    ...[rclone, 'copy', source, `:s3:${bucket}/${key}`, '--transfers', String(chosen.transfers)],
-    ...['--s3-provider', 'Other', '--s3-env-auth', '--s3-endpoint', server.endpoint, '--s3-no-check-bucket'],
+    rclone,
+    'copy',
+    source,
+    `:s3:${bucket}/${key}`,
+    '--transfers',
+    String(chosen.transfers),
+    '--s3-provider',
+    'Other',
+    '--s3-env-auth',
+    '--s3-endpoint',
+    server.endpoint,
+    '--s3-no-check-bucket',
   ],
 };
 

@@ -123,7 +123,10 @@ try {
         'p99',
       ],
       ...rows.map((row) => [
-        ...[row.over, row.call, String(row.inFlight), String(Math.round(row.daemon.perSecond))],
+        row.over,
+        row.call,
+        String(row.inFlight),
+        String(Math.round(row.daemon.perSecond)),
         ...[row.daemon, row.bare, row.own].flatMap(({ p50, p99 }) => [ms(p50), ms(p99)]),
       ]),
     ],
@@ -196,8 +199,18 @@ async function measure(
   if (method === undefined) throw new Error(`The contract has no ${name}.`);
   const message = method.requestSerialize(call === 'setupTask' ? ref : { header: { ...ref, fileCount: 0 } });
   const args = [
-    ...['-address', address, '-method', method.path, '-message', message.toString('hex')],
-    ...['-calls', String(callsAt(inFlight)), '-in-flight', String(inFlight), '-waits-ms', String(waitsMs)],
+    '-address',
+    address,
+    '-method',
+    method.path,
+    '-message',
+    message.toString('hex'),
+    '-calls',
+    String(callsAt(inFlight)),
+    '-in-flight',
+    String(inFlight),
+    '-waits-ms',
+    String(waitsMs),
   ];
   return JSON.parse(await runTool(caller, args, { purpose: 'the benchmark' })) as Times;
 }

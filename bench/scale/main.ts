@@ -66,9 +66,14 @@ try {
     [
       ['files', 'tasks', 'seconds', 'share of the limit', '503s', 'CPU µs per file', 'RSS MB before', 'peak'],
       [
-        ...[String(files), String(tasks), seconds.toFixed(1), `${(share * 100).toFixed(1)} %`],
-        ...[String(state.slowed), String(Math.round((cpuUsed / files) * 1e6))],
-        ...[String(rssBefore), String(rssMb(daemon.pid, 'peak'))],
+        String(files),
+        String(tasks),
+        seconds.toFixed(1),
+        `${(share * 100).toFixed(1)} %`,
+        String(state.slowed),
+        String(Math.round((cpuUsed / files) * 1e6)),
+        String(rssBefore),
+        String(rssMb(daemon.pid, 'peak')),
       ],
     ],
     {

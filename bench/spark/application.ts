@@ -63,13 +63,11 @@ export class Application {
     });
     const hadoop = { ...s3aSettings, 'fs.s3a.committer.staging.tmp.path': `file://${home}/staging` };
     const spark = await SparkRun.start({
-      ...{
-        steps: [],
-        follow: true,
-        s3: sink.access,
-        bundleJar: build.jar === '' ? bundleJar : build.jar,
-        version: benchSpark,
-      },
+      steps: [],
+      follow: true,
+      s3: sink.access,
+      bundleJar: build.jar === '' ? bundleJar : build.jar,
+      version: benchSpark,
       master: `local[${cores}]`,
       // Drop the tests' JVM options, so that the JIT compiler works as in production.
       jvm: [],

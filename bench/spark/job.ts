@@ -25,7 +25,11 @@ export function writeOf(options: JobOptions, path: string): WriteStep {
   const { files, fileMib, partitions } = options;
   const large = fileMib > 0;
   return {
-    ...{ do: 'write', format: 'parquet', path, tasks: tasksOf(options), times: true },
+    do: 'write',
+    format: 'parquet',
+    path,
+    tasks: tasksOf(options),
+    times: true,
     rows: files * (large ? (fileMib * mebibyte) / valueBytes : rowsOfSmallFile),
     ...(large ? { value_bytes: valueBytes } : {}),
     ...(partitions === 0 ? {} : { partition_by: 'p', partitions }),

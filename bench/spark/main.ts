@@ -118,8 +118,17 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>, ceiling: number): v
       ]),
     ],
     {
-      ...{ files, tasks, file_mib: job.fileMib, partitions, latency_ms: latencyMs, cores, rounds },
-      ...{ store: chosen.store, spark: benchSpark.spark, hadoop: benchSpark.hadoop, prices: priceSource },
+      files,
+      tasks,
+      file_mib: job.fileMib,
+      partitions,
+      latency_ms: latencyMs,
+      cores,
+      rounds,
+      store: chosen.store,
+      spark: benchSpark.spark,
+      hadoop: benchSpark.hadoop,
+      prices: priceSource,
       committers: Object.fromEntries(
         results.map(({ name, ours, settings, why, ...figures }) => [
           name,

@@ -38,7 +38,9 @@ try {
     application: own / running,
   };
   const row = (name: string, ours: string, other: string, ratio: number): string[] => [
-    ...[name, ours, other],
+    name,
+    ours,
+    other,
     ratio.toFixed(2),
   ];
   report(
@@ -87,10 +89,17 @@ try {
       ),
     ],
     {
-      ...{ starts, rounds, latency_ms: latencyMs },
-      ...{ ready_ms: ready, node_ms: node, ready_cpu_ms: cpu, node_cpu_ms: idle.nodeCpu },
-      ...{ idle_mb: idle.daemon, idle_node_mb: idle.node },
-      ...{ application_own_daemon_s: own, application_running_daemon_s: running },
+      starts,
+      rounds,
+      latency_ms: latencyMs,
+      ready_ms: ready,
+      node_ms: node,
+      ready_cpu_ms: cpu,
+      node_cpu_ms: idle.nodeCpu,
+      idle_mb: idle.daemon,
+      idle_node_mb: idle.node,
+      application_own_daemon_s: own,
+      application_running_daemon_s: running,
       ready_vs_node: rounded(ratios.ready),
       cpu_vs_node: rounded(ratios.cpu),
       idle_vs_node: rounded(ratios.idle),
@@ -187,7 +196,9 @@ async function applicationTime(directory: string, conf: Record<string, string>):
   const started = performance.now();
   const { exitCode, log } = await runSpark({
     steps: [{ do: 'write', format: 'parquet', path, rows: 1_000, tasks: 10 }],
-    ...{ s3: sink.access, bundleJar, master: 'local[2]' },
+    s3: sink.access,
+    bundleJar,
+    master: 'local[2]',
     conf: {
       'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
       'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/`,

@@ -82,7 +82,10 @@ function config({
   return {
     stores: {
       main: {
-        ...{ type, endpoint: store.endpoint, region: store.region, pathStyle: true },
+        type,
+        endpoint: store.endpoint,
+        region: store.region,
+        pathStyle: true,
         credentials: { accessKeyId: store.accessKey, secretAccessKey: store.secretKey },
         ...storeKeys,
       },

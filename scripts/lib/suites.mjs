@@ -232,7 +232,11 @@ function vitest(name, about, needs, more = {}) {
   const { takes = {}, inTheBackground = false, onlyWithAll = false } = more;
   const run = (part = {}) => runVitest(name, projects, options, part);
   return {
-    ...{ about, takes, inTheBackground, onlyWithAll, run },
+    about,
+    takes,
+    inTheBackground,
+    onlyWithAll,
+    run,
     // This module is loaded before the command line is read, so `--all` is not known yet.
     get needs() {
       return isAll() ? [...needs, ...needsForAll] : needs;

@@ -116,8 +116,14 @@ async function write(stack: Stack, stopped: AbortSignal) {
   const spark = await SparkRun.start({
     steps: [
       {
-        ...{ do: 'write', path: tableOf(stack), format: 'parquet', mode: 'append' },
-        ...{ rows, tasks, partition_by: 'region', partitions },
+        do: 'write',
+        path: tableOf(stack),
+        format: 'parquet',
+        mode: 'append',
+        rows,
+        tasks,
+        partition_by: 'region',
+        partitions,
       },
     ],
     ...stack.sparkStore,
@@ -244,7 +250,10 @@ function snapshotTable(snapshots: Snapshot[]): string {
   return alignTable([
     ['what a reader sees', 'files', '_SUCCESS', 'uploads open'],
     ...snapshots.map(({ when, files, success, openUploads }) => [
-      ...[when, String(files), success ? 'yes' : 'no', String(openUploads)],
+      when,
+      String(files),
+      success ? 'yes' : 'no',
+      String(openUploads),
     ]),
   ]);
 }

@@ -6,8 +6,19 @@ import { errorReasons } from '../rpc/proto.js';
 import type { GrpcService } from '../rpc/server/server.js';
 
 const requestKinds = Object.keys({
-  ...{ initiate: 0, part: 0, complete: 0, abort: 0, put: 0, get: 0, head: 0, delete: 0, delete_many: 0 },
-  ...{ list: 0, list_uploads: 0, list_parts: 0, lifecycle: 0 },
+  initiate: 0,
+  part: 0,
+  complete: 0,
+  abort: 0,
+  put: 0,
+  get: 0,
+  head: 0,
+  delete: 0,
+  delete_many: 0,
+  list: 0,
+  list_uploads: 0,
+  list_parts: 0,
+  lifecycle: 0,
 } satisfies Record<RequestKind, 0>);
 
 const transient: readonly StoreErrorKind[] = ['throttled', 'unavailable', 'timeout'];

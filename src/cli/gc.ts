@@ -42,7 +42,8 @@ export const gcCommand: Command = {
       deps,
       async (app) => {
         const report = await app.cleanup.gc({
-          ...{ olderThanMs, dryRun },
+          olderThanMs,
+          dryRun,
           ...(typeof prefix === 'string' ? { prefix } : {}),
           ...(parsed.root && { within: parsed.root.location }),
         });

@@ -28,8 +28,10 @@ export function helpOf(command: Command, words: readonly string[] = []): string 
   const { actions = {}, takesConfig } = command;
   const action = words.find((word) => Object.hasOwn(actions, word));
   const parts = [
-    ...[`Usage: commitbridge ${usageOf(command, action)}`, ''],
-    ...[(action === undefined ? undefined : actions[action]?.summary) ?? command.summary, ''],
+    `Usage: commitbridge ${usageOf(command, action)}`,
+    '',
+    (action === undefined ? undefined : actions[action]?.summary) ?? command.summary,
+    '',
   ];
   if (action === undefined && command.actions !== undefined) {
     const rows = Object.entries(actions).map(([name, { summary }]) => `  ${name}\n      ${summary}`);

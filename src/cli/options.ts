@@ -69,11 +69,14 @@ const configFileEnv = 'COMMITBRIDGE_CONFIG';
 /** The options of every command that loads the configuration. */
 export const configFileOptions: Options = {
   config: {
-    ...{ type: 'string', short: 'c', placeholder: 'FILE' },
+    type: 'string',
+    short: 'c',
+    placeholder: 'FILE',
     doc: `The YAML configuration file. Env: ${configFileEnv}.`,
   },
   set: {
-    ...{ type: 'string', placeholder: 'KEY=VALUE' },
+    type: 'string',
+    placeholder: 'KEY=VALUE',
     doc: 'Set any configuration key, including keys under stores. May be repeated.',
   },
 };

@@ -109,8 +109,12 @@ async function serve(
     trimHeapSoon();
     void app.maintain(watching.signal);
     const watch = new StoreWatch({
-      ...{ roots: config.roots, stores: app.stores, intervalMs: config.health.intervalMs },
-      ...{ clock: app.clock, logger, metrics },
+      roots: config.roots,
+      stores: app.stores,
+      intervalMs: config.health.intervalMs,
+      clock: app.clock,
+      logger,
+      metrics,
     });
     if (config.admin.listen !== undefined) {
       const running = server;
@@ -164,8 +168,13 @@ async function listen(
   if (config.insecure) logger.warn('insecure is set: calls from other machines are not encrypted');
   return asCommandError(() =>
     startServer({
-      ...{ config, logger, metrics },
-      ...{ services: app.services, statusOf: app.statusOf, clock: app.clock, random: app.random },
+      config,
+      logger,
+      metrics,
+      services: app.services,
+      statusOf: app.statusOf,
+      clock: app.clock,
+      random: app.random,
     }),
   );
 }

@@ -26,8 +26,14 @@ export async function startPage(deps: StartPageDeps): Promise<PageServer | undef
   // Import lazily, so that a daemon without a status page does not load this code.
   const { startPageServer } = await import('../page/page-server.js');
   const running = await startPageServer({
-    ...{ config: page, version, identity: server.identity, isServing: () => server.isServing },
-    ...{ watch: app.watch, clock: app.clock, errors, logger },
+    config: page,
+    version,
+    identity: server.identity,
+    isServing: () => server.isServing,
+    watch: app.watch,
+    clock: app.clock,
+    errors,
+    logger,
     configFile: configFile === undefined ? undefined : resolve(configFile),
     commandOptions: config.commandOptions,
   }).catch((error: unknown) => {

@@ -64,8 +64,13 @@ export async function startPageServer(deps: PageDeps): Promise<PageServer> {
   const view = async (): Promise<PageView> => {
     const seen = await board.read();
     return viewOf({
-      ...{ ...seen, nowMs: clock.nowMs(), errors: deps.errors.all, isServing: deps.isServing() },
-      ...{ version: deps.version, stuckAfterMs: config.stuckAfterMs, configFile: deps.configFile },
+      ...seen,
+      nowMs: clock.nowMs(),
+      errors: deps.errors.all,
+      isServing: deps.isServing(),
+      version: deps.version,
+      stuckAfterMs: config.stuckAfterMs,
+      configFile: deps.configFile,
       commandOptions: deps.commandOptions,
     });
   };

@@ -103,7 +103,9 @@ export function viewOf(sources: Sources): PageView {
     .map((job) => ({ job, ...classifyJob(job, nowMs, sources.stuckAfterMs) }))
     .sort((a, b) => urgencyOf(b.job) - urgencyOf(a.job) || b.job.lastSignMs - a.job.lastSignMs);
   return {
-    ...{ at: isoTime(nowMs), version, problems: problemsOf(sources) },
+    at: isoTime(nowMs),
+    version,
+    problems: problemsOf(sources),
     isReading: readingSinceMs !== undefined,
     isComplete: roots.every((root) => root.listedAtMs !== undefined && root.unread === 0),
     jobs: jobCategories.map((standing) => {
@@ -150,7 +152,10 @@ function cardOf(job: WatchedJob, { why, next }: Omit<Classification, 'standing'>
   const tasks = job.tasks ?? (job.taskRecords === 0 ? undefined : job.taskRecords);
   const lastError = sources.errors.find((error) => error.job?.split(',').includes(token) === true)?.why;
   return {
-    ...{ token, jobAttempt, state, destination },
+    token,
+    jobAttempt,
+    state,
+    destination,
     ...withoutRepetition(why, lastError ?? ''),
     description: state === 'unreadable' ? '' : description,
     next: next.map((step) => nextStep(step, job, sources)),
@@ -174,7 +179,10 @@ function errorView({ message, about, why, job, times, atMs }: RecentError, sourc
     sources.roots.flatMap(({ jobs }) => jobs.find((each) => each.token === token) ?? []);
   const advice = adviceOn(message);
   return {
-    ...{ message, why, times, at: isoTime(atMs) },
+    message,
+    why,
+    times,
+    at: isoTime(atMs),
     ...(about === undefined ? {} : { about }),
     ...(advice === undefined ? {} : { advice }),
     next: (job?.split(',') ?? []).flatMap(find).map((each) => nextStep(showJob, each, sources)),

@@ -41,7 +41,8 @@ export function refusalOf(
   }
   if (principals.length === 0 || principals.includes(principal)) return undefined;
   return {
-    ...{ status: 403, principal },
+    status: 403,
+    principal,
     message: `${principal} may not read this page: it is not listed in page.principals. To use another token, open a private window.`,
   };
 }

@@ -42,9 +42,15 @@ const minScannedBytes = 64 * 1024;
 const [varint, fixed64, delimited, fixed32] = [0, 1, 2, 5];
 /** The wire type of each field type that is not a varint. */
 const wireTypes: Readonly<Record<string, number>> = {
-  ...{ TYPE_STRING: delimited, TYPE_BYTES: delimited, TYPE_MESSAGE: delimited },
-  ...{ TYPE_FIXED32: fixed32, TYPE_SFIXED32: fixed32, TYPE_FLOAT: fixed32 },
-  ...{ TYPE_FIXED64: fixed64, TYPE_SFIXED64: fixed64, TYPE_DOUBLE: fixed64 },
+  TYPE_STRING: delimited,
+  TYPE_BYTES: delimited,
+  TYPE_MESSAGE: delimited,
+  TYPE_FIXED32: fixed32,
+  TYPE_SFIXED32: fixed32,
+  TYPE_FLOAT: fixed32,
+  TYPE_FIXED64: fixed64,
+  TYPE_SFIXED64: fixed64,
+  TYPE_DOUBLE: fixed64,
 };
 
 /**

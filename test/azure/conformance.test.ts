@@ -31,7 +31,9 @@ objectStoreSuite({
     const azurite = await startAzurite();
     const stranger = adapterAt(azurite.endpoint, { accountKey: 'd3Jvbmc=' });
     return {
-      ...{ store: adapterAt(azurite.endpoint), bucket: container, putSigned: putByFetch },
+      store: adapterAt(azurite.endpoint),
+      bucket: container,
+      putSigned: putByFetch,
       // An Azure account key has no ID, so both cases use the same wrong key.
       refused: { wrongSecret: stranger, unknownKey: stranger },
       unreachable: adapterAt(`http://127.0.0.1:${await freePort()}`),

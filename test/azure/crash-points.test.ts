@@ -26,7 +26,8 @@ const sites = {
     const time = new RealTime();
     let raw: RawStore | undefined;
     return {
-      ...{ double, time },
+      double,
+      time,
       makeStore: ({ capabilities, nowMs }) => {
         double.nowMs = nowMs;
         const clock = Object.assign(new SystemClock(), { nowMs });

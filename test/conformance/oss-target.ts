@@ -49,7 +49,9 @@ export function ossTarget(target: {
       };
       const { store, wrongSecret, unknownKey, unreachable } = stores;
       return {
-        ...{ store, bucket, unreachable },
+        store,
+        bucket,
+        unreachable,
         ...(keyPrefix === undefined ? {} : { keyPrefix }),
         refused: { wrongSecret, unknownKey },
         putSigned,

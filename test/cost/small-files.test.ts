@@ -185,7 +185,11 @@ async function writeSmallFiles(
   const path = `warehouse/${name}`;
   const since = stack.observer.lastSeq;
   const result = await run({
-    ...{ do: 'write', path: `s3a://${bucket}/${path}`, format: 'parquet', rows: 10 * files, tasks: files },
+    do: 'write',
+    path: `s3a://${bucket}/${path}`,
+    format: 'parquet',
+    rows: 10 * files,
+    tasks: files,
   });
   expect(result, result?.error).toMatchObject({ ok: true });
   await stack.cleanedUp();

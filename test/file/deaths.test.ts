@@ -26,7 +26,9 @@ function newScene() {
   onTestFinished(() => removeDirectory(top));
   const [path, uploads] = [join(top, object.key), join(top, stagingKey, '.uploads')];
   return {
-    ...{ top, path, store: adapterAt(top, { fsync: false }) },
+    top,
+    path,
+    store: adapterAt(top, { fsync: false }),
     visible: () => (existsSync(path) ? readFileSync(path, 'utf8') : undefined),
     uploadsLeft: () => (existsSync(uploads) ? readdirSync(uploads) : []),
   };

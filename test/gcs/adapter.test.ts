@@ -85,7 +85,8 @@ describe('credentials', () => {
 
   it('the built daemon gets its credentials from the VM’s metadata server', async () => {
     const env = {
-      ...{ GCE_METADATA_HOST: process.env['GCE_METADATA_HOST'], HOME: home },
+      GCE_METADATA_HOST: process.env['GCE_METADATA_HOST'],
+      HOME: home,
       COMMITBRIDGE_STORES_MAIN_TYPE: 'gcs',
       COMMITBRIDGE_STORES_MAIN_ENDPOINT: double.endpoint,
       // The address of IAM cannot be pointed at a fake server, so turn URL signing off.

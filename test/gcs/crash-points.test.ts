@@ -17,7 +17,9 @@ const sites: Sites = {
       makeStore: ({ bucket, capabilities, nowMs, partPause }) => {
         const clock = Object.assign(new SystemClock(), { nowMs });
         const memory = new MemoryObjectStore({
-          ...{ buckets: [bucket], capabilities, clock },
+          buckets: [bucket],
+          capabilities,
+          clock,
           partPause: ({ uploadId }) => time.held(partPause(uploadId)),
         });
         Object.assign(double, { memory, nowMs });

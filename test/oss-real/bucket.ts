@@ -30,9 +30,13 @@ export function realBucket(): RealBucket {
     isPathStyle,
     prefix: `commitbridge-test-${randomUUID()}/`,
     options: {
-      ...{ region, endpoint, addressing: isPathStyle ? 'path' : 'virtual-host' },
+      region,
+      endpoint,
+      addressing: isPathStyle ? 'path' : 'virtual-host',
       credentials: {
-        ...{ kind: 'static', accessKeyId, accessKeySecret },
+        kind: 'static',
+        accessKeyId,
+        accessKeySecret,
         ...(securityToken === undefined ? {} : { securityToken }),
       },
     },

@@ -12,7 +12,8 @@ beforeAll(async () => {
   const root = { uri: `oss://${bucket}/${prefix}warehouse`, staging: `oss://${bucket}/${prefix}staging` };
   const { accessKeyId, accessKeySecret, securityToken } = real.options.credentials;
   const credentials = {
-    ...{ accessKeyId, secretAccessKey: accessKeySecret },
+    accessKeyId,
+    secretAccessKey: accessKeySecret,
     ...(securityToken === undefined ? {} : { sessionToken: securityToken }),
   };
   const config = { store: { pathStyle: isPathStyle, credentials }, roots: [{ ...root, store: 'main' }] };

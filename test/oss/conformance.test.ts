@@ -46,16 +46,22 @@ for (const [name, { options, knownGaps = {} }] of Object.entries(addressings)) {
       ossTarget({
         name: `fake OSS server, ${name}, signature ${signature}, client ${client}`,
         client,
-        ...{ knownGaps, putSigned },
+        knownGaps,
+        putSigned,
         launch: async () => {
           const double = await OssDouble.start({
-            ...{ buckets: [bucket], cnames: { [domain]: bucket }, signatureVersions: [signature] },
+            buckets: [bucket],
+            cnames: { [domain]: bucket },
+            signatureVersions: [signature],
             pathStyle: name === 'path style' ? 'allowed' : 'refused',
           });
           return {
             bucket,
             options: {
-              ...{ region: double.region, ...options(double), signature, lookup: loopback },
+              region: double.region,
+              ...options(double),
+              signature,
+              lookup: loopback,
               credentials: { kind: 'static', ...double.accessKey },
             },
             stop: () => double.stop(),

@@ -40,25 +40,27 @@ async function startDaemon(staging: string): Promise<DaemonClient> {
 async function check(staging: string): Promise<Map<string, Finding>> {
   const store = new OssObjectStore(
     {
-      ...{ region: double.region, endpoint: double.endpoint, addressing: 'path' },
+      region: double.region,
+      endpoint: double.endpoint,
+      addressing: 'path',
       credentials: { kind: 'static', ...double.accessKey },
     },
     new SystemClock(),
   );
   const root: RootConfig = {
-    ...{
-      index: 0,
-      uri: `oss://${tables}/`,
-      store: 'main',
-      principals: [],
-      dataPlane: 'direct',
-      listing: 'never',
-    },
+    index: 0,
+    uri: `oss://${tables}/`,
+    store: 'main',
+    principals: [],
+    dataPlane: 'direct',
+    listing: 'never',
     location: { scheme: 'oss', bucket: tables, key: '' },
     staging: { scheme: 'oss', bucket: staging, key: 'jobs' },
   };
   const findings = await checkRoot(root, store, {
-    ...{ clock: new SystemClock(), random: new SystemRandom(), configured: {} },
+    clock: new SystemClock(),
+    random: new SystemRandom(),
+    configured: {},
   });
   await store.close();
   return new Map(findings.map((finding) => [finding.check, finding]));

@@ -156,7 +156,9 @@ function comparisonTable(
   const rows = Object.entries(runs).map(([name, { counts, seconds }]) => {
     const all = Object.values(counts).reduce((sum, count) => sum + count, 0);
     return [
-      ...[name, (all / files).toFixed(1), String(all)],
+      name,
+      (all / files).toFixed(1),
+      String(all),
       ...kinds.map((kind) => String(counts[kind] ?? 0)),
       seconds.toFixed(1),
     ];

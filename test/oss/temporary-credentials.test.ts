@@ -59,9 +59,15 @@ async function start(lifetimeMs: number): Promise<{
   const clock = Object.assign(new SystemClock(), { nowMs });
   const adapter = new OssObjectStore(
     {
-      ...{ region: double.region, endpoint: double.endpoint, addressing: 'path', maxSockets: inFlight },
+      region: double.region,
+      endpoint: double.endpoint,
+      addressing: 'path',
+      maxSockets: inFlight,
       credentials: {
-        ...{ kind: 'sts', roleArn: 'acs:ram::1:role/test', sessionName: 'test', durationSeconds: 900 },
+        kind: 'sts',
+        roleArn: 'acs:ram::1:role/test',
+        sessionName: 'test',
+        durationSeconds: 900,
         source: double.accessKey,
       },
     },
@@ -77,7 +83,9 @@ async function start(lifetimeMs: number): Promise<{
     },
   );
   store = decorate(adapter, {
-    ...{ name: 'oss', clock, random: new SystemRandom() },
+    name: 'oss',
+    clock,
+    random: new SystemRandom(),
     metrics: {
       count: (name, labels) => {
         if (name.includes('retries')) retries.push(labels?.['reason'] ?? '');

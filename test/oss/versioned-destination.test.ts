@@ -21,7 +21,10 @@ beforeEach(async () => {
     config: {
       stores: {
         main: {
-          ...{ type: 'oss', endpoint, region, pathStyle: true },
+          type: 'oss',
+          endpoint,
+          region,
+          pathStyle: true,
           credentials: { accessKeyId, secretAccessKey: accessKeySecret },
         },
       },
@@ -152,7 +155,9 @@ describe.each(['Enabled', 'Suspended'] as const)(
 async function foreignPut(key: string): Promise<void> {
   const adapter = new OssObjectStore(
     {
-      ...{ region: double.region, endpoint: double.endpoint, addressing: 'path' },
+      region: double.region,
+      endpoint: double.endpoint,
+      addressing: 'path',
       credentials: { kind: 'static', ...double.accessKey },
     },
     new SystemClock(),

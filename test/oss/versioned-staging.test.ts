@@ -11,14 +11,12 @@ import { silent } from '../support/silent.js';
 
 const bucket = 'lake';
 const root: RootConfig = {
-  ...{
-    index: 0,
-    uri: `oss://${bucket}/`,
-    store: 'main',
-    principals: [],
-    dataPlane: 'direct',
-    listing: 'never',
-  },
+  index: 0,
+  uri: `oss://${bucket}/`,
+  store: 'main',
+  principals: [],
+  dataPlane: 'direct',
+  listing: 'never',
   location: { scheme: 'oss', bucket, key: '' },
   staging: { scheme: 'oss', bucket, key: '.commitbridge/jobs' },
 };
@@ -31,7 +29,9 @@ beforeEach(async () => {
   double = await OssDouble.start({ buckets: [bucket] });
   store = new OssObjectStore(
     {
-      ...{ region: double.region, endpoint: double.endpoint, addressing: 'path' },
+      region: double.region,
+      endpoint: double.endpoint,
+      addressing: 'path',
       credentials: { kind: 'static', ...double.accessKey },
     },
     new SystemClock(),
@@ -55,8 +55,13 @@ describe('a staging root', () => {
     async (versioning) => {
       double.setVersioning(bucket, versioning);
       const probe = new StoreProbe(store, {
-        ...{ name: 'main', places: [root.staging], configured: {}, documented: [], outputs: [] },
-        ...{ random: deps.random, logger: silent },
+        name: 'main',
+        places: [root.staging],
+        configured: {},
+        documented: [],
+        outputs: [],
+        random: deps.random,
+        logger: silent,
       });
       await probe.run(undefined);
       const message = unfitStaging(root, 'conditionalPut', probe.lacks('conditionalPut') ?? '');

@@ -47,7 +47,10 @@ export async function openOwnStore(uri: string, env: NodeJS.ProcessEnv): Promise
   // Signed URLs go through the store's proxy and trust its certificate authority.
   const transport = new LeanTransport(transportOf(storeConfig, config), app.clock);
   return {
-    ...{ store, directory, bucket: directory.bucket, keyPrefix: `${directory.key}/` },
+    store,
+    directory,
+    bucket: directory.bucket,
+    keyPrefix: `${directory.key}/`,
     probe: () => app.probes.get(root.store)!.run(undefined),
     async putSigned(url, headers, body) {
       const { origin } = new URL(url);

@@ -70,8 +70,13 @@ export async function startScene({ markup, long }: Names): Promise<PageServer> {
   });
   return startPageServer({
     config: { listen: { kind: 'tcp', host: '127.0.0.1', port: 0 }, principals: [], stuckAfterMs: hour },
-    ...{ configFile: '/etc/commitbridge/config.yaml', version: '0.1.0', isServing: () => true },
-    ...{ identity: watcher.identity, watch: new JobWatch(watcher.app.context), errors },
-    ...{ clock: watcher.app.context.clock, logger: silent },
+    configFile: '/etc/commitbridge/config.yaml',
+    version: '0.1.0',
+    isServing: () => true,
+    identity: watcher.identity,
+    watch: new JobWatch(watcher.app.context),
+    errors,
+    clock: watcher.app.context.clock,
+    logger: silent,
   });
 }

@@ -169,7 +169,9 @@ export class World {
     );
     const { seed, capabilities = {}, makeStore = memoryStore } = options;
     this.store = makeStore({
-      ...{ bucket, seed, capabilities },
+      bucket,
+      seed,
+      capabilities,
       nowMs: () => this.time.nowMs,
       partPause: (uploadId) => {
         const delayMs = this.partDelays.get(uploadId) ?? 0;

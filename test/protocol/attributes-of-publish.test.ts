@@ -12,12 +12,24 @@ afterEach(closeAllDaemons);
 
 const table = `s3://${bucket}/t`;
 const flags = [
-  ...['--content-type', 'text/csv', '--content-encoding', 'gzip', '--cache-control', 'no-cache'],
-  ...['--tag', 'b=1=2', '--tag', 'A=', '--metadata', 'run=1, 2'],
+  '--content-type',
+  'text/csv',
+  '--content-encoding',
+  'gzip',
+  '--cache-control',
+  'no-cache',
+  '--tag',
+  'b=1=2',
+  '--tag',
+  'A=',
+  '--metadata',
+  'run=1, 2',
 ];
 const expected = {
   attributes: {
-    ...{ contentType: 'text/csv', contentEncoding: 'gzip', cacheControl: 'no-cache' },
+    contentType: 'text/csv',
+    contentEncoding: 'gzip',
+    cacheControl: 'no-cache',
     tags: [
       { key: 'A', value: '' },
       { key: 'b', value: '1=2' },

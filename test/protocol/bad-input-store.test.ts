@@ -30,8 +30,10 @@ afterAll(async () => {
 
 async function start(store: Partial<S3Server> = {}, inBucket = bucket): Promise<DaemonClient> {
   const access = {
-    ...{ endpoint: server.endpoint, region: server.region },
-    ...{ accessKey: server.accessKey, secretKey: server.secretKey },
+    endpoint: server.endpoint,
+    region: server.region,
+    accessKey: server.accessKey,
+    secretKey: server.secretKey,
     ...store,
   };
   const daemon = await DaemonProcess.start({ store: access, bucket: inBucket, config: { retry } });

@@ -99,8 +99,22 @@ describe('paths', () => {
   });
 
   it.each([
-    ...['', '/', '/../x', '/a/../../x', '/a//b', '/./a', '/a/.', '-sibling/x', '/dir/'],
-    ...['/a\u0000b', '/a\nb', '/\u001b[2J', '/a\u007f', '/_SUCCESS', '/_SUCCESS/x', '/_SUCCESS/x/y'],
+    '',
+    '/',
+    '/../x',
+    '/a/../../x',
+    '/a//b',
+    '/./a',
+    '/a/.',
+    '-sibling/x',
+    '/dir/',
+    '/a\u0000b',
+    '/a\nb',
+    '/\u001b[2J',
+    '/a\u007f',
+    '/_SUCCESS',
+    '/_SUCCESS/x',
+    '/_SUCCESS/x/y',
   ])('a file URI that consists of the destination followed by %j is rejected', async (tail) => {
     const opening = daemon.client.openFile({ ...job.attempt(0).header, uri: `${job.destination}${tail}` });
     expect((await errorOf(opening)).reason).toMatch(/^(PATH_OUTSIDE_DESTINATION|INVALID_FIELD)$/);

@@ -19,7 +19,9 @@ let job: TestJob;
 beforeEach(async () => {
   aheadMs = 0;
   memory = new MemoryObjectStore({
-    ...{ buckets: [bucket], capabilities: smallParts, datesUploadsBy: 'initiate' },
+    buckets: [bucket],
+    capabilities: smallParts,
+    datesUploadsBy: 'initiate',
     clock: { nowMs: () => Date.now() + aheadMs },
   });
   daemon = await startMemoryDaemon({ memory });

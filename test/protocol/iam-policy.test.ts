@@ -73,7 +73,10 @@ it('the documented IAM policy allows exactly the S3 actions that jobs and `check
   const store = new S3ObjectStore({ endpoint, region, pathStyle: true, credentials }, new SystemClock());
   stops.push(() => store.close());
   const root: RootConfig = {
-    ...{ index: 0, uri, store: 'main', principals: [] },
+    index: 0,
+    uri,
+    store: 'main',
+    principals: [],
     dataPlane: 'direct',
     listing: 'never',
     location: { scheme: 's3', bucket, key: 'tables' },

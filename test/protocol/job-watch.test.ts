@@ -36,7 +36,8 @@ it('a refresh of the job list reads only the jobs that have changed', async () =
   const watch = new JobWatch(daemon.app.context);
   // Two GETs per job: job.json and the decision, which does not exist yet.
   expect(await refresh(watch, daemon)).toEqual({
-    ...{ lists: 2, gets: 4 },
+    lists: 2,
+    gets: 4,
     states: ['ending undecided', 'running undecided'],
   });
   expect(watch.seen()[0]?.jobs).toMatchObject([{ taskRecords: 1 }, { taskRecords: 1 }]);
@@ -46,7 +47,8 @@ it('a refresh of the job list reads only the jobs that have changed', async () =
   await ending.commit();
   await daemon.idle();
   expect(await refresh(watch, daemon)).toEqual({
-    ...{ lists: 2, gets: 3 },
+    lists: 2,
+    gets: 3,
     states: ['ending done', 'running undecided'],
   });
   expect(watch.seen()[0]?.jobs.find(({ token }) => token === 'ending')).toMatchObject({ files: 2, bytes: 6 });

@@ -24,10 +24,17 @@ async function startPage(tokens?: Record<string, string>) {
   page = await startPageServer({
     config: {
       listen: { kind: 'tcp', host: '127.0.0.1', port: 0 },
-      ...{ principals: tokens === undefined ? [] : ['ops'], stuckAfterMs: 3_600_000 },
+      principals: tokens === undefined ? [] : ['ops'],
+      stuckAfterMs: 3_600_000,
     },
-    ...{ configFile: undefined, version: '0.0.0', identity: daemon.identity, isServing: () => true },
-    ...{ watch: new JobWatch(context), errors: { all: [] }, clock: context.clock, logger },
+    configFile: undefined,
+    version: '0.0.0',
+    identity: daemon.identity,
+    isServing: () => true,
+    watch: new JobWatch(context),
+    errors: { all: [] },
+    clock: context.clock,
+    logger,
   });
   return daemon;
 }
@@ -125,7 +132,9 @@ describe('the status page without authentication', () => {
     expect(overview).toMatchObject({
       problems: [],
       jobs: [
-        ...[{ standing: 'stuck' }, { standing: 'failed' }, { standing: 'committing' }],
+        { standing: 'stuck' },
+        { standing: 'failed' },
+        { standing: 'committing' },
         { standing: 'running', count: 1, jobs: [{ token: 'job-1', description: 'nightly', tasks: 1 }] },
         { standing: 'done' },
       ],

@@ -71,8 +71,13 @@ describe.each([replace, overwrite])('an overwrite of partitions with %j', (mode)
 
 describe('replace_hidden', () => {
   const hidden = [
-    ...['.part-0.crc', '_delta_log/', '_delta_log/00000.json', '_manifest.json'],
-    ...['p=1/', 'p=1/_SUCCESS', 'p=1_$folder$'],
+    '.part-0.crc',
+    '_delta_log/',
+    '_delta_log/00000.json',
+    '_manifest.json',
+    'p=1/',
+    'p=1/_SUCCESS',
+    'p=1_$folder$',
   ];
 
   it('replace_hidden deletes hidden files and directory markers, and only at the commit', async () => {

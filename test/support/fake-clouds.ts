@@ -94,7 +94,10 @@ export const fakeClouds: readonly FakeCloud[] = [
       const { endpoint, region, accessKey } = fake;
       const root = 'oss://lake';
       const store = {
-        ...{ TYPE: 'oss', ENDPOINT: endpoint, REGION: region, PATH_STYLE: 'true' },
+        TYPE: 'oss',
+        ENDPOINT: endpoint,
+        REGION: region,
+        PATH_STYLE: 'true',
         ...keySettings(accessKey.accessKeyId, accessKey.accessKeySecret),
       };
       const contents = (): string[] =>

@@ -83,7 +83,9 @@ export class GcScene {
 
   async gc(options: Partial<GcOptions> = {}): Promise<GcReport> {
     const report = await collectGarbage(this.operator.app.context, {
-      ...{ olderThanMs: 7 * day, ttlMs: 7 * day, dryRun: false },
+      olderThanMs: 7 * day,
+      ttlMs: 7 * day,
+      dryRun: false,
       ...options,
     });
     await this.operator.idle();

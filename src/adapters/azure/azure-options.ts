@@ -23,17 +23,32 @@ const maxPartBytes = 4_000 * 1024 * 1024;
 const maxParts = 50_000;
 
 export const AZURE_CAPABILITIES: StoreCapabilities = {
-  ...{ overwrite: true, conditionalPut: true, conditionalOverwrite: true, conditionalDelete: true },
+  overwrite: true,
+  conditionalPut: true,
+  conditionalOverwrite: true,
+  conditionalDelete: true,
   conditionalDeleteMany: false,
-  ...{ conditionalComplete: true, dearConditionalComplete: false, idempotentComplete: false },
+  conditionalComplete: true,
+  dearConditionalComplete: false,
+  idempotentComplete: false,
   ranksUploadsByStart: false,
   // Clients get no part URLs, because a URL that allows writing a block also allows overwriting the whole blob.
-  ...{ presign: true, partUrls: false },
+  presign: true,
+  partUrls: false,
   // A hierarchical namespace sorts the slash before every other character, so listings are not in byte order.
-  ...{ seekableListing: false, listUploadsByPrefix: true },
-  ...{ lateCompletes: true, metadataInStaging: false, obstacles: 'replacing' as const },
-  ...{ equalParts: false, partsNeedMd5: false, emptyParts: true, minPartBytes: 1, maxPartBytes, maxParts },
-  ...{ maxObjectBytes: maxPartBytes * maxParts, maxKeyBytes: 1_024 },
+  seekableListing: false,
+  listUploadsByPrefix: true,
+  lateCompletes: true,
+  metadataInStaging: false,
+  obstacles: 'replacing' as const,
+  equalParts: false,
+  partsNeedMd5: false,
+  emptyParts: true,
+  minPartBytes: 1,
+  maxPartBytes,
+  maxParts,
+  maxObjectBytes: maxPartBytes * maxParts,
+  maxKeyBytes: 1_024,
   attributes: {
     // A metadata name must be a C# identifier.
     metadataPunctuation: '_',

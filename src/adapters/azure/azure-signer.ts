@@ -14,8 +14,17 @@ export type AzureCredentials = SigningKey | AccessToken;
 
 /** The standard headers that a Shared Key signature covers, in the order in which they are signed. */
 const standardHeaders = [
-  ...['content-encoding', 'content-language', 'content-length', 'content-md5', 'content-type', 'date'],
-  ...['if-modified-since', 'if-match', 'if-none-match', 'if-unmodified-since', 'range'],
+  'content-encoding',
+  'content-language',
+  'content-length',
+  'content-md5',
+  'content-type',
+  'date',
+  'if-modified-since',
+  'if-match',
+  'if-none-match',
+  'if-unmodified-since',
+  'range',
 ];
 
 /** Authorizes requests with Shared Key or a bearer token, and signs URLs as shared access signatures (SAS). */
@@ -89,12 +98,18 @@ export class AzureSigner implements Signer<AzureCredentials> {
     const [st, se] = [timeOf(atMs - earlyMs), timeOf(atMs + seconds * 1_000)];
     const resource = `/blob/${this.options.account}/${nameOf(request)}`;
     const sig = signature(key, [
-      ...[sp, st, se, resource],
+      sp,
+      st,
+      se,
+      resource,
       // An account key signs an empty stored policy here. A user delegation key signs its own fields, then empty agent
       // IDs and an empty correlation ID.
       ...(key.delegation === undefined ? unset(1) : [...Object.values(key.delegation), ...unset(3)]),
       // The empty fields allow any IP address and protocol, and set no snapshot, encryption scope or response headers.
-      ...[...unset(2), API_VERSION, 'b', ...unset(7)],
+      ...unset(2),
+      API_VERSION,
+      'b',
+      ...unset(7),
     ]);
     const query = { ...request.query, ...key.delegation, sp, st, se, sv: API_VERSION, sr: 'b', sig };
     return { url: this.#origin + this.#path(request) + encodeQuery(query), headers: request.headers ?? {} };

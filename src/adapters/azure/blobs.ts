@@ -142,7 +142,10 @@ export class Blobs {
   async list(bucket: string, prefix: string, page: ListPageOptions, call?: CallOptions): Promise<BlobPage> {
     const { maxKeys = 1_000, delimiter, continuation } = page;
     const query = {
-      ...{ restype: 'container', comp: 'list', include: 'metadata', maxresults: String(maxKeys) },
+      restype: 'container',
+      comp: 'list',
+      include: 'metadata',
+      maxresults: String(maxKeys),
       ...(prefix !== '' && { prefix }),
       ...(delimiter !== undefined && { delimiter }),
       ...(continuation !== undefined && { marker: continuation }),

@@ -104,7 +104,9 @@ export class BlockUploads {
     const send = await this.#signBlockList(upload, parseParts(parts), options, call);
     const { metadata, contentType } = await this.#requireOpen(upload, call);
     const headers = this.blobs.creationHeaders({
-      ...{ ...options, isOutput: true, metadata: { ...metadata, [uploadIdName]: upload.uploadId } },
+      ...options,
+      isOutput: true,
+      metadata: { ...metadata, [uploadIdName]: upload.uploadId },
       ...(contentType !== undefined && { contentType }),
     });
     const result = await putResult(send(headers)).catch(async (error: unknown) => {

@@ -61,8 +61,12 @@ export class DelegationKeys {
     return {
       secret: Buffer.from(textOf(key, 'Value'), 'base64'),
       delegation: {
-        ...{ skoid: signed('Oid'), sktid: signed('Tid'), skt: signed('Start'), ske: signed('Expiry') },
-        ...{ sks: signed('Service'), skv: signed('Version') },
+        skoid: signed('Oid'),
+        sktid: signed('Tid'),
+        skt: signed('Start'),
+        ske: signed('Expiry'),
+        sks: signed('Service'),
+        skv: signed('Version'),
       },
       expiration: new Date(nowMs + lifetimeMs - signedUrlMs),
     };

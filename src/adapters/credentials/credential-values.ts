@@ -66,7 +66,8 @@ export function credentialValues(
     );
   }
   return {
-    ...{ accessKeyId, secret },
+    accessKeyId,
+    secret,
     ...(token !== undefined && { token }),
     ...(expiration !== undefined && { expiration: dateOf(expiration) }),
   };

@@ -23,9 +23,14 @@ export async function assumeRoleByToken(
 ): Promise<Required<OssCredentials>> {
   const token = await readCredentialsFile(tokenFile, 'ALIBABA_CLOUD_OIDC_TOKEN_FILE', (text) => text.trim());
   const form = new URLSearchParams({
-    ...{ Action: 'AssumeRoleWithOIDC', Version: '2015-04-01', Format: 'JSON' },
-    ...{ RoleArn: roleArn, OIDCProviderArn: providerArn, OIDCToken: token },
-    ...{ RoleSessionName: sessionName, DurationSeconds: String(durationSeconds) },
+    Action: 'AssumeRoleWithOIDC',
+    Version: '2015-04-01',
+    Format: 'JSON',
+    RoleArn: roleArn,
+    OIDCProviderArn: providerArn,
+    OIDCToken: token,
+    RoleSessionName: sessionName,
+    DurationSeconds: String(durationSeconds),
     Timestamp: new Date(clock.nowMs()).toISOString().replace(/\.\d+/, ''),
   });
   const { origin } = new URL(endpoint);
@@ -102,7 +107,9 @@ function credentialsIn(found: unknown, advice: string): Required<OssCredentials>
     throw new StoreError('access-denied', advice);
   }
   return {
-    ...{ accessKeyId: AccessKeyId, accessKeySecret: AccessKeySecret, securityToken: SecurityToken },
+    accessKeyId: AccessKeyId,
+    accessKeySecret: AccessKeySecret,
+    securityToken: SecurityToken,
     expiration: new Date(Expiration),
   };
 }

@@ -41,7 +41,8 @@ export class OssAddresses {
     const { origin, hostname, pathname } = new URL(this.client._getReqUrl({ bucket }));
     const isNumeric = isIP(hostname.replace(/^\[|\]$/g, '')) !== 0;
     const address = {
-      ...{ origin, basePath: pathname },
+      origin,
+      basePath: pathname,
       // An IP address has no subdomains, so only the Host header can name the bucket.
       ...(isNumeric && (this.options.addressing ?? 'virtual-host') === 'virtual-host'
         ? { host: `${bucket}.${new URL(endpointOf({ region, internal })).host}` }

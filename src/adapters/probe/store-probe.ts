@@ -173,7 +173,10 @@ export class StoreProbe {
           } catch (error) {
             if (!isStoreError(error) || error.kind === 'cancelled') throw error;
             logger.warn('could not probe a capability of the store', {
-              ...{ store, bucket: place.bucket, capability: name, why: error.message },
+              store,
+              bucket: place.bucket,
+              capability: name,
+              why: error.message,
             });
             return [];
           }
@@ -205,7 +208,10 @@ export class StoreProbe {
       const said = configured[name as ProbedCapability];
       if (said === undefined || said === probed.value) continue;
       logger.warn('a configured capability differs from the store’s behaviour; using the probed value', {
-        ...{ store, key: `stores.${store}.capabilities.${name}`, configured: said, seen: probed.seen },
+        store,
+        key: `stores.${store}.capabilities.${name}`,
+        configured: said,
+        seen: probed.seen,
       });
     }
   }

@@ -31,8 +31,12 @@ export async function listObjects(
 ): Promise<ObjectPage> {
   const from = continuation === undefined ? { 'start-after': startAfter } : {};
   const query = given({
-    ...{ 'list-type': '2', prefix, delimiter, ...from },
-    ...{ 'continuation-token': continuation, 'max-keys': String(maxKeys ?? MAX_PAGE) },
+    'list-type': '2',
+    prefix,
+    delimiter,
+    ...from,
+    'continuation-token': continuation,
+    'max-keys': String(maxKeys ?? MAX_PAGE),
   });
   let answer = await ask({ method: 'GET', bucket, query: { ...query, ...ENCODED } });
   if (maybeEncoded(answer)) answer = await ask({ method: 'GET', bucket, query });

@@ -34,7 +34,10 @@ export async function assumeRole(
   const { roleArn, sessionName, durationSeconds, externalId, endpoint } = role;
   const { origin, host } = new URL(endpoint ?? endpointIn(region));
   const form = new URLSearchParams({
-    ...{ Action: 'AssumeRole', Version: '2011-06-15', RoleArn: roleArn, RoleSessionName: sessionName },
+    Action: 'AssumeRole',
+    Version: '2011-06-15',
+    RoleArn: roleArn,
+    RoleSessionName: sessionName,
     DurationSeconds: String(durationSeconds),
     ...(externalId !== undefined && { ExternalId: externalId }),
   });
@@ -61,7 +64,10 @@ function credentialsIn(
   roleArn: string,
 ): AwsCredentials & { readonly expiration: Date } {
   const [accessKeyId, secretAccessKey, sessionToken, expiration] = [
-    ...['AccessKeyId', 'SecretAccessKey', 'SessionToken', 'Expiration'],
+    'AccessKeyId',
+    'SecretAccessKey',
+    'SessionToken',
+    'Expiration',
   ].map((name) => elementOf(xml, name));
   if (status === 200 && accessKeyId && secretAccessKey && sessionToken && expiration) {
     return { accessKeyId, secretAccessKey, sessionToken, expiration: new Date(expiration) };

@@ -101,8 +101,12 @@ export class Ledger {
       this.#jobs.set(
         name,
         (ledger = {
-          ...{ job, open: new Map(), segments: [], lastCheckedMs: -Infinity },
-          ...{ isFlushing: false, isSweeping: false },
+          job,
+          open: new Map(),
+          segments: [],
+          lastCheckedMs: -Infinity,
+          isFlushing: false,
+          isSweeping: false,
         }),
       );
     ledger.open.set(uploadName(upload), { upload, openedAt: this.clock.monotonicMs(), written: false });

@@ -66,7 +66,11 @@ export class RecordGroups {
       this.#sendNext(job, queue);
     };
     const group = (queue.next ??= {
-      ...{ sets: [], pendingsets: [], callers: [], bytes: 0, withoutUploads: 0 },
+      sets: [],
+      pendingsets: [],
+      callers: [],
+      bytes: 0,
+      withoutUploads: 0,
       stopWaiting: this.clock.after(maxWaitMs, sendNext),
     });
     group.sets.push(set);

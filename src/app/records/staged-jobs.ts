@@ -58,8 +58,13 @@ export async function* stagedJobs(
     if (current?.token !== token) {
       if (current !== undefined) yield stagedJob(current);
       current = {
-        ...{ token, jobAttempts: new Set(), newestMs: 0, oldestMs: Infinity },
-        ...{ hasRecords: false, taskRecords: 0, facts: new Map() },
+        token,
+        jobAttempts: new Set(),
+        newestMs: 0,
+        oldestMs: Infinity,
+        hasRecords: false,
+        taskRecords: 0,
+        facts: new Map(),
       };
     }
     current.jobAttempts.add(Number(number));

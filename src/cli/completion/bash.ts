@@ -13,7 +13,8 @@ export function bashScript(commands: readonly Command[]): string {
     return [
       { place: name, options: allOptions(command), actions: Object.keys(actions) },
       ...Object.keys(actions).map((action) => ({
-        ...{ place: `${name} ${action}`, actions: [] },
+        place: `${name} ${action}`,
+        actions: [],
         options: optionsOf(allOptions(command), action),
       })),
     ];

@@ -10,7 +10,10 @@ export function choiceOptions(what: string, states: readonly string[]): Options 
   const age: Pick<Option, 'type' | 'placeholder' | 'of'> = { type: 'string', placeholder: 'AGE', of };
   return {
     state: {
-      ...{ type: 'string', placeholder: 'STATE', words: states, of },
+      type: 'string',
+      placeholder: 'STATE',
+      words: states,
+      of,
       doc: `Only list ${what} in one of these states, separated by commas: ${states.join(', ')}.`,
     },
     'newer-than': { ...age, doc: `Only list entries newer than this age, such as 45m, 12h or 7d.` },

@@ -98,7 +98,9 @@ function render(views: readonly JobView[], nowMs: number): string {
   const rows = views.map((view) => {
     const ageMs = ageOf(view, nowMs);
     return [
-      ...[view.token, String(view.jobAttempt), view.state],
+      view.token,
+      String(view.jobAttempt),
+      view.state,
       ageMs === undefined ? '-' : showAge(ageMs),
       oneLine(view['description']),
       view.destination,

@@ -134,7 +134,10 @@ const lineSchema = z.union([
   }),
   z.object({
     deletion: z.object({
-      ...{ scheme: z.string(), bucket: z.string(), key: z.string(), etag: z.string() },
+      scheme: z.string(),
+      bucket: z.string(),
+      key: z.string(),
+      etag: z.string(),
       lastModifiedMs: z.number().optional(),
     }),
   }),

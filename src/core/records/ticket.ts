@@ -25,7 +25,9 @@ export function encodeTicket({ number, isExclusive, scope }: Ticket): Uint8Array
     number,
     exclusive: isExclusive,
     scope: Array.from(scope, ({ uri: { scheme, bucket, key }, isShallow }) => ({
-      ...{ scheme, bucket, key },
+      scheme,
+      bucket,
+      key,
       shallow: isShallow,
     })),
   });

@@ -33,7 +33,9 @@ export function addReflection(server: Server): void {
       return found;
     };
     const method: Method = {
-      ...{ path, requestStream: true, responseStream: true },
+      path,
+      requestStream: true,
+      responseStream: true,
       requestSerialize: (value) => reflection().method.requestSerialize(value),
       requestDeserialize: (bytes) => reflection().method.requestDeserialize(bytes),
       responseSerialize: (value) => reflection().method.responseSerialize(value),

@@ -72,8 +72,20 @@ describe('usage', () => {
     [
       ['jobs', '--help'],
       [
-        ...['json', 'open', 'state', 'newer-than', 'limit', 'older-than', 'prefix', 'no-pager'],
-        ...['force', 'yes', 'endpoint-url', 'staging', 'config', 'set'],
+        'json',
+        'open',
+        'state',
+        'newer-than',
+        'limit',
+        'older-than',
+        'prefix',
+        'no-pager',
+        'force',
+        'yes',
+        'endpoint-url',
+        'staging',
+        'config',
+        'set',
       ],
     ],
     [

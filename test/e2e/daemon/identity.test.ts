@@ -304,8 +304,13 @@ async function handshake(address: string, version: 'TLSv1.2' | 'TLSv1.3'): Promi
   return new Promise((resolve) => {
     const socket = tlsConnect(
       {
-        ...{ port, host: '127.0.0.1', servername: 'localhost', ca: readFileSync(tlsFile('ca.pem')) },
-        ...{ minVersion: version, maxVersion: version, ALPNProtocols: ['h2'] },
+        port,
+        host: '127.0.0.1',
+        servername: 'localhost',
+        ca: readFileSync(tlsFile('ca.pem')),
+        minVersion: version,
+        maxVersion: version,
+        ALPNProtocols: ['h2'],
       },
       () => {
         resolve(socket.getProtocol() ?? 'none');

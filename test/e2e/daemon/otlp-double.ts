@@ -90,9 +90,12 @@ export class OtlpDouble {
     const bytes = (message: Buffer): Buffer => message;
     const method = {
       path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
-      ...{ requestStream: false, responseStream: false },
-      ...{ requestSerialize: bytes, requestDeserialize: bytes },
-      ...{ responseSerialize: bytes, responseDeserialize: bytes },
+      requestStream: false,
+      responseStream: false,
+      requestSerialize: bytes,
+      requestDeserialize: bytes,
+      responseSerialize: bytes,
+      responseDeserialize: bytes,
     };
     const answer: handleUnaryCall<Buffer, Buffer> = ({ request: body }, callback) => {
       this.take(body);

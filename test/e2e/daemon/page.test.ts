@@ -43,7 +43,8 @@ it('the status page is served at page.listen and shows problems that the daemon 
 it('the status page uses the daemon’s TLS certificate and bearer tokens', async () => {
   const tokensFile = await sandbox.write('tokens', 'ops token-of-ops-0123456789\n');
   const daemon = await sandbox.serve({
-    ...{ tls, auth: { tokensFile } },
+    tls,
+    auth: { tokensFile },
     page: { listen: '127.0.0.1:0', principals: ['ops'] },
   });
   const url = await urlOf(daemon);

@@ -82,7 +82,11 @@ it('the daemon exports a trace span for each RPC of a job, with its store reques
     ofJob.map(() => job.token),
   );
   expect(ofJob.map(({ attributes }) => attributes['rpc.response.status_code'])).toEqual([
-    ...['OK', 'OK', 'OK', 'OK', 'OK'],
+    'OK',
+    'OK',
+    'OK',
+    'OK',
+    'OK',
     'FAILED_PRECONDITION',
   ]);
   expect(calls[0]?.resource).toMatchObject({ 'service.name': 'commitbridge', team: 'lake' });

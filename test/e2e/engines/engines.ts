@@ -37,9 +37,14 @@ export class Engines {
       const classPath = [join(gateway.jars, '*'), ...engines, gateway.confDir, gateway.bundleJar];
       const port = await freePort();
       const jvm = await gateway.java([
-        ...['-Xmx1g', ...smallJvm, ...opens],
+        '-Xmx1g',
+        ...smallJvm,
+        ...opens,
         `-Dlog4j.configuration=file:${join(gateway.confDir, 'log4j.properties')}`,
-        ...['-cp', classPath.join(delimiter), 'io.commitbridge.it.engines.EngineServer', String(port)],
+        '-cp',
+        classPath.join(delimiter),
+        'io.commitbridge.it.engines.EngineServer',
+        String(port),
       ]);
       await eventually(() => expect(jvm.output).toContain('EngineServer is listening'));
       return new Engines(stage, jvm, port);

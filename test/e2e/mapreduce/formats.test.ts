@@ -55,10 +55,15 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     const report = join(home, `${program}.json`);
     await writeFile(join(home, 'warnings.properties'), log4j);
     const child = await stage.gateway.java([
-      ...['-Xmx512m', ...smallJvm, `-Dlog4j.configuration=file:${home}/warnings.properties`],
+      '-Xmx512m',
+      ...smallJvm,
+      `-Dlog4j.configuration=file:${home}/warnings.properties`,
       ...['java.net', 'java.nio'].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`),
-      ...['-cp', [confDir, join(jars, '*'), bundleJar, ...own].join(delimiter)],
-      ...[`io.commitbridge.it.formats.${program}`, uri(program), report],
+      '-cp',
+      [confDir, join(jars, '*'), bundleJar, ...own].join(delimiter),
+      `io.commitbridge.it.formats.${program}`,
+      uri(program),
+      report,
     ]);
     const { output } = await stage.succeeds(new Program(child));
     const jobs = JSON.parse(await readFile(report, 'utf8')) as Run<Report>['jobs'];

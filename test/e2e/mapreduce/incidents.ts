@@ -64,7 +64,10 @@ function failing(api: Api, how: 'throw' | 'halt'): Scene {
   const fail = { 'it.fail.task': 1, 'it.fail.attempts': 3, 'it.fail.how': how };
   return {
     what: how === 'throw' ? 'three attempts throw' : 'three attempts’ JVMs die',
-    ...{ api, directory: `${api}-fails-${how}`, conf: { ...maps(2), ...fail }, rows: 40 },
+    api,
+    directory: `${api}-fails-${how}`,
+    conf: { ...maps(2), ...fail },
+    rows: 40,
     expected: async ({ stage, directory, program }) => {
       await stage.succeeds(program);
       expect(program.output.match(/Status : FAILED/g)).toHaveLength(3);
@@ -76,15 +79,19 @@ function failing(api: Api, how: 'throw' | 'halt'): Scene {
 function speculative(stage: Stage, api: Api, kind: 'map' | 'reduce'): Scene {
   return {
     what: `a slow node, speculative ${kind}s`,
-    ...{ api, directory: `${api}-speculative-${kind}`, rows: 160 },
+    api,
+    directory: `${api}-speculative-${kind}`,
+    rows: 160,
     conf: {
       ...maps(4),
       'it.rows': 40,
       'mapreduce.job.reduces': kind === 'map' ? 0 : 4,
-      ...{ 'mapreduce.map.speculative': 'true', 'mapreduce.reduce.speculative': 'true' },
-      ...{ 'it.slow.node': stage.cluster.nodes[0] ?? 0, 'it.slow.ms': 1_500 },
-      ...{ 'mapreduce.job.speculative.retry-after-no-speculate': 500 },
-      ...{ 'mapreduce.job.speculative.retry-after-speculate': 1_000 },
+      'mapreduce.map.speculative': 'true',
+      'mapreduce.reduce.speculative': 'true',
+      'it.slow.node': stage.cluster.nodes[0] ?? 0,
+      'it.slow.ms': 1_500,
+      'mapreduce.job.speculative.retry-after-no-speculate': 500,
+      'mapreduce.job.speculative.retry-after-speculate': 1_000,
       'mapreduce.job.speculative.speculative-cap-running-tasks': 1.0,
       'mapreduce.job.speculative.slowtaskthreshold': 0.1,
     },
@@ -103,7 +110,10 @@ function speculative(stage: Stage, api: Api, kind: 'map' | 'reduce'): Scene {
 function killedInCommitTask(when: 'before' | 'after'): Scene {
   return {
     what: `a task killed in commitTask, ${when} its effect`,
-    ...{ api: 'mapreduce', directory: `killed-in-commit-${when}`, conf: maps(2), rows: 40 },
+    api: 'mapreduce',
+    directory: `killed-in-commit-${when}`,
+    conf: maps(2),
+    rows: 40,
     happens: async ({ stage, committer, directory, job }) => {
       const effect =
         committer === 'ours'
@@ -128,7 +138,10 @@ function killedInCommitTask(when: 'before' | 'after'): Scene {
 function failedInCommitTask(): Scene {
   return {
     what: 'mapred job -fail-task in commitTask',
-    ...{ api: 'mapreduce', directory: 'failed-in-commit', conf: maps(2), rows: 40 },
+    api: 'mapreduce',
+    directory: 'failed-in-commit',
+    conf: maps(2),
+    rows: 40,
     happens: async ({ stage, job }) => {
       const hold = stage.observer.holdAfter({ kind: 'put', key: stateKey(job, 'tasks/m-000001/0') });
       await hold.held;
@@ -168,17 +181,17 @@ type KillMoment = 'its tasks' | 'commitJob' | 'commitJob, half published';
 function killedByYarn(moment: KillMoment): Scene {
   return {
     what: `yarn application -kill in ${moment}`,
-    ...{
-      api: 'mapreduce',
-      directory: `killed-in-${moment.replaceAll(/\W+/g, '-')}`,
-      conf: maps(2),
-      rows: 40,
-    },
+    api: 'mapreduce',
+    directory: `killed-in-${moment.replaceAll(/\W+/g, '-')}`,
+    conf: maps(2),
+    rows: 40,
     happens: async ({ stage, committer, directory, job }) => {
       const gate = new Gate(stage.observer, ...momentOf(moment, committer, directory, job));
       await gate.reached;
       const kill = await stage.gateway.start('org.apache.hadoop.yarn.client.cli.ApplicationCLI', [
-        ...['application', '-kill', job.replace('job', 'application')],
+        'application',
+        '-kill',
+        job.replace('job', 'application'),
       ]);
       await stage.succeeds(kill);
       await stage.cluster.untilGone(job);

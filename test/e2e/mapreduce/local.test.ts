@@ -35,7 +35,9 @@ describe.each(versions())('Hadoop %s, LocalJobRunner', (version) => {
 
   it('Hadoop rejects a second job for the same directory, and the first job’s output is kept', async () => {
     const program = await stage.gateway.startJar('mapreduce-examples', [
-      ...['wordcount', `file://${input}`, uri('words')],
+      'wordcount',
+      `file://${input}`,
+      uri('words'),
     ]);
     const { exitCode, output } = await program.result;
     expect(exitCode).not.toBe(0);

@@ -86,7 +86,9 @@ export async function killMaster(
   );
   return {
     ...outcome,
-    ...{ recovery, masters: logs.length, decision: await firstDecision(stage, id) },
+    recovery,
+    masters: logs.length,
+    decision: await firstDecision(stage, id),
     recovered: logs.reduce((sum, log) => sum + count(log, /Recovered output from task attempt/g), 0),
     hookFound: stage.daemon.output.includes(
       `"message":"abort ignored because the job is already published","job":"${id}","job_attempt":2,"published":true`,

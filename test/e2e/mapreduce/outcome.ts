@@ -34,7 +34,10 @@ export async function outcomeOf(
   exitCode: number | null,
 ): Promise<Outcome> {
   return {
-    ...{ what, api, committer, result: exitCode === 0 ? 'succeeded' : 'failed' },
+    what,
+    api,
+    committer,
+    result: exitCode === 0 ? 'succeeded' : 'failed',
     output: describeRows(await stage.rows(directory), rows),
     success: (await stage.files(directory)).includes('_SUCCESS'),
     left: await leftoversAfterCleanup(stage, directory, committer),

@@ -13,8 +13,12 @@ const newApi: Record<string, Check> = {
   multiple: async (stage, directory) => {
     expect(await stage.files(directory)).toEqual([
       '_SUCCESS',
-      ...['all/sequence-r-00000', 'all/sequence-r-00001', 'half=0/part-r-00000', 'half=1/part-r-00001'],
-      ...['side-r-00000', 'side-r-00001'],
+      'all/sequence-r-00000',
+      'all/sequence-r-00001',
+      'half=0/part-r-00000',
+      'half=1/part-r-00001',
+      'side-r-00000',
+      'side-r-00001',
     ]);
     expect(await textRows(stage, directory, 'half=0/part-r-00000')).toEqual(numbers.filter(isEven));
     expect(await textRows(stage, directory, 'half=1/part-r-00001')).toEqual(numbers.filter(isOdd));
@@ -39,8 +43,12 @@ const oldApi: Record<string, Check> = {
   multiple: async (stage, directory) => {
     expect(await stage.files(directory)).toEqual([
       '_SUCCESS',
-      ...['sequence-r-00000', 'sequence-r-00001', 'side-r-00000', 'side-r-00001'],
-      ...['text-r-00000', 'text-r-00001'],
+      'sequence-r-00000',
+      'sequence-r-00001',
+      'side-r-00000',
+      'side-r-00001',
+      'text-r-00000',
+      'text-r-00001',
     ]);
     expect(await textRows(stage, directory, 'text-r-00000')).toEqual(numbers.filter(isEven));
     expect(await textRows(stage, directory, 'text-r-00001')).toEqual(numbers.filter(isOdd));

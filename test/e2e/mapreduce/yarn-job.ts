@@ -14,8 +14,11 @@ export interface YarnJob {
 
 /** Settings for a map-only job whose files are multipart uploads instead of inline files. */
 export const maps = (count: number, rows = 20): Conf => ({
-  ...{ 'mapreduce.job.reduces': 0, 'it.maps': count, 'it.rows': rows },
-  ...{ 'it.value-bytes': 2_000, 'commitbridge.inline-limit': 0 },
+  'mapreduce.job.reduces': 0,
+  'it.maps': count,
+  'it.rows': rows,
+  'it.value-bytes': 2_000,
+  'commitbridge.inline-limit': 0,
 });
 
 /** Returns the key of a state file of the job's first attempt. */

@@ -72,7 +72,8 @@ export const yarnJobs: YarnJob[] = [
     run: async (stage) => {
       const timeoutMs = 20_000;
       const conf = {
-        ...{ ...maps(1), 'mapreduce.task.timeout': timeoutMs },
+        ...maps(1),
+        'mapreduce.task.timeout': timeoutMs,
         // By default the application master checks every 30 s, so it could miss a shorter timeout.
         'mapreduce.task.timeout.check-interval-ms': 1_000,
       };
@@ -137,8 +138,18 @@ export const yarnJobs: YarnJob[] = [
     run: async (stage) => {
       await stage.write('mapreduce', `hdfs:///lines`, { ...maps(2), 'it.value-bytes': 8 });
       const streaming = await stage.gateway.startJar('streaming', [
-        ...['-D', 'mapreduce.job.reduces=1', '-D', 'mapreduce.job.name=streaming'],
-        ...['-input', '/lines', '-output', uri('streaming'), '-mapper', 'cat', '-reducer', 'wc -l'],
+        '-D',
+        'mapreduce.job.reduces=1',
+        '-D',
+        'mapreduce.job.name=streaming',
+        '-input',
+        '/lines',
+        '-output',
+        uri('streaming'),
+        '-mapper',
+        'cat',
+        '-reducer',
+        'wc -l',
       ]);
       await stage.succeeds(streaming);
       expect(await stage.files('streaming')).toEqual(['_SUCCESS', 'part-00000']);
@@ -146,7 +157,12 @@ export const yarnJobs: YarnJob[] = [
       await stage.expectNothingLeft('streaming');
 
       const copy = await stage.gateway.start('org.apache.hadoop.tools.DistCp', [
-        ...['-D', 'mapreduce.job.queuename=default', '-m', '2', '/lines', uri('distcp')],
+        '-D',
+        'mapreduce.job.queuename=default',
+        '-m',
+        '2',
+        '/lines',
+        uri('distcp'),
       ]);
       await stage.succeeds(copy);
       expect(await stage.files('distcp')).toEqual(['_SUCCESS', 'part-m-00000', 'part-m-00001']);

@@ -12,7 +12,9 @@ import { yarnJobs } from './yarn-jobs.js';
 const rows: Kill[] = (['mapreduce', 'mapred'] as const).flatMap((api) =>
   (Object.keys(moments) as Moment[]).flatMap((moment) =>
     [true, false].map((recovery) => ({
-      ...{ api, moment, recovery },
+      api,
+      moment,
+      recovery,
       brief: api === 'mapreduce' && recovery && moment === 'in commitJob, half published',
     })),
   ),
@@ -94,9 +96,17 @@ describe.each(versions())('Hadoop %s, YARN', { timeout: 900_000 }, (version) => 
     if (other !== undefined) kills.push(other);
 
     expect(ours).toEqual({
-      ...{ what: kill.moment, api: kill.api, recovery: kill.recovery, committer: 'ours' },
-      ...{ result: 'succeeded', output: 'one copy', success: true, left: [] },
-      ...{ recovered: recoverable(kill), masters: 2, decision: decisionOf(kill) },
+      what: kill.moment,
+      api: kill.api,
+      recovery: kill.recovery,
+      committer: 'ours',
+      result: 'succeeded',
+      output: 'one copy',
+      success: true,
+      left: [],
+      recovered: recoverable(kill),
+      masters: 2,
+      decision: decisionOf(kill),
       // The application master calls abortJob after every job, even a committed one. The output above must survive
       // that.
       hookFound: 'published',

@@ -6,7 +6,11 @@ import { bindings, both, uploaded, uploads, type Binding } from './bindings.js';
 import { driversBucket, parquet, uri, type Stage } from './stage.js';
 
 const write: Omit<WriteStep, 'path'> = {
-  ...{ do: 'write', rows: 60, tasks: 2, format: 'parquet', partition_by: 'p' },
+  do: 'write',
+  rows: 60,
+  tasks: 2,
+  format: 'parquet',
+  partition_by: 'p',
 };
 const ids = Array.from({ length: 60 }, (_, id) => `p=${id % 3}/${id}`).sort();
 

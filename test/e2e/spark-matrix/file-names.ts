@@ -25,7 +25,12 @@ export function fileNames(stage: () => Stage): void {
     const table = `unique_${binding}`;
     const directory = `${binding}/unique-buckets`;
     await stage().run({
-      ...{ do: 'save', format: 'parquet', path: uri(directory), table, buckets: 3, bucket_by: 'k' },
+      do: 'save',
+      format: 'parquet',
+      path: uri(directory),
+      table,
+      buckets: 3,
+      bucket_by: 'k',
       query: 'select id, id % 5 k from range(0, 50, 1, 2)',
       conf: { ...bindings[binding], ...unique },
     });

@@ -19,7 +19,12 @@ function ids(from: number, to: number): string[] {
 
 /** The expected rows after `six` dynamically overwrites `thirty`. */
 export const replacedIds = [
-  ...['p=1/100', 'p=1/102', 'p=1/104', 'p=2/101', 'p=2/103', 'p=2/105'],
+  'p=1/100',
+  'p=1/102',
+  'p=1/104',
+  'p=2/101',
+  'p=2/103',
+  'p=2/105',
   ...Array.from({ length: 10 }, (_, i) => `p=0/${3 * i}`),
 ].sort();
 
@@ -136,7 +141,9 @@ export function overwrites(stage: () => Stage): void {
     let rule;
     if (refused !== undefined)
       rule = stage().observer.on(refused, () => ({
-        ...{ do: 'respond', status: 403, body: errorBody('AccessDenied', 'refused by the test') },
+        do: 'respond',
+        status: 403,
+        body: errorBody('AccessDenied', 'refused by the test'),
       }));
     const error = await stage().fails({ ...write, query, ...dynamic, conf: own });
     rule?.remove();

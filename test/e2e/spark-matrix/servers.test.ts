@@ -96,8 +96,10 @@ describe.each(pipVersions())('Spark %s installed with pip', (name, version) => {
   it('two concurrent Spark Connect users commit through the daemon', async () => {
     const port = await freePort();
     running = await serving.serve('org.apache.spark.sql.connect.service.SparkConnectServer', port, [
-      ...['--conf', `spark.connect.grpc.binding.port=${port}`],
-      ...['--conf', 'spark.connect.grpc.binding.address=127.0.0.1'],
+      '--conf',
+      `spark.connect.grpc.binding.port=${port}`,
+      '--conf',
+      'spark.connect.grpc.binding.address=127.0.0.1',
     ]);
     const printed = await Promise.all(
       users.map(async (user, n) =>
@@ -114,14 +116,21 @@ describe.each(pipVersions())('Spark %s installed with pip', (name, version) => {
   it('two concurrent Thrift server users commit through the daemon', async () => {
     const port = await freePort();
     running = await serving.serve('org.apache.spark.sql.hive.thriftserver.HiveThriftServer2', port, [
-      ...['--hiveconf', `hive.server2.thrift.port=${port}`],
-      ...['--hiveconf', 'hive.server2.thrift.bind.host=127.0.0.1'],
+      '--hiveconf',
+      `hive.server2.thrift.port=${port}`,
+      '--hiveconf',
+      'hive.server2.thrift.bind.host=127.0.0.1',
     ]);
     const beeline = async (user: string, ...statements: string[]): Promise<string> =>
       spark
         .script('beeline', [
-          ...['-u', `jdbc:hive2://127.0.0.1:${port}`, '-n', user],
-          ...['--silent=true', '--showHeader=false', '--outputformat=tsv2'],
+          '-u',
+          `jdbc:hive2://127.0.0.1:${port}`,
+          '-n',
+          user,
+          '--silent=true',
+          '--showHeader=false',
+          '--outputformat=tsv2',
           ...statements.flatMap((statement) => ['-e', `${statement};`]),
         ])
         .catch((error: unknown) => {

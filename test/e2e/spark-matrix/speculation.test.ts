@@ -118,7 +118,10 @@ describe.each(fewVersions())('speculation in stock Spark %s', (_name, version) =
       const directory = `${binding}/${format}`;
       const { attempts, end } = slowDown(untilCommit);
       await stage.run({
-        ...{ do: 'save', format, path: uri(directory), conf: uploads[binding] },
+        do: 'save',
+        format,
+        path: uri(directory),
+        conf: uploads[binding],
         query: `select id from range(0, ${rows}, 1, ${tasks})`,
       });
       end();

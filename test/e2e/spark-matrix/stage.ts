@@ -77,7 +77,11 @@ export class Stage {
       const daemon = await KillableDaemon.start({ store: access, root, moreRoots });
       undo.push(() => daemon.stop());
       const application: SparkOptions = {
-        ...{ steps: [], follow: true, s3: access, bundleJar, version },
+        steps: [],
+        follow: true,
+        s3: access,
+        bundleJar,
+        version,
         // One executor with two cores. The tests in test/e2e/spark cover two executors.
         master: 'local-cluster[1,2,1024]',
         ...options,

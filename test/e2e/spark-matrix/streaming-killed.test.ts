@@ -27,8 +27,13 @@ describe.each(fewVersions())(
     });
 
     const stream = (name: string, more: Partial<StreamStep> = {}): StreamStep => ({
-      ...{ do: 'stream', source: uri(`${name}-source`), schema, path: uri(name), format: 'parquet' },
-      ...{ checkpoint: uri(`${name}-checkpoint`), trigger: 'available-now' },
+      do: 'stream',
+      source: uri(`${name}-source`),
+      schema,
+      path: uri(name),
+      format: 'parquet',
+      checkpoint: uri(`${name}-checkpoint`),
+      trigger: 'available-now',
       ...more,
     });
     const makeSource = async (name: string, files: number): Promise<string[]> => {

@@ -21,8 +21,15 @@ const ways: [name: string, conf: StepConf][] = [
 /** Tests of Structured Streaming's file sink, whose readers find the files through the sink's log. */
 export function streaming(stage: () => Stage): void {
   const stream = (name: string, path: string, more: Partial<StreamStep>): StreamStep => ({
-    ...{ do: 'stream', source: uri('stream/source'), schema, path, format: 'json', partition_by: 'p' },
-    ...{ checkpoint: uri(`stream/checkpoints/${name}`), trigger: 'available-now', files_per_batch: 2 },
+    do: 'stream',
+    source: uri('stream/source'),
+    schema,
+    path,
+    format: 'json',
+    partition_by: 'p',
+    checkpoint: uri(`stream/checkpoints/${name}`),
+    trigger: 'available-now',
+    files_per_batch: 2,
     ...more,
   });
   const addToSource = async (first: number): Promise<void> => {

@@ -72,7 +72,12 @@ beforeAll(async () => {
   stops.push(() => daemon.stop());
   for (const side of sides) {
     const spark = await SparkRun.start({
-      ...{ steps: [], follow: true, master: 'local[1]', version: tableFormatSpark, s3, jars },
+      steps: [],
+      follow: true,
+      master: 'local[1]',
+      version: tableFormatSpark,
+      s3,
+      jars,
       ...(side === 'bridged' && { bundleJar }),
       conf: confOf(side, daemon.endpoint),
     });

@@ -178,7 +178,10 @@ export function writes(stage: () => Stage): void {
     const gate = new Gate(stage().observer, { kind: 'complete', key: new RegExp(`^${directory}/`) });
     const done = [0, 100].map(async (first) =>
       stage().run({
-        ...{ do: 'save', format: 'parquet', partition_by: 'p', path: uri(directory) },
+        do: 'save',
+        format: 'parquet',
+        partition_by: 'p',
+        path: uri(directory),
         query: `select id, id % 3 p from range(${first}, ${first + 30}, 1, 2)`,
         conf: uploads[binding],
       }),
@@ -200,7 +203,9 @@ export function writes(stage: () => Stage): void {
   it('twenty concurrent jobs of one application write each row once, to shared and separate tables', async () => {
     const write = async (n: number): Promise<unknown> =>
       stage().run({
-        ...{ do: 'save', format: 'parquet', partition_by: 'p' },
+        do: 'save',
+        format: 'parquet',
+        partition_by: 'p',
         query: `select id, id % 4 p from range(${n * 100}, ${n * 100 + 100}, 1, 2)`,
         path: uri(n % 2 === 0 ? 'threads/one' : `threads/many/n=${n}`),
         conf: bindings[n % 4 < 2 ? 'protocol' : 'committers'],

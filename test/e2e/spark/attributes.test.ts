@@ -15,7 +15,11 @@ it('Spark writes report.csv with tags and a content type, and the AWS SDK sees t
   const daemon = await KillableDaemon.start({ store: server, root: 's3a://lake/' });
   onTestFinished(() => daemon.stop());
   const spark = await SparkRun.start({
-    ...{ steps: [], follow: true, s3: server, bundleJar, master: 'local[2]' },
+    steps: [],
+    follow: true,
+    s3: server,
+    bundleJar,
+    master: 'local[2]',
     conf: {
       'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
       'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
@@ -28,7 +32,9 @@ it('Spark writes report.csv with tags and a content type, and the AWS SDK sees t
 
   for (const [directory, inlineLimit] of Object.entries({ inline: '16k', uploaded: '0' })) {
     const { error } = await spark.step({
-      ...{ do: 'save', format: 'csv', path: `s3a://lake/${directory}` },
+      do: 'save',
+      format: 'csv',
+      path: `s3a://lake/${directory}`,
       query: 'select /*+ coalesce(1) */ id from range(0, 3, 1, 3)',
       options: {
         'commitbridge.file-name': 'report.csv',

@@ -128,7 +128,12 @@ describe('the Spark driver is killed with SIGKILL', () => {
     // recheck.
     expect(await leftOf(table)).not.toEqual([]);
     const { code, output } = await stage.daemon.command(
-      ...['gc', '--prefix', `${root}/${table}`, '--older-than', '0s', '--yes'],
+      'gc',
+      '--prefix',
+      `${root}/${table}`,
+      '--older-than',
+      '0s',
+      '--yes',
     );
     expect(code, output).toBe(0);
     await expectNothing(table);
@@ -149,7 +154,9 @@ describe('the Spark driver is killed with SIGKILL', () => {
     }
     const { steps } = await runSpark({
       steps: ['decided/commit', 'published/commit'].map((table) => ({
-        ...{ do: 'read', format: 'parquet', path: `${root}/${table}` },
+        do: 'read',
+        format: 'parquet',
+        path: `${root}/${table}`,
       })),
       s3: stage.access,
       master: 'local[2]',

@@ -101,7 +101,10 @@ function config({ store, root, moreRoots = [] }: DaemonOptions, endpoint: string
     listen: [endpoint],
     stores: {
       main: {
-        ...{ type: 's3', endpoint: store.endpoint, region: store.region, pathStyle: true },
+        type: 's3',
+        endpoint: store.endpoint,
+        region: store.region,
+        pathStyle: true,
         credentials: { accessKeyId: store.accessKey, secretAccessKey: store.secretKey },
       },
     },

@@ -28,7 +28,10 @@ describe('Spark applications with BridgePlugin that write one table', () => {
 
   async function startSpark(): Promise<SparkRun> {
     const spark = await SparkRun.start({
-      ...{ steps: [], follow: true, master: 'local[2]', bundleJar },
+      steps: [],
+      follow: true,
+      master: 'local[2]',
+      bundleJar,
       s3: { ...server, endpoint: observer.endpoint },
       conf: {
         'spark.plugins': 'io.commitbridge.spark.BridgePlugin',

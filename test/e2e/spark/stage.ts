@@ -106,7 +106,11 @@ export class Stage {
   /** Writes `warehouse/<table>`: 600 rows in two tasks, Parquet, unless the step says otherwise. */
   async write(table: string, { partitioned = true, ...step }: TableWrite = {}): Promise<StepResult> {
     return this.spark.step({
-      ...{ do: 'write', path: `${root}/${table}`, format: 'parquet', rows: 600, tasks: 2 },
+      do: 'write',
+      path: `${root}/${table}`,
+      format: 'parquet',
+      rows: 600,
+      tasks: 2,
       ...(partitioned ? { partition_by: 'p', partitions: 3 } : {}),
       ...step,
     });

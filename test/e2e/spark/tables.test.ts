@@ -103,7 +103,9 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
   it('the job fails within seconds and names the setting to fix if no daemon listens at the endpoint', async () => {
     const endpoint = `127.0.0.1:${await freePort()}`;
     const error = await refused({
-      ...{ ...write, path: `${root}/no-daemon`, conf: { 'commitbridge.endpoints': endpoint } },
+      ...write,
+      path: `${root}/no-daemon`,
+      conf: { 'commitbridge.endpoints': endpoint },
     });
 
     expect(error).toContain(`No Commitbridge daemon answers GetServerInfo at ${endpoint}`);
@@ -112,7 +114,9 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
 
   it('the job fails and names the missing setting if no daemon endpoint is configured', async () => {
     const error = await refused({
-      ...{ ...write, path: `${root}/no-endpoint`, conf: { 'commitbridge.endpoints': '' } },
+      ...write,
+      path: `${root}/no-endpoint`,
+      conf: { 'commitbridge.endpoints': '' },
     });
 
     expect(error).toContain('commitbridge.endpoints');

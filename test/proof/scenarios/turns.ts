@@ -103,7 +103,9 @@ export const turnScenarios: readonly Scenario[] = [
     jobs: [
       job('a', 'append', { destination: 'out/day=1', files: Array.from('1234') }),
       job('b', 'replace', {
-        ...{ destination: 'elsewhere', files: [], directories: ['out/day=1'] },
+        destination: 'elsewhere',
+        files: [],
+        directories: ['out/day=1'],
         options: {
           conflictScope: 'paths',
           conflictPaths: [`s3a://${bucket}/out/day=1`],

@@ -27,16 +27,16 @@ export interface Azurite {
 /** Starts Azurite, Microsoft's storage emulator, with one container. With TLS it also accepts OAuth tokens. */
 export async function startAzurite(tls?: { cert: string; key: string; caFile: string }): Promise<Azurite> {
   const args = [
-    ...[
-      await installAzurite(),
-      '--blobHost',
-      '127.0.0.1',
-      '--blobPort',
-      '0',
-      '--blobKeepAliveTimeout',
-      '3600',
-    ],
-    ...['--inMemoryPersistence', '--disableTelemetry', '--silent'],
+    await installAzurite(),
+    '--blobHost',
+    '127.0.0.1',
+    '--blobPort',
+    '0',
+    '--blobKeepAliveTimeout',
+    '3600',
+    '--inMemoryPersistence',
+    '--disableTelemetry',
+    '--silent',
     ...(tls === undefined ? [] : ['--oauth', 'basic', '--cert', tls.cert, '--key', tls.key]),
   ];
   const child = await ManagedChild.start(process.execPath, args, {

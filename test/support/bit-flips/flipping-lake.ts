@@ -102,7 +102,10 @@ export async function startFlippingLake(): Promise<FlippingLake> {
     s3: await s3Store(s3),
     gcs: { type: 'gcs', endpoint: await proxied(gcs), credentials: gcs.identity.hmac },
     oss: {
-      ...{ type: 'oss', endpoint: await proxied(oss), region: oss.region, pathStyle: true },
+      type: 'oss',
+      endpoint: await proxied(oss),
+      region: oss.region,
+      pathStyle: true,
       credentials: { accessKeyId: oss.accessKey.accessKeyId, secretAccessKey: oss.accessKey.accessKeySecret },
     },
   };

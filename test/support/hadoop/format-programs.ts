@@ -38,7 +38,9 @@ export async function buildFormatProgram(
     only: (file) => [program, 'Comparison'].includes(basename(file, '.java')),
     jars: await installHadoopJars(version),
     ...(moreJars === undefined ? {} : { moreJars }),
-    ...{ bundleJar, version, purpose },
+    bundleJar,
+    version,
+    purpose,
   });
   return moreJars === undefined ? [jar] : [jar, join(moreJars, '*')];
 }

@@ -151,7 +151,9 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
   const store =
     options.retry === true
       ? new RetryingStore(faults.store, retry, {
-          ...{ store: 'memory', random, metrics },
+          store: 'memory',
+          random,
+          metrics,
           clock: withLateDeadlines(clock),
         })
       : faults.store;
@@ -223,7 +225,12 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
     server.close();
   };
   const daemon: MemoryDaemon = {
-    ...{ address, memory, faults, app, logs, connect },
+    address,
+    memory,
+    faults,
+    app,
+    logs,
+    connect,
     client: connect(),
     identity: server.identity,
     idle: () => app.context.background.idle(),

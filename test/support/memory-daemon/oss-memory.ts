@@ -80,8 +80,13 @@ export function newOssMemory(
         const body = Buffer.concat(object.chunks);
         return [
           {
-            ...{ bucket, key, body, sizeBytes: body.length, etag: `"${object.etag}"` },
-            ...{ lastModifiedMs: object.lastModified, metadata: metadataOf(object.entries) },
+            bucket,
+            key,
+            body,
+            sizeBytes: body.length,
+            etag: `"${object.etag}"`,
+            lastModifiedMs: object.lastModified,
+            metadata: metadataOf(object.entries),
             contentType: object.entries['content-type'],
             uploadId: object.type === 'Multipart' ? 'unknown' : undefined,
           },
@@ -93,16 +98,16 @@ export function newOssMemory(
           .filter(([, upload]) => upload.state !== 'completed')
           .filter(([, upload]) => upload.state === 'open' || upload.parts.size > 0)
           .map(([uploadId, upload]) => ({
-            ...{
-              bucket,
-              key,
-              uploadId,
-              metadata: metadataOf(upload.headers.entries),
-              initiatedMs: upload.initiatedAt,
-            },
+            bucket,
+            key,
+            uploadId,
+            metadata: metadataOf(upload.headers.entries),
+            initiatedMs: upload.initiatedAt,
             state: upload.state === 'open' ? ('open' as const) : ('aborted' as const),
             parts: upload.sortedParts().map(({ partNumber, etag, size }) => ({
-              ...{ partNumber, etag: `"${etag}"`, sizeBytes: size },
+              partNumber,
+              etag: `"${etag}"`,
+              sizeBytes: size,
             })),
           })),
       ),

@@ -12,8 +12,13 @@ export class OssReader extends TableReader {
   ) {
     super();
     this.client = new OSS({
-      ...{ accessKeyId: accessKey, accessKeySecret: secretKey, region: `oss-${region}`, endpoint },
-      ...{ cname: false, sldEnable: true, authorizationV4: true },
+      accessKeyId: accessKey,
+      accessKeySecret: secretKey,
+      region: `oss-${region}`,
+      endpoint,
+      cname: false,
+      sldEnable: true,
+      authorizationV4: true,
       urllib: { request: sendByFetch },
     });
   }

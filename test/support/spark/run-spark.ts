@@ -99,7 +99,10 @@ export class SparkRun {
         ? ['-cp', [join(home.jars, '*'), ...added].join(delimiter), options.mainClass ?? jobClass, jobFile]
         : submitted(options.packages, home, jobsJar, jobFile);
     const jvm = [
-      ...['-Xmx768m', ...jvmOptions, ...home.processOptions, ...home.archiveOptions],
+      '-Xmx768m',
+      ...jvmOptions,
+      ...home.processOptions,
+      ...home.archiveOptions,
       ...(options.driverOptions ?? []),
     ];
     const driver = await ManagedChild.start(home.java, [...jvm, ...main], {
@@ -206,10 +209,19 @@ function submitted(
   jobFile: string,
 ): string[] {
   return [
-    ...['-cp', join(home.jars, '*'), 'org.apache.spark.deploy.SparkSubmit'],
-    ...['--packages', coordinates, '--conf', `spark.jars.repositories=${repository}`],
-    ...['--conf', `spark.jars.ivy=${join(home.directory, 'ivy')}`],
-    ...['--class', jobClass, jobsJar, jobFile],
+    '-cp',
+    join(home.jars, '*'),
+    'org.apache.spark.deploy.SparkSubmit',
+    '--packages',
+    coordinates,
+    '--conf',
+    `spark.jars.repositories=${repository}`,
+    '--conf',
+    `spark.jars.ivy=${join(home.directory, 'ivy')}`,
+    '--class',
+    jobClass,
+    jobsJar,
+    jobFile,
   ];
 }
 

@@ -18,7 +18,11 @@ export async function archiveSparkClasses(version: SparkVersion = defaultSpark):
   await archiveClasses(classArchive(version), jars, async (training) => {
     const out = await mkdtemp(join(tmpdir(), 'commitbridge-classes-'));
     const steps = formats.map((format) => ({
-      ...{ do: 'write' as const, path: `file://${join(out, format)}`, format, rows: 10, tasks: 2 },
+      do: 'write' as const,
+      path: `file://${join(out, format)}`,
+      format,
+      rows: 10,
+      tasks: 2,
     }));
     try {
       const { exitCode, log } = await runSpark({

@@ -25,7 +25,11 @@ export function startSpark(
 ): Promise<SparkRun> {
   const keys = Object.entries({ 'commitbridge.endpoints': daemon.endpoint, ...hadoop });
   return SparkRun.start({
-    ...{ steps: [], follow: true, bundleJar, jars, master: 'local-cluster[1,2,1024]' },
+    steps: [],
+    follow: true,
+    bundleJar,
+    jars,
+    master: 'local-cluster[1,2,1024]',
     ...(properties.length > 0 && { jvm: [...smallJvm, ...properties] }),
     conf: {
       'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',

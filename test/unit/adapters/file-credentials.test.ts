@@ -31,7 +31,8 @@ describe('parseCredentials', () => {
     ['lines without a profile', lasting.replace('[default]\n', ''), undefined, 'D', undefined],
   ])('parseCredentials reads one profile of a shared credentials file: %s', (_, text, profile, id, token) => {
     expect(parseCredentials(text, profile)).toEqual({
-      ...{ accessKeyId: id, secretAccessKey: `${id}/+=` },
+      accessKeyId: id,
+      secretAccessKey: `${id}/+=`,
       ...(token !== undefined && { sessionToken: token }),
     });
   });

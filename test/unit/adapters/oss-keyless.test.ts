@@ -13,7 +13,9 @@ afterEach(async () => {
 });
 
 const keys = {
-  ...{ AccessKeyId: 'STS.R', AccessKeySecret: 'secret', SecurityToken: 'T' },
+  AccessKeyId: 'STS.R',
+  AccessKeySecret: 'secret',
+  SecurityToken: 'T',
   Expiration: new Date(Date.now() + 3_600_000).toISOString(),
 };
 
@@ -71,13 +73,13 @@ describe('the RAM role of a pod', () => {
     if (token !== '') await writeFile(tokenFile, token);
     const sts = await serve([answer]);
     const credentials = {
-      ...{
-        kind: 'oidc' as const,
-        roleArn: 'acs:ram::1:role/r',
-        providerArn: 'acs:ram::1:oidc-provider/p',
-        tokenFile,
-      },
-      ...{ sessionName: 'commitbridge', durationSeconds: 1_800, endpoint: sts.endpoint },
+      kind: 'oidc' as const,
+      roleArn: 'acs:ram::1:role/r',
+      providerArn: 'acs:ram::1:oidc-provider/p',
+      tokenFile,
+      sessionName: 'commitbridge',
+      durationSeconds: 1_800,
+      endpoint: sts.endpoint,
     } as const;
     return { credentials, sts };
   }
@@ -89,8 +91,12 @@ describe('the RAM role of a pod', () => {
     );
     expect(await tokenBy(credentials)).toBe('T');
     expect(Object.fromEntries(new URLSearchParams(sts.seen[0]?.body.toString()))).toMatchObject({
-      ...{ Action: 'AssumeRoleWithOIDC', Version: '2015-04-01', OIDCToken: 'jwt', DurationSeconds: '1800' },
-      ...{ RoleArn: 'acs:ram::1:role/r', OIDCProviderArn: 'acs:ram::1:oidc-provider/p' },
+      Action: 'AssumeRoleWithOIDC',
+      Version: '2015-04-01',
+      OIDCToken: 'jwt',
+      DurationSeconds: '1800',
+      RoleArn: 'acs:ram::1:role/r',
+      OIDCProviderArn: 'acs:ram::1:oidc-provider/p',
     });
   });
 

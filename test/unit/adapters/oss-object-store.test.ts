@@ -20,7 +20,9 @@ async function against(answers: readonly Answer[], changes: Partial<OssStoreOpti
   const server = await startScriptedServer(answers);
   const store = new OssObjectStore(
     {
-      ...{ region: 'cn-hangzhou', endpoint: server.endpoint, addressing: 'path' },
+      region: 'cn-hangzhou',
+      endpoint: server.endpoint,
+      addressing: 'path',
       credentials: { kind: 'static', accessKeyId: 'id', accessKeySecret: 'secret' },
       ...changes,
     },
@@ -197,9 +199,14 @@ describe('OssObjectStore: requests', () => {
     let issued = 0;
     const store = new OssObjectStore(
       {
-        ...{ region: 'cn-hangzhou', endpoint, addressing: 'path' },
+        region: 'cn-hangzhou',
+        endpoint,
+        addressing: 'path',
         credentials: {
-          ...{ kind: 'sts', roleArn: 'acs:ram::1:role/x', sessionName: 'x', durationSeconds: 900 },
+          kind: 'sts',
+          roleArn: 'acs:ram::1:role/x',
+          sessionName: 'x',
+          durationSeconds: 900,
           source: { accessKeyId: 'id', accessKeySecret: 'secret' },
         },
       },
@@ -238,7 +245,10 @@ describe('OssObjectStore: requests', () => {
       ]);
       const store = new OssObjectStore(
         {
-          ...{ region: 'cn-hangzhou', endpoint: server.endpoint, addressing: 'path', signature },
+          region: 'cn-hangzhou',
+          endpoint: server.endpoint,
+          addressing: 'path',
+          signature,
           credentials: { kind: 'static', accessKeyId: 'id', accessKeySecret: 'secret' },
         },
         clock,

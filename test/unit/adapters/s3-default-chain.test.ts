@@ -32,7 +32,8 @@ afterEach(async () => {
 
 function rotate(id: string, isTemporary = true): Promise<void> {
   const lines = [
-    ...[`aws_access_key_id = ${id}`, 'aws_secret_access_key = s'],
+    `aws_access_key_id = ${id}`,
+    'aws_secret_access_key = s',
     ...(isTemporary ? [`aws_session_token = t-${id}`] : []),
   ];
   return writeFile(join(directory, 'credentials'), ['[default]', ...lines, ''].join('\n'));

@@ -28,8 +28,11 @@ async function against(answersOfSts: readonly Answer[], answers: readonly Answer
   const sts = await startScriptedServer(answersOfSts);
   const server = await startScriptedServer(answers);
   const role = {
-    ...{ roleArn: 'arn:aws:iam::1:role/r', sessionName: 'commitbridge', durationSeconds: 1_800 },
-    ...{ externalId: 'x', endpoint: sts.endpoint },
+    roleArn: 'arn:aws:iam::1:role/r',
+    sessionName: 'commitbridge',
+    durationSeconds: 1_800,
+    externalId: 'x',
+    endpoint: sts.endpoint,
   };
   const store = new S3ObjectStore(
     { region: 'eu-west-1', endpoint: server.endpoint, pathStyle: true, credentials, role },
@@ -51,8 +54,12 @@ describe('the IAM role of an S3 store', () => {
     expect(asked()).toEqual(['LASTING']);
     expect(sts.seen[0]?.headers.authorization).toContain('/eu-west-1/sts/aws4_request');
     expect(Object.fromEntries(new URLSearchParams(sts.seen[0]?.body.toString()))).toEqual({
-      ...{ Action: 'AssumeRole', Version: '2011-06-15', RoleArn: 'arn:aws:iam::1:role/r' },
-      ...{ RoleSessionName: 'commitbridge', DurationSeconds: '1800', ExternalId: 'x' },
+      Action: 'AssumeRole',
+      Version: '2011-06-15',
+      RoleArn: 'arn:aws:iam::1:role/r',
+      RoleSessionName: 'commitbridge',
+      DurationSeconds: '1800',
+      ExternalId: 'x',
     });
   });
 
@@ -73,7 +80,8 @@ describe('the IAM role of an S3 store', () => {
     const expired = { status: 400, body: errorXml('ExpiredToken') };
     const refused = { status: 403, body: errorXml('InvalidClientTokenId') };
     const { store, asked } = await against([granted('A'), refused, granted('B')], [expired, absent], {
-      ...{ kind: 'file', path },
+      kind: 'file',
+      path,
     });
     await expect(store.get(object)).rejects.toMatchObject({ kind: 'expired-credentials' });
     await write('NEWER');

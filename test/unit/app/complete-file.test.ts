@@ -11,12 +11,18 @@ import {
 import { VirtualClock } from '../adapters/virtual-clock.js';
 
 const file: PendingFile = {
-  ...{ scheme: 's3', bucket: 'b', key: 'k', uploadId: 'U', commitbridgeId: '00ff' },
+  scheme: 's3',
+  bucket: 'b',
+  key: 'k',
+  uploadId: 'U',
+  commitbridgeId: '00ff',
   lengthBytes: 1,
   etags: ['"e"'],
 };
 const ours: ObjectHead = {
-  ...{ etag: '"e-1"', sizeBytes: 1, lastModifiedMs: 0 },
+  etag: '"e-1"',
+  sizeBytes: 1,
+  lastModifiedMs: 0,
   metadata: { 'commitbridge-id': '00ff' },
 };
 
@@ -33,7 +39,9 @@ function setUp(visibleAt: number, complete: (call?: CallOptions) => Promise<{ et
   } as unknown as ObjectStore;
   const clock = new VirtualClock();
   const ctx = {
-    ...{ clock, random: { fraction: () => 0 }, roots: { storeOf: () => store } },
+    clock,
+    random: { fraction: () => 0 },
+    roots: { storeOf: () => store },
     options: { requestBoundMs: 45_000, patienceMs: 60_000 },
   } as unknown as AppContext;
   const run = async (isRepeated: boolean): Promise<string> => {
@@ -104,7 +112,8 @@ it('completeFile fails if S3 keeps an existing object because that object’s up
 
 it('the error for a rejected CompleteMultipartUpload advises retrying the commit, unless the upload no longer exists', async () => {
   const disabled = new StoreError('invalid', 'the key is disabled code=KMS.DisabledException status=400', {
-    ...{ status: 400, code: 'KMS.DisabledException' },
+    status: 400,
+    code: 'KMS.DisabledException',
   });
   const parts: (() => Promise<unknown>)[] = [
     () => Promise.resolve({ parts: [] }),

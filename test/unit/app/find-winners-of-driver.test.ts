@@ -38,8 +38,13 @@ it('findWinners compresses the file keys that the driver sends one block at a ti
   const token = 'job' as JobToken;
   const handedOver = Array.from({ length: 16 }, (_, task) => {
     const files = Array.from({ length: 4_096 }, (_, file) => ({
-      ...{ scheme: 's3', bucket: 'b', key: `t/${task}-${file}`, commitbridgeId: 'c' },
-      ...{ uploadId: 'u', lengthBytes: 1, etags: ['e'] },
+      scheme: 's3',
+      bucket: 'b',
+      key: `t/${task}-${file}`,
+      commitbridgeId: 'c',
+      uploadId: 'u',
+      lengthBytes: 1,
+      etags: ['e'],
     }));
     const attempt = { task: `m-${task}` as TaskName, number: 0, id: 'a' };
     const set: PendingSet = { kind: 'pendingset', token, attempt, root: 's3://b', files, inline: [] };

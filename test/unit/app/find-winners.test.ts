@@ -34,14 +34,21 @@ class ListsAs extends MemoryObjectStore {
 async function chosenFrom(...pages: readonly (readonly string[])[]): Promise<string[]> {
   const store = new ListsAs(pages);
   const root: Root = {
-    ...{ uri: { scheme: 's3', bucket: 'b', key: '' }, storeName: 'memory', store },
-    ...{ staging: { bucket: 'b', key: 'st' }, principals: [] },
+    uri: { scheme: 's3', bucket: 'b', key: '' },
+    storeName: 'memory',
+    store,
+    staging: { bucket: 'b', key: 'st' },
+    principals: [],
   };
   const job = new JobAttempt(root, token, 0);
   for (const name of new Set(pages.flat())) {
     const [task, number] = name.split('/');
     await job.createRecord({
-      ...{ kind: 'pendingset', token, root: 's3://b', files: [], inline: [] },
+      kind: 'pendingset',
+      token,
+      root: 's3://b',
+      files: [],
+      inline: [],
       attempt: { task: task as TaskName, number: Number(number), id: name },
     });
   }

@@ -32,15 +32,20 @@ async function tenJobs(limits: { jobs: number; bytes: number }, pathBytes = 10, 
   for (let i = 0; i < 10; i++) {
     const token = `job-${i}` as JobToken;
     await new JobAttempt(root, token, 0).createJob({
-      ...{ token, jobAttempt: 0, destination: 's3://b/t', setupId: 's', fingerprint: 'f', principal: 'p' },
-      ...{ hmacKey: '', description: '', createdAt: '' },
+      token,
+      jobAttempt: 0,
+      destination: 's3://b/t',
+      setupId: 's',
+      fingerprint: 'f',
+      principal: 'p',
+      hmacKey: '',
+      description: '',
+      createdAt: '',
       options: {
-        ...{
-          conflictMode: 'append',
-          conflictScope: 'paths',
-          successMarker: true,
-          allowOtherLocations: false,
-        },
+        conflictMode: 'append',
+        conflictScope: 'paths',
+        successMarker: true,
+        allowOtherLocations: false,
         conflictPaths: ['x'.repeat(pathBytes)],
       },
     });

@@ -13,7 +13,11 @@ it('gc processes 130,000 uploads of one job without overflowing the stack', asyn
   const root: Root = { uri, storeName: 'memory', store, staging, principals: [] };
   const token = 'job' as JobToken;
   const uploads = Array.from({ length: 130_000 }, (_, i) => ({
-    ...{ scheme: 's3', bucket: 'b', key: 't/a', uploadId: String(i), commitbridgeId: 'c' },
+    scheme: 's3',
+    bucket: 'b',
+    key: 't/a',
+    uploadId: String(i),
+    commitbridgeId: 'c',
   }));
   const job = new JobAttempt(root, token, 0);
   await job.writeLedgerSegment('start', 0, uploads);

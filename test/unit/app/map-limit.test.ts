@@ -89,8 +89,14 @@ describe('eachInOrder', () => {
     };
     await eachInOrder([20, 1, 40, 2], 4, work, (result) => seen.push(`took ${result}`));
     expect(seen).toEqual([
-      ...['done 1', 'done 2', 'done 20', 'took 20', 'took undefined'],
-      ...['done 40', 'took 40', 'took 2'],
+      'done 1',
+      'done 2',
+      'done 20',
+      'took 20',
+      'took undefined',
+      'done 40',
+      'took 40',
+      'took 2',
     ]);
   });
 

@@ -37,7 +37,10 @@ it('putInlineFiles limits how many task records it reads at once, and does not k
       held = uploads.filter((each) => each.deref() !== undefined).length;
     }
     return {
-      ...{ kind: 'pendingset', token: 'job' as JobToken, root: 's3://b', files },
+      kind: 'pendingset',
+      token: 'job' as JobToken,
+      root: 's3://b',
+      files,
       attempt: { task: `m-${task}` as TaskName, number: 0, id: 'a' },
       inline: [{ ...place, lengthBytes: 1, contentType: '', sha256: '', content: new Uint8Array(1) }],
     };

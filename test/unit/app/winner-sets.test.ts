@@ -26,11 +26,18 @@ function setOf(task: number, files: number): PendingSet {
   const name = `m-${String(task).padStart(6, '0')}`;
   return {
     kind: 'pendingset',
-    ...{ token, root: 's3://b', inline: [] },
+    token,
+    root: 's3://b',
+    inline: [],
     attempt: { task: name as TaskName, number: 0, id: `attempt_${name}` },
     files: Array.from({ length: files }, (_, file) => ({
-      ...{ scheme: 's3', bucket: 'b', key: `t/${name}-${String(file).padStart(3, '0')}` },
-      ...{ uploadId: `u-${file}`, commitbridgeId: 'id', lengthBytes: 1, etags: ['"e"'] },
+      scheme: 's3',
+      bucket: 'b',
+      key: `t/${name}-${String(file).padStart(3, '0')}`,
+      uploadId: `u-${file}`,
+      commitbridgeId: 'id',
+      lengthBytes: 1,
+      etags: ['"e"'],
     })),
   };
 }
@@ -42,13 +49,19 @@ function setOf(task: number, files: number): PendingSet {
 async function publish(filesOfTasks: readonly number[], heldBytes: number) {
   const store = new CountedReads({ buckets: ['b'] });
   const root: Root = {
-    ...{ uri: { scheme: 's3', bucket: 'b', key: '' }, storeName: 'memory', store, principals: [] },
+    uri: { scheme: 's3', bucket: 'b', key: '' },
+    storeName: 'memory',
+    store,
+    principals: [],
     staging: { bucket: 'b', key: 'st' },
   };
   const sets = filesOfTasks.map((files, task) => setOf(task, files));
   const winners = new WinnerList(
     sets.map((set) => ({
-      ...{ jobAttempt: 0, attempt: set.attempt, files: set.files.length, bytes: set.files.length },
+      jobAttempt: 0,
+      attempt: set.attempt,
+      files: set.files.length,
+      bytes: set.files.length,
       digest: pendingSetDigest(set),
     })),
   );

@@ -9,15 +9,22 @@ import { pendingSetDigest, type PendingSet } from '../../../src/core/records/att
 
 const token = 'job' as JobToken;
 const root: Root = {
-  ...{ uri: { scheme: 's3', bucket: 'b', key: '' }, storeName: 'memory', principals: [] },
-  ...{ store: new MemoryObjectStore({ buckets: ['b'] }), staging: { bucket: 'b', key: 'st' } },
+  uri: { scheme: 's3', bucket: 'b', key: '' },
+  storeName: 'memory',
+  principals: [],
+  store: new MemoryObjectStore({ buckets: ['b'] }),
+  staging: { bucket: 'b', key: 'st' },
 };
 const job = new JobAttempt(root, token, 0);
 
 function setOf(task: number): PendingSet {
   const name = `m-${task}` as TaskName;
   return {
-    ...{ kind: 'pendingset', token, root: 's3://b', files: [], inline: [] },
+    kind: 'pendingset',
+    token,
+    root: 's3://b',
+    files: [],
+    inline: [],
     attempt: { task: name, number: 0, id: `attempt_${name}` },
   };
 }

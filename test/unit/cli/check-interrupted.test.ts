@@ -8,7 +8,10 @@ it('`commitbridge check` removes its test data and exits with 130 if it is inter
   const env = {
     COMMITBRIDGE_STORES: JSON.stringify({
       main: {
-        ...{ type: 's3', endpoint: double.endpoint, region: double.region, pathStyle: true },
+        type: 's3',
+        endpoint: double.endpoint,
+        region: double.region,
+        pathStyle: true,
         credentials: { accessKeyId: double.accessKey, secretAccessKey: double.secretKey },
       },
     }),

@@ -8,7 +8,12 @@ import type { RootConfig } from '../../../src/config/config.js';
 import { S3Double, type Oddity } from '../../support/s3-double/index.js';
 
 const root: RootConfig = {
-  ...{ index: 0, uri: 's3a://lake/t', store: 'main', principals: [], dataPlane: 'direct', listing: 'never' },
+  index: 0,
+  uri: 's3a://lake/t',
+  store: 'main',
+  principals: [],
+  dataPlane: 'direct',
+  listing: 'never',
   location: { scheme: 's3', bucket: 'lake', key: 't' },
   staging: { scheme: 's3', bucket: 'lake', key: '.commitbridge/jobs' },
 };
@@ -38,7 +43,9 @@ it.each<[Oddity, string, string, RegExp, Partial<S3StoreOptions>?]>([
     const clock = new SystemClock();
     const store = new S3ObjectStore(
       {
-        ...{ endpoint, region, pathStyle: true },
+        endpoint,
+        region,
+        pathStyle: true,
         credentials: { kind: 'static', accessKeyId: accessKey, secretAccessKey: secretKey },
         ...options,
       },

@@ -18,10 +18,15 @@ it('reportFailure prints plain text on a terminal and for commands other than th
 
 it('reportFailure writes the error as JSON if stderr is the daemon’s log', async () => {
   expect(JSON.parse(await reported(taken, false))).toMatchObject({
-    ...{ level: 'error', message: 'not started', why: 'the port is taken', exit_code: 1 },
+    level: 'error',
+    message: 'not started',
+    why: 'the port is taken',
+    exit_code: 1,
   });
   expect(JSON.parse(await reported(new TypeError('a bug'), false))).toMatchObject({
-    ...{ level: 'error', message: 'failed', exit_code: 1 },
+    level: 'error',
+    message: 'failed',
+    exit_code: 1,
     error: { name: 'TypeError', message: 'a bug' },
   });
 });

@@ -101,7 +101,12 @@ describe('jobs list', () => {
 
 describe('uploads list', () => {
   const upload = (uploadId: string, ageMs: number, owner: Partial<OpenUpload>): OpenUpload => ({
-    ...{ uri: 's3://b/t/x', uploadId, initiatedMs: 0, ageMs, isOfRunningJob: false, ...owner },
+    uri: 's3://b/t/x',
+    uploadId,
+    initiatedMs: 0,
+    ageMs,
+    isOfRunningJob: false,
+    ...owner,
   });
   const token = 'job-1' as JobToken;
   const uploads = [
@@ -149,7 +154,12 @@ describe('at a terminal', () => {
     const { stdout, pager } = await paged(5);
     expect(stdout).toBe('');
     expect(pager.split('\n').map((line) => line.split(' ')[0])).toEqual([
-      ...['TOKEN', 'young', 'day', 'old', 'damaged', ''],
+      'TOKEN',
+      'young',
+      'day',
+      'old',
+      'damaged',
+      '',
     ]);
   });
 
@@ -178,7 +188,8 @@ describe('at a terminal', () => {
     };
     const run = (isTerminal: boolean) =>
       runCommand(['jobs', 'list'], {
-        ...{ jobs: { list }, io: { isTerminal } },
+        jobs: { list },
+        io: { isTerminal },
         onBuild: (deps) => {
           metrics = deps.metrics;
         },

@@ -61,8 +61,11 @@ it('StoreWatch reports a store as down while any of its buckets is down', async 
   );
   const seen: number[] = [];
   const watch = new StoreWatch({
-    ...{ roots: [root, other], stores: new Map([['main', store]]), intervalMs: 1 },
-    ...{ clock: new SystemClock(), logger: silent },
+    roots: [root, other],
+    stores: new Map([['main', store]]),
+    intervalMs: 1,
+    clock: new SystemClock(),
+    logger: silent,
     metrics: { ...unmeasured, gauge: (_name, value) => void seen.push(value) },
   });
   void watch.run(over.signal);

@@ -13,13 +13,23 @@ const token = 'job-1' as JobToken;
 function appWith(text: string): CommandLine {
   const uri = `s3://b/t/${text}`;
   const view: JobView = {
-    ...{ token, jobAttempt: 0, state: 'undecided', conflictMode: 'replace', destination: uri },
-    ...{ description: text, reason: text, keys: [text], unreadable: [text] },
+    token,
+    jobAttempt: 0,
+    state: 'undecided',
+    conflictMode: 'replace',
+    destination: uri,
+    description: text,
+    reason: text,
+    keys: [text],
+    unreadable: [text],
   };
   const upload = { uri, uploadId: text, initiatedMs: 0, ageMs: 0, isOfRunningJob: false };
   const uploads = { aborted: [upload], kept: [upload], absent: [upload] };
   const report: GcReport = {
-    ...{ dryRun: true, seen: 1, uploads, uploadsProblem: text },
+    dryRun: true,
+    seen: 1,
+    uploads,
+    uploadsProblem: text,
     jobs: [{ token, staging: 'b/s', destination: uri, jobAttempts: [0], state: 'undecided', problem: text }],
   };
   return {
@@ -44,8 +54,14 @@ async function outputOf(line: string, text: string): Promise<string> {
 
 describe('control characters in text from users', () => {
   const commands = [
-    ...['jobs list', 'jobs show job-1', 'jobs abort job-1', 'jobs commit job-1', 'jobs commit job-1 --yes'],
-    ...['gc', 'uploads list --prefix s3://b/t', 'uploads abort --prefix s3://b/t'],
+    'jobs list',
+    'jobs show job-1',
+    'jobs abort job-1',
+    'jobs commit job-1',
+    'jobs commit job-1 --yes',
+    'gc',
+    'uploads list --prefix s3://b/t',
+    'uploads abort --prefix s3://b/t',
   ];
 
   it.each(commands.flatMap((line) => [line, `${line} --json`]))(

@@ -96,7 +96,10 @@ describe('endpoints of OSS', () => {
     ],
   ])('OSS URLs are signed for the right host (endpoint: %s)', async (_, store, place) => {
     expect(await signed(`${store}, ${longTermKey}`)).toEqual({
-      ...{ place, by: 'ID', region: 'cn-hangzhou', token: null },
+      place,
+      by: 'ID',
+      region: 'cn-hangzhou',
+      token: null,
     });
   });
 
@@ -149,7 +152,8 @@ describe('OSS URIs that include an endpoint, as on EMR', () => {
     ],
   ])('OSS URIs that include an endpoint %s', async (_, store, authority, place) => {
     expect(await signed(`${store}, ${longTermKey}`, {}, `oss://${authority}/tables`)).toMatchObject({
-      ...{ place: `https://${place}/tables/a`, region: 'cn-shanghai' },
+      place: `https://${place}/tables/a`,
+      region: 'cn-shanghai',
     });
   });
 
@@ -210,8 +214,11 @@ describe('credentials of OSS', () => {
         expect(await signed(text, env)).toMatchObject({ by: 'STS.R', token: 'TR' });
         const asked = new URLSearchParams(sts.seen[0]!.body.toString());
         expect(Object.fromEntries(asked)).toMatchObject({
-          ...{ Action: 'AssumeRole', RoleArn: 'acs:ram::1:role/r', RoleSessionName: 'commitbridge' },
-          ...{ DurationSeconds: '1800', AccessKeyId: asker },
+          Action: 'AssumeRole',
+          RoleArn: 'acs:ram::1:role/r',
+          RoleSessionName: 'commitbridge',
+          DurationSeconds: '1800',
+          AccessKeyId: asker,
         });
       }
     } finally {
@@ -220,10 +227,8 @@ describe('credentials of OSS', () => {
   });
 
   const inPod = {
-    ...{
-      ALIBABA_CLOUD_ROLE_ARN: 'acs:ram::1:role/pod',
-      ALIBABA_CLOUD_OIDC_PROVIDER_ARN: 'acs:ram::1:oidc-provider/p',
-    },
+    ALIBABA_CLOUD_ROLE_ARN: 'acs:ram::1:role/pod',
+    ALIBABA_CLOUD_OIDC_PROVIDER_ARN: 'acs:ram::1:oidc-provider/p',
     ALIBABA_CLOUD_OIDC_TOKEN_FILE: '/var/run/token',
   };
   it.each<[string, string, Environment, object]>([

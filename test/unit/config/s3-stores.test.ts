@@ -34,7 +34,9 @@ describe('credentials.profile', () => {
     const profile = { [`${credentials}PROFILE`]: 'etl' };
     expect(storeBy(profile)?.credentials).toEqual({ kind: 'default-chain', profile: 'etl' });
     expect(storeBy({ ...profile, [`${credentials}FILE`]: '/keys' })?.credentials).toEqual({
-      ...{ kind: 'file', path: '/keys', profile: 'etl' },
+      kind: 'file',
+      path: '/keys',
+      profile: 'etl',
     });
   });
 

@@ -253,15 +253,13 @@ describe('canonical JSON', () => {
 describe('verifyHandle', () => {
   const key = Buffer.alloc(32, 1);
   const claims: HandleClaims = {
-    ...{
-      token: 'job' as JobToken,
-      jobAttempt: 1,
-      scheme: 's3',
-      bucket: 'b',
-      key: 'k',
-      uploadId: 'u',
-      commitbridgeId: 'c',
-    },
+    token: 'job' as JobToken,
+    jobAttempt: 1,
+    scheme: 's3',
+    bucket: 'b',
+    key: 'k',
+    uploadId: 'u',
+    commitbridgeId: 'c',
     attempt: { task: 'm-0' as TaskName, number: 0, id: 'a' },
   };
   const handle = signHandle(key, claims);
@@ -325,12 +323,14 @@ describe('the layout of the staging root', () => {
     const hash = 'a'.repeat(64);
     const task = 'm-000012' as TaskName;
     const names = [
-      ...[named.job, named.decision, named.outcome, named.plan(hash), named.claim(hash)],
-      ...[
-        named.record(task, 2),
-        named.closedFile(task, 2, 'b'.repeat(32)),
-        named.ledgerSegment('c'.repeat(16), 9),
-      ],
+      named.job,
+      named.decision,
+      named.outcome,
+      named.plan(hash),
+      named.claim(hash),
+      named.record(task, 2),
+      named.closedFile(task, 2, 'b'.repeat(32)),
+      named.ledgerSegment('c'.repeat(16), 9),
     ];
     expect(names.filter(isBeingWritten)).toEqual([]);
     expect(names.map((name) => `${name}-${uuid}`).every(isBeingWritten)).toBe(true);

@@ -342,7 +342,13 @@ const formats: Readonly<Record<string, Format>> = {
   'success-marker.json': {
     encode: () =>
       encodeSuccessMarker({
-        ...{ token, jobAttempt: 1, files: 2, bytes: 10, tasks: 1, decidedAt: at, description: 'd' },
+        token,
+        jobAttempt: 1,
+        files: 2,
+        bytes: 10,
+        tasks: 1,
+        decidedAt: at,
+        description: 'd',
         keys: ['tables/t/empty'],
       }),
   },

@@ -18,7 +18,10 @@ const content = Buffer.from('x');
 
 function setOf(of: TaskAttempt, hasInline = false): PendingSet {
   return {
-    ...{ kind: 'pendingset', token, attempt: of, root: 's3://b' },
+    kind: 'pendingset',
+    token,
+    attempt: of,
+    root: 's3://b',
     files: [{ ...place, uploadId: 'u', etags: ['"e"'] }],
     inline: hasInline ? [{ ...place, key: 'i', contentType: '', sha256: sha256Hex(content), content }] : [],
   };

@@ -9,8 +9,13 @@ import fc from '../../support/fast-check.js';
 
 const token = 'job' as JobToken;
 const file = (uploadId: string, key = uploadId) => ({
-  ...{ scheme: 's3', bucket: 'b', key, uploadId, commitbridgeId: `c-${uploadId}` },
-  ...{ lengthBytes: 1, etags: ['e'] },
+  scheme: 's3',
+  bucket: 'b',
+  key,
+  uploadId,
+  commitbridgeId: `c-${uploadId}`,
+  lengthBytes: 1,
+  etags: ['e'],
 });
 function setOf(task: string, number: number, ...files: ReturnType<typeof file>[]): PendingSet {
   return {

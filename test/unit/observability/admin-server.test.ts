@@ -8,7 +8,9 @@ import { silent } from '../../support/silent.js';
 let server: AdminServer;
 beforeEach(async () => {
   server = await startAdminServer({
-    ...{ host: '127.0.0.1', port: 0, logger: silent },
+    host: '127.0.0.1',
+    port: 0,
+    logger: silent,
     metrics: { contentType: 'text/plain', render: () => Promise.resolve('') },
     notReady: () => undefined,
   });

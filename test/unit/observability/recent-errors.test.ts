@@ -28,12 +28,10 @@ describe('RecentErrors', () => {
       },
     ]);
     expect(log.shown).toEqual([
-      ...[
-        'debug store request',
-        'info rpc answered',
-        'warn could not update the ledger of open uploads',
-        'info rpc refused',
-      ],
+      'debug store request',
+      'info rpc answered',
+      'warn could not update the ledger of open uploads',
+      'info rpc refused',
       'error call failed',
     ]);
   });

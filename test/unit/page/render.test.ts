@@ -93,7 +93,11 @@ describe('the status page', () => {
     const silent = { lastSignMs: nowMs - 2 * hour };
     const jobs = [job('a', 'undecided', silent), job('b', 'publishing', { lastSignMs: nowMs - 3 * hour })];
     const errors = ['503 SlowDown', 'older'].map((why) => ({
-      ...{ message: 'rpc failed', why, job: 'x,b', times: 1, atMs: nowMs },
+      message: 'rpc failed',
+      why,
+      job: 'x,b',
+      times: 1,
+      atMs: nowMs,
     }));
     const [stuck] = viewWith(jobs, { errors }).jobs;
     expect(stuck?.jobs).toMatchObject([{ token: 'b', lastError: '503 SlowDown' }, { token: 'a' }]);

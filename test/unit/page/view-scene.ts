@@ -7,16 +7,27 @@ export const hour = 3_600_000;
 
 export function job(token: string, state: WatchedJob['state'], more: Partial<WatchedJob> = {}): WatchedJob {
   return {
-    ...{ token: token as JobToken, jobAttempt: 0, state, root: 'lake/.commitbridge/jobs' },
-    ...{ destination: `s3a://lake/${token}`, description: 'etl by alice', createdAt: '2026-01-02T01:00:00Z' },
-    ...{ taskRecords: 0, lastSignMs: nowMs },
+    token: token as JobToken,
+    jobAttempt: 0,
+    state,
+    root: 'lake/.commitbridge/jobs',
+    destination: `s3a://lake/${token}`,
+    description: 'etl by alice',
+    createdAt: '2026-01-02T01:00:00Z',
+    taskRecords: 0,
+    lastSignMs: nowMs,
     ...more,
   };
 }
 
 export function viewWith(jobs: readonly WatchedJob[], more: Partial<Sources> = {}) {
   return viewOf({
-    ...{ nowMs, version: '1.2.3', isServing: true, errors: [], stuckAfterMs: hour, configFile: undefined },
+    nowMs,
+    version: '1.2.3',
+    isServing: true,
+    errors: [],
+    stuckAfterMs: hour,
+    configFile: undefined,
     roots: [{ name: 'lake/.commitbridge/jobs', listedAtMs: nowMs, jobs, unread: 0 }],
     ...more,
   });

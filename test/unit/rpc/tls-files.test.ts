@@ -38,7 +38,9 @@ let logger: RecordingLogger;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'commitbridge-tls-'));
   config = {
-    ...{ cert: join(dir, 'crt'), key: join(dir, 'key'), clientCa: join(dir, 'ca') },
+    cert: join(dir, 'crt'),
+    key: join(dir, 'key'),
+    clientCa: join(dir, 'ca'),
     minVersion: '1.3',
   };
   logger = new RecordingLogger();

@@ -147,7 +147,8 @@ class Generator {
     return [
       ...(this.isHive ? [] : [saveAsTable, saveAsTable, saveAsTable]),
       ...('commitbridge.conflict-mode' in this.options ? Array<() => void>(6).fill(multiInsert) : []),
-      ...[saveAsTable, multiInsert],
+      saveAsTable,
+      multiInsert,
       () => {
         const mode = this.pick(['append', 'overwrite'] as const);
         this.write((query) => ({ save: { ...this.target(), query, mode, path: '', insert_into: true } }));

@@ -75,7 +75,9 @@ export class Lab {
         master: 'local[1]',
         jars: [metastore.jars ?? [], changedJar ?? []].flat(),
         driverOptions: [
-          ...['-Xms2g', '-Xmx3g', '-XX:ReservedCodeCacheSize=512m'],
+          '-Xms2g',
+          '-Xmx3g',
+          '-XX:ReservedCodeCacheSize=512m',
           ...derbyOptions,
           ...(isLong ? ['-XX:TieredStopAtLevel=4'] : []),
         ],

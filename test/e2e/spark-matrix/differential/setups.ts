@@ -21,7 +21,9 @@ export function setups(): Setup[] {
     .filter(([, version]) => version === oldest || version === newest)
     .flatMap(([name, spark]) => {
       const setup = (metastore: MetastoreKind, seeds: string): Setup => ({
-        ...{ name, metastore, version: withHive(spark) },
+        name,
+        metastore,
+        version: withHive(spark),
         seeds: given ?? range(seeds),
       });
       if (isAll || given !== undefined) return [setup('built-in', '1-350'), setup('Hive 4', '351-500')];

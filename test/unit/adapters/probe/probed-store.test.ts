@@ -37,14 +37,13 @@ function ignoringDelete(store: MemoryObjectStore): MemoryObjectStore {
 
 function probed(store: ObjectStore, options: Partial<StoreProbeOptions> = {}): ProbedStore {
   const probe = new StoreProbe(store, {
-    ...{
-      name: 'main',
-      places: [{ bucket: 'a', key: '.commitbridge/jobs' }],
-      configured: {},
-      documented: [],
-      outputs: [],
-    },
-    ...{ random: new SystemRandom(), logger: silent },
+    name: 'main',
+    places: [{ bucket: 'a', key: '.commitbridge/jobs' }],
+    configured: {},
+    documented: [],
+    outputs: [],
+    random: new SystemRandom(),
+    logger: silent,
     ...options,
   });
   return new ProbedStore(store, probe);
