@@ -7,11 +7,10 @@ const layers = {
   core: [],
   ports: ['core'],
   app: ['core', 'ports'],
-  files: ['ports'],
-  adapters: ['core', 'ports', 'files'],
+  adapters: ['core', 'ports'],
   config: ['core'],
   observability: ['core', 'ports'],
-  rpc: ['core', 'ports', 'files', 'app', 'config'],
+  rpc: ['core', 'ports', 'app', 'config', 'adapters/system'],
   page: ['core', 'ports', 'app', 'config', 'observability', 'rpc'],
   staging: ['core', 'ports', 'app', 'adapters', 'config'],
   client: ['core', 'ports', 'app', 'adapters', 'config', 'rpc'],
@@ -32,22 +31,10 @@ const appModules = [
   'records',
   'support',
 ];
-const allFolders = [...Object.keys(layers), 'cli'];
 const zones = Object.entries(layers).map(([folder, allowed]) => ({
   target: `./src/${folder}`,
-  from: [
-    ...allFolders
-      .filter((other) => other !== folder && !allowed.includes(other))
-      .map((other) => `./src/${other}`),
-    './src/wiring.ts',
-    './src/store-access.ts',
-    './src/store-adapters.ts',
-    './src/store-probes.ts',
-    './src/command-line.ts',
-    './src/main.ts',
-    './src/index.ts',
-    './src/embedded-engine.ts',
-  ],
+  from: './src',
+  except: [folder, ...allowed, 'package-root.ts'],
   message: `src/${folder} may import ${allowed.length === 0 ? 'no other folder of src' : `only ${allowed.join(', ')}`}.`,
 }));
 
@@ -110,12 +97,13 @@ const bannedProperties = [
   {
     object: 'process',
     property: 'env',
-    message: 'Do not read process.env here. src/command-line.ts passes it to src/cli and src/config.',
+    message: 'Do not read process.env here. src/wiring/command-line.ts passes it to src/cli and src/config.',
   },
   {
     object: 'process',
     property: 'exit',
-    message: 'process.exit can drop pending log lines. Set process.exitCode in src/command-line.ts instead.',
+    message:
+      'process.exit can drop pending log lines. Set process.exitCode in src/wiring/command-line.ts instead.',
   },
 ];
 const bannedModules = {
@@ -242,7 +230,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/{cli,client}/**/*.ts', 'src/{command-line,index,main,wiring}.ts'],
+    files: ['src/{cli,client}/**/*.ts', 'src/{index,main}.ts', 'src/wiring/{build-app,command-line}.ts'],
     rules: {
       'no-restricted-globals': 'off',
       'no-restricted-properties': 'off',

@@ -24,7 +24,7 @@ const { outputFiles, metafile } = await bundle({
 });
 // The daemon once more as one CommonJS file, because Node 20 cannot cache the code of ES modules (src/code-cache.ts).
 const serve = await bundle({
-  entryPoints: [join(root, 'src/command-line.ts')],
+  entryPoints: [join(root, 'src/wiring/command-line.ts')],
   outfile: join(outdir, 'serve.cjs'),
   format: 'cjs',
   supported: { 'dynamic-import': false },

@@ -86,7 +86,11 @@ async function withConnection<T>(
   }
   const connection = await configured(async () =>
     daemon === undefined
-      ? (await import('./embedded-engine.js')).startEngine(destination, { store, staging }, process.env)
+      ? (await import('./wiring/embedded-engine.js')).startEngine(
+          destination,
+          { store, staging },
+          process.env,
+        )
       : (await import('./client/daemon/daemon-connection.js')).connectToDaemon(daemon, process.env),
   );
   try {

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { fileURLToPath } from 'node:url';
-import type * as CommandLine from './command-line.js';
+import type * as CommandLine from './wiring/command-line.js';
 
 // Ignore SIGHUP before loading anything else, so that closing the terminal kills neither the daemon nor a command whose
 // output is redirected. `nohup` does not achieve this, because Node resets the signal handlers at startup.
@@ -18,5 +18,5 @@ async function start(): Promise<void> {
     const cached = loadWithCodeCache(fileURLToPath(new URL('serve.cjs', distFileUrl)));
     if (cached !== undefined) return (cached.exports as typeof CommandLine).main(cached.saveCache);
   }
-  return (await import('./command-line.js')).main();
+  return (await import('./wiring/command-line.js')).main();
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { version } from '../../src/version.js';
+import { version } from '../../src/wiring/version.js';
 import { repoRoot } from '../../test/support/servers/index.js';
 
 /** The path of Commitbridge's jar, which scripts/lib/setup.mjs builds. */

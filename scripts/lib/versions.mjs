@@ -7,7 +7,7 @@ const ownPom = String.raw`<groupId>io\.commitbridge</groupId>\s*<artifactId>comm
 
 /** The files that must declare the version, each with a pattern for the text that precedes it. */
 const declarations = {
-  'src/version.ts': "version = '",
+  'src/wiring/version.ts': "version = '",
   'deploy/helm/commitbridge/Chart.yaml': '^version: ',
   'clients/python/pyproject.toml': '^version = "',
   'clients/rust/Cargo.toml': '^version = "',

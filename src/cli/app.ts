@@ -13,7 +13,7 @@ import type { Tracer } from '../ports/tracer.js';
 import type { RefusalStatus } from '../rpc/server/interceptor.js';
 import type { GrpcService } from '../rpc/server/server.js';
 
-/** The components that the commands use. `wiring.ts` builds them from the configuration. */
+/** The components that the commands use. `src/wiring` builds them from the configuration. */
 export interface App {
   readonly services: readonly GrpcService[];
   /** Used by `check`, which runs test jobs without a gRPC server. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/load.js';
 import { parseUri } from '../../src/core/uri.js';
-import { buildApp } from '../../src/wiring.js';
+import { buildApp } from '../../src/wiring/build-app.js';
 import type { Settings } from '../support/daemon/served-daemon.js';
 import { fakeClouds, fakeS3 } from '../support/fake-clouds.js';
 import { repoRoot } from '../support/servers/index.js';

@@ -4,8 +4,8 @@ import { headerOf, LeanTransport } from '../../src/adapters/http/lean-transport.
 import { loadConfig } from '../../src/config/load.js';
 import { uploadsDirectory } from '../../src/core/staging-layout.js';
 import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../../src/core/uri.js';
-import { transportOf } from '../../src/store-access.js';
-import { buildApp } from '../../src/wiring.js';
+import { transportOf } from '../../src/wiring/store-access.js';
+import { buildApp } from '../../src/wiring/build-app.js';
 import type { RunningTarget } from '../conformance/conformance-target.js';
 import { silent, unmeasured } from '../support/silent.js';
 import { ScratchStore } from './scratch-store.js';

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/load.js';
 import { parseUri } from '../../src/core/uri.js';
-import { buildApp } from '../../src/wiring.js';
+import { buildApp } from '../../src/wiring/build-app.js';
 import { FlippingProxy } from '../support/bit-flips/flipping-proxy.js';
 import { startServed } from '../support/daemon/served-daemon.js';
 import { fakeClouds, fakeS3, type FakeCloud } from '../support/fake-clouds.js';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { listAll } from '../../src/app/support/list-all.js';
 import { loadConfig } from '../../src/config/load.js';
 import { parseUri } from '../../src/core/uri.js';
-import { buildApp } from '../../src/wiring.js';
+import { buildApp } from '../../src/wiring/build-app.js';
 import { startServed } from '../support/daemon/served-daemon.js';
 import { fakeClouds } from '../support/fake-clouds.js';
 import { DaemonClient } from '../support/memory-daemon/index.js';

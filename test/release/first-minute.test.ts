@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { version } from '../../src/version.js';
+import { version } from '../../src/wiring/version.js';
 import { Bucket, digests, Disk, start, type Variables } from '../node/lakes.js';
 import { repoRoot, runTool } from '../support/servers/index.js';
 

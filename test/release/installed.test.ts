@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Daemon } from '../../scripts/lib/daemon.js';
-import { version } from '../../src/version.js';
+import { version } from '../../src/wiring/version.js';
 import { StoreReader } from '../support/observer/index.js';
 import { ManagedChild, repoRoot, runTool, startS3Proxy, type S3Server } from '../support/servers/index.js';
 import { runSpark } from '../support/spark/index.js';

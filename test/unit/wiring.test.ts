@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { loadConfig } from '../../src/config/load.js';
-import { buildApp } from '../../src/wiring.js';
+import { buildApp } from '../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../support/silent.js';
 import { startRawServer } from './adapters/http1/raw-server.js';
 

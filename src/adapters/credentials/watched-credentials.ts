@@ -1,4 +1,4 @@
-import { versionOf } from '../../files/watched-files.js';
+import { versionOf } from '../system/watched-files.js';
 import type { Clock } from '../../ports/clock.js';
 import { CREDENTIALS_FILE_SETTING, readCredentialsFile } from './credentials-file.js';
 

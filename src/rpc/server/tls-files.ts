@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import type { TlsConfig } from '../../config/config.js';
-import { versionOf, watchFiles } from '../../files/watched-files.js';
+import { versionOf, watchFiles } from '../../adapters/system/watched-files.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Metrics } from '../../ports/metrics.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { textOf } from '../../core/text/text-file.js';
-import { versionOf, watchFiles } from '../../files/watched-files.js';
+import { versionOf, watchFiles } from '../../adapters/system/watched-files.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Metrics } from '../../ports/metrics.js';

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { CommandDeps } from '../../../src/cli/command.js';
 import { runCli } from '../../../src/cli/run.js';
-import { buildApp } from '../../../src/wiring.js';
+import { buildApp } from '../../../src/wiring/build-app.js';
 import type { Settings } from './served-daemon.js';
 
 /** Runs a command line in this process, with the real stores of its configuration. */

@@ -1,6 +1,6 @@
 import { loadConfig } from '../../../src/config/load.js';
 import { startServer } from '../../../src/rpc/server/server.js';
-import { buildApp } from '../../../src/wiring.js';
+import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../silent.js';
 
 /** Environment variables. */

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { deriveKeys } from '../../../src/config/destination/derive.js';
 import { loadConfig } from '../../../src/config/load.js';
 import { noMetrics } from '../../../src/ports/metrics.js';
-import { buildApp } from '../../../src/wiring.js';
+import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent } from '../../support/silent.js';
 import recorded from './aws-cli-settings.json' with { type: 'json' };
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseOssCredentials } from '../../../src/adapters/oss/oss-credentials.js';
 import { ConfigError } from '../../../src/config/config.js';
 import { loadConfig } from '../../../src/config/load.js';
-import { buildApp } from '../../../src/wiring.js';
+import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../../support/silent.js';
 import { startScriptedServer } from '../adapters/scripted-server.js';
 

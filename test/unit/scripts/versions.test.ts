@@ -15,7 +15,7 @@ beforeEach(() => {
   const files = {
     'package.json': '{ "version": "1.2.0" }',
     'package-lock.json': '{ "version": "1.2.0", "packages": { "": { "version": "1.2.0" } } }',
-    'src/version.ts': "export const version = '1.1.0';\n",
+    'src/wiring/version.ts': "export const version = '1.1.0';\n",
     'clients/python/pyproject.toml': '[project]\nversion = "1.1.0"\n',
     'clients/rust/Cargo.toml':
       '[package]\nversion = "1.1.0"\n\n[dependencies]\nmd5 = { version = "0.8.1" }\n',
@@ -41,7 +41,7 @@ afterEach(() => {
 
 it('versionsAgree reports outdated Commitbridge version numbers in files, and spreadVersion updates only those', () => {
   const others = [
-    'src/version.ts',
+    'src/wiring/version.ts',
     'deploy/helm/commitbridge/Chart.yaml',
     'clients/python/pyproject.toml',
     'clients/rust/Cargo.toml',
@@ -62,8 +62,8 @@ it('versionsAgree reports outdated Commitbridge version numbers in files, and sp
 
 it('versionsAgree rejects a file that must declare the version but does not', () => {
   spreadVersion(root);
-  writeFileSync(join(root, 'src/version.ts'), 'export const version = process.version;\n');
+  writeFileSync(join(root, 'src/wiring/version.ts'), 'export const version = process.version;\n');
   expect(() => {
     versionsAgree(root);
-  }).toThrow('src/version.ts: none');
+  }).toThrow('src/wiring/version.ts: none');
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
-import { versionOf } from '../../../files/watched-files.js';
+import { versionOf } from '../../system/watched-files.js';
 
 export class UnreadableAuthorities extends Error {
   readonly code = 'CA_UNREADABLE';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
-import { versionOf } from '../../../files/watched-files.js';
+import { versionOf } from '../../system/watched-files.js';
 
 /** Parsing a bundle of all public authorities blocks the process for tens of milliseconds, so do it once per change. */
 const contexts = new Map<string, { readonly version: string; readonly context: SecureContext | undefined }>();

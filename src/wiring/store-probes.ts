@@ -1,8 +1,8 @@
-import { StoreProbe, type StoreProbeOptions } from './adapters/probe/store-probe.js';
-import type { Config, StoreConfig } from './config/config.js';
-import { stagingsOn } from './config/staging.js';
-import type { StoreUri } from './core/uri.js';
-import type { ObjectStore } from './ports/object-store.js';
+import { StoreProbe, type StoreProbeOptions } from '../adapters/probe/store-probe.js';
+import type { Config, StoreConfig } from '../config/config.js';
+import { stagingsOn } from '../config/staging.js';
+import type { StoreUri } from '../core/uri.js';
+import type { ObjectStore } from '../ports/object-store.js';
 
 /**
  * Not probed on a vendor's own service, which documents them. Probing part sizes would leave 10 MiB in a versioned

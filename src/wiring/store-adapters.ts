@@ -1,4 +1,4 @@
-import { capabilityProbes } from './adapters/probe/capability-probes.js';
+import { capabilityProbes } from '../adapters/probe/capability-probes.js';
 import type {
   AzureStoreConfig,
   CapabilityOverrides,
@@ -9,10 +9,10 @@ import type {
   RootConfig,
   S3StoreConfig,
   StoreConfig,
-} from './config/config.js';
-import { stagingsOn } from './config/staging.js';
-import type { Clock, Random } from './ports/clock.js';
-import type { ObjectStore } from './ports/object-store.js';
+} from '../config/config.js';
+import { stagingsOn } from '../config/staging.js';
+import type { Clock, Random } from '../ports/clock.js';
+import type { ObjectStore } from '../ports/object-store.js';
 import { assumed, ossCredentials, revealed, transportOf } from './store-access.js';
 
 interface Deps {
@@ -43,7 +43,7 @@ export async function buildAdapter(store: StoreConfig, config: Config, deps: Dep
 }
 
 async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { S3ObjectStore } = await import('./adapters/s3/s3-object-store.js');
+  const { S3ObjectStore } = await import('../adapters/s3/s3-object-store.js');
   const options = {
     pathStyle: store.pathStyle ?? store.endpoint !== undefined,
     credentials: revealed(store.credentials),
@@ -57,7 +57,7 @@ async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Prom
     acl: store.acl,
     ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
   };
-  if (store.client === 'sdk') return (await import('./adapters/sdk/aws-sdk.js')).awsSdkStore(options, clock);
+  if (store.client === 'sdk') return (await import('../adapters/sdk/aws-sdk.js')).awsSdkStore(options, clock);
   return new S3ObjectStore(options, clock);
 }
 
@@ -71,7 +71,7 @@ function unprobed(capabilities: CapabilityOverrides): CapabilityOverrides {
 }
 
 async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { OssObjectStore } = await import('./adapters/oss/oss-object-store.js');
+  const { OssObjectStore } = await import('../adapters/oss/oss-object-store.js');
   const { region, internal, addressing, signature } = store;
   const options = {
     region,
@@ -86,12 +86,12 @@ async function buildOss(store: OssStoreConfig, config: Config, clock: Clock): Pr
     encryption: store.encryption,
     ...(store.storageClass === undefined ? {} : { storageClass: store.storageClass }),
   };
-  if (store.client === 'sdk') return (await import('./adapters/sdk/oss-sdk.js')).ossSdkStore(options, clock);
+  if (store.client === 'sdk') return (await import('../adapters/sdk/oss-sdk.js')).ossSdkStore(options, clock);
   return new OssObjectStore(options, clock);
 }
 
 async function buildGcs(store: GcsStoreConfig, config: Config, clock: Clock): Promise<ObjectStore> {
-  const { GcsObjectStore } = await import('./adapters/gcs/gcs-object-store.js');
+  const { GcsObjectStore } = await import('../adapters/gcs/gcs-object-store.js');
   const { endpoint, encryption, userProject, storageClass } = store;
   const options = {
     endpoint,
@@ -106,7 +106,7 @@ async function buildGcs(store: GcsStoreConfig, config: Config, clock: Clock): Pr
 }
 
 async function buildAzure(store: AzureStoreConfig, config: Config, deps: Deps): Promise<ObjectStore> {
-  const { AzureObjectStore } = await import('./adapters/azure/azure-object-store.js');
+  const { AzureObjectStore } = await import('../adapters/azure/azure-object-store.js');
   const { account, endpoint, pathStyle, accountKey, storageClass } = store;
   const options = {
     account,
@@ -122,7 +122,7 @@ async function buildAzure(store: AzureStoreConfig, config: Config, deps: Deps): 
 }
 
 async function buildFile(store: FileStoreConfig, config: Config, deps: Deps): Promise<ObjectStore> {
-  const { FileObjectStore } = await import('./adapters/file/file-object-store.js');
+  const { FileObjectStore } = await import('../adapters/file/file-object-store.js');
   const capabilities = unprobed(store.capabilities);
   const options = { top: '/', roots: rootsOf(store, config), fsync: store.fsync, capabilities };
   return new FileObjectStore(options, deps.clock, deps.random);
@@ -130,7 +130,7 @@ async function buildFile(store: FileStoreConfig, config: Config, deps: Deps): Pr
 
 /** Builds a memory store with the buckets that the configured roots name. */
 async function buildMemory(store: S3StoreConfig, config: Config): Promise<ObjectStore> {
-  const { MemoryObjectStore } = await import('./adapters/memory/memory-object-store.js');
+  const { MemoryObjectStore } = await import('../adapters/memory/memory-object-store.js');
   const roots = rootsOf(store, config);
   const buckets = [...new Set(roots.flatMap((root) => [root.location.bucket, root.staging.bucket]))];
   return new MemoryObjectStore({ buckets, capabilities: store.capabilities });

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import type { Clock } from '../ports/clock.js';
+import type { Clock } from '../../ports/clock.js';
 
 const pollMs = 2_000;
 

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { versionOf, watchFiles } from '../../../src/files/watched-files.js';
-import { VirtualClock } from '../adapters/virtual-clock.js';
+import { versionOf, watchFiles } from '../../../src/adapters/system/watched-files.js';
+import { VirtualClock } from './virtual-clock.js';
 
 let dir: string;
 beforeEach(() => {

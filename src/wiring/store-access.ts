@@ -1,7 +1,7 @@
-import { urgentRequests } from './adapters/decorators/limited-store.js';
-import type { TransportOptions } from './adapters/http/lean-transport.js';
-import type { OssCredentialsOptions } from './adapters/oss/oss-options.js';
-import type { S3Credentials } from './adapters/s3/s3-options.js';
+import { urgentRequests } from '../adapters/decorators/limited-store.js';
+import type { TransportOptions } from '../adapters/http/lean-transport.js';
+import type { OssCredentialsOptions } from '../adapters/oss/oss-options.js';
+import type { S3Credentials } from '../adapters/s3/s3-options.js';
 import type {
   AccessKeyConfig,
   Config,
@@ -9,7 +9,7 @@ import type {
   OssCredentialsConfig,
   RoleConfig,
   StoreConfig,
-} from './config/config.js';
+} from '../config/config.js';
 
 /** Converts a store's configured connection settings and credentials to the options of the adapters. */
 

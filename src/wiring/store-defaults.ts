@@ -1,4 +1,4 @@
-import { ConfigError, type StoreConfig } from './config/config.js';
+import { ConfigError, type StoreConfig } from '../config/config.js';
 
 /**
  * Fills the unset keys of an S3 store as the AWS CLI would. This is not left to the SDK, because the probe must know
@@ -7,7 +7,7 @@ import { ConfigError, type StoreConfig } from './config/config.js';
 export async function withSharedSettings(store: StoreConfig): Promise<StoreConfig> {
   if (store.type !== 's3') return store;
   const { name, credentials, role, caBundles } = store;
-  const { sharedSettings } = await import('./adapters/s3/shared-settings.js');
+  const { sharedSettings } = await import('../adapters/s3/shared-settings.js');
   const shared = await sharedSettings(credentials.kind === 'default-chain' ? credentials.profile : undefined);
   const endpoint = store.endpoint ?? shared.endpoint;
   // Falling back to AWS would send the data to another place than the user intends.

@@ -1,13 +1,13 @@
-import type { Connection } from './client/connection.js';
-import { connectToEngine } from './client/engine-connection.js';
-import { messageOf } from './client/errors.js';
-import type { Environment } from './config/credentials.js';
-import { parseDestination } from './config/destination/destination.js';
-import { libraryConfig, type LibraryOptions } from './config/destination/library-config.js';
-import type { LogFields, Logger } from './ports/logger.js';
-import { noMetrics } from './ports/metrics.js';
-import { resolveStagings } from './staging/resolve-stagings.js';
-import { buildApp } from './wiring.js';
+import type { Connection } from '../client/connection.js';
+import { connectToEngine } from '../client/engine-connection.js';
+import { messageOf } from '../client/errors.js';
+import type { Environment } from '../config/credentials.js';
+import { parseDestination } from '../config/destination/destination.js';
+import { libraryConfig, type LibraryOptions } from '../config/destination/library-config.js';
+import type { LogFields, Logger } from '../ports/logger.js';
+import { noMetrics } from '../ports/metrics.js';
+import { resolveStagings } from '../staging/resolve-stagings.js';
+import { buildApp } from './build-app.js';
 
 /** Starts the engine for a library job that has no daemon. @throws ConfigError */
 export async function startEngine(

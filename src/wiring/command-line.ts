@@ -1,8 +1,8 @@
 import { json } from 'node:stream/consumers';
-import { exitCodes } from './cli/exit-codes.js';
-import { runCli } from './cli/run.js';
-import { onStopSignal } from './cli/stop-signals.js';
-import { buildApp } from './wiring.js';
+import { exitCodes } from '../cli/exit-codes.js';
+import { runCli } from '../cli/run.js';
+import { onStopSignal } from '../cli/stop-signals.js';
+import { buildApp } from './build-app.js';
 import { version } from './version.js';
 
 /** Runs the command that the process's arguments name, and sets the exit code. */
@@ -16,7 +16,7 @@ export async function main(onListening?: () => void): Promise<void> {
 
   process.exitCode = exitCodes.failed; // in case the event loop empties before the command finishes
   if (process.argv[2] === 'internal-describe-root') {
-    const { describeRoot } = await import('./staging/describe-root.js');
+    const { describeRoot } = await import('../staging/describe-root.js');
     const answer = await describeRoot(await json(process.stdin), process.env, buildApp);
     process.stdout.write(JSON.stringify(answer), () => process.exit(exitCodes.ok));
     return;
