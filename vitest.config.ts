@@ -54,7 +54,7 @@ const onOss = [
   'job-attempts',
   'zombies',
   'closed-files',
-  'carried-pendingsets',
+  'driver-records',
   'unreadable-records',
   'bugs-of-others',
   'gc-abandoned',

@@ -28,7 +28,7 @@ const samples = {
       'abort overlapping commit',
       'speculation with a zombie',
       'restart with recovery, in publication',
-      'turns, two overwrites',
+      'queue, two overwrites',
     ],
   },
 };

@@ -151,7 +151,7 @@ export class Driver {
     const exactWinners = (exact ?? named)?.map(({ ref }) => ref);
     this.hasBegunToCommit = true;
     if (this.options.options?.taskRecords === 'driver') {
-      await this.handOver((exact ?? this.lastAttempts()).map(({ pendingset }) => pendingset));
+      await this.submit((exact ?? this.lastAttempts()).map(({ pendingset }) => pendingset));
       return;
     }
     try {
@@ -163,7 +163,7 @@ export class Driver {
   }
 
   /** Commits the job with the given pendingsets, as a driver does with `TASK_RECORDS_DRIVER`. */
-  async handOver(pendingsets: readonly Uint8Array[]): Promise<void> {
+  async submit(pendingsets: readonly Uint8Array[]): Promise<void> {
     this.hasBegunToCommit = true;
     try {
       await this.call(async (ctx) => {

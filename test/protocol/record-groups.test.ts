@@ -33,7 +33,7 @@ it('a job commit does not read back the task records that the same daemon wrote'
   const pendingsets = [await runTask(0, { a: '1' }), await runTask(1, { b: '2' })];
   expect(job.staged().filter(isGroup)).toHaveLength(2);
   daemon.faults.watch();
-  await job.handOver(...pendingsets);
+  await job.submit(...pendingsets);
   const read = daemon.faults.calls.filter(({ op }) => op === 'get').map(({ key }) => key);
   expect(read.filter((key) => isGroup(key) || key.includes('/claims/'))).toEqual([]);
   await expectEnd({ a: '1', b: '2' });
@@ -53,8 +53,8 @@ it('`jobs commit` publishes each task’s last non-aborted attempt, including at
 it('after `jobs commit`, the driver’s commit succeeds only if it submits the same attempts', async () => {
   const first = await runTask(0, { a: '1' });
   await daemon.app.admin.commit(job.token);
-  await job.handOver(first);
-  await expectError(job.handOver(), 'JOB_COMMITTED', /committed manually/);
+  await job.submit(first);
+  await expectError(job.submit(), 'JOB_COMMITTED', /committed manually/);
 });
 
 it('CommitTask returns the whole pendingset for a low task number, and only a reference for a high one', async () => {
@@ -79,7 +79,7 @@ it.each(['before', 'after'] as const)(
     daemon.faults.watch(({ key }) => (isGroup(key) ? { fail } : undefined));
     await expectError(attempt.commit(), 'STORE_UNAVAILABLE');
     daemon.faults.watch();
-    await job.handOver((await attempt.commit()).pendingset);
+    await job.submit((await attempt.commit()).pendingset);
     await expectEnd({ a: '1' });
   },
 );

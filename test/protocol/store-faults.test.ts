@@ -385,7 +385,7 @@ describe('a persistent store failure', () => {
         if (job.fact('decision.json') !== undefined) isBackAt ??= Date.now() + 50;
         return Date.now() < (isBackAt ?? 0) ? { fail: 'before', kind: 'throttled' } : undefined;
       });
-      const committed = pendingset.length === 0 ? job.commit() : job.handOver(pendingset);
+      const committed = pendingset.length === 0 ? job.commit() : job.submit(pendingset);
       expect(await committed).toMatchObject({ files: '1' });
     },
   );

@@ -6,7 +6,7 @@ import { ensureManifests } from '../publication/manifests.js';
 import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
 import { excludesSiblings } from '../publication/success-marker.js';
-import type { Place } from '../queue/place.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { allDone } from '../support/map-limit.js';
@@ -16,7 +16,7 @@ import { findWinners, type NamedWinners, type Winners } from './find-winners.js'
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
 import { passGates } from './pass-gates.js';
-import { inTurn, whileUndecided } from './take-turn.js';
+import { waitInQueue, whileUndecided } from './wait-in-queue.js';
 
 export interface Decided extends Known {
   /** The job's state right after the decision, whether this call or another one made it. */
@@ -24,7 +24,12 @@ export interface Decided extends Known {
 }
 
 /** Finds the winners, writes the plan and decides to commit. If another call decided first, returns that result. */
-export async function decide(ctx: AppContext, job: Job, place: Place, named: NamedWinners): Promise<Decided> {
+export async function decide(
+  ctx: AppContext,
+  job: Job,
+  queue: CommitQueue,
+  named: NamedWinners,
+): Promise<Decided> {
   let winners: Winners;
   try {
     winners = await findWinners(ctx, job, named);
@@ -43,7 +48,7 @@ export async function decide(ctx: AppContext, job: Job, place: Place, named: Nam
   const likely = isLikelyConflictFree(job, winners) ? job.writePlan(planOf(nothingAffected())) : undefined;
   let affected: Affected | undefined;
   try {
-    [affected] = await allDone(judgeInTurn(ctx, job, place, winners, named), likely);
+    [affected] = await allDone(queueAndJudge(ctx, job, queue, winners, named), likely);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
     if (!isCommitterError(error, 'DUPLICATE_KEY', 'DESTINATION_EXISTS', 'TOO_MANY_FILES', 'JOB_ABORTED'))
@@ -71,7 +76,7 @@ export async function decide(ctx: AppContext, job: Job, place: Place, named: Nam
   });
   const [{ status, value: decision }, oldMarker] = await allDone(
     creating,
-    excludesSiblings(job.record) ? findOldMarker(ctx, place) : undefined,
+    excludesSiblings(job.record) ? findOldMarker(ctx, queue) : undefined,
   );
   const decidedHere = status === 'created';
   const state: JobState =
@@ -81,8 +86,8 @@ export async function decide(ctx: AppContext, job: Job, place: Place, named: Nam
   if (decision.decision !== 'commit' || decision.plan !== hash) return { state, decidedHere };
   // Drop the uploads from the ledger only once this plan has won. If another decision won, its cleanup may have listed
   // the claims before this call stored them, and then only the ledger knows these uploads.
-  if (named.handedOver !== undefined)
-    ctx.ledger.remove(job, [...filesOf(named.handedOver.flatMap(({ set }) => set ?? []))]);
+  if (named.submitted !== undefined)
+    ctx.ledger.remove(job, [...filesOf(named.submitted.flatMap(({ set }) => set ?? []))]);
   return { state, decidedHere, planned: { plan, sets, records }, oldMarker };
 }
 
@@ -109,10 +114,10 @@ function isLikelyConflictFree({ record }: Job, { list }: Winners): boolean {
 }
 
 /** Returns `undefined` if another call decided the job while this call was waiting. */
-async function judgeInTurn(
+async function queueAndJudge(
   ctx: AppContext,
   job: Job,
-  place: Place,
+  queue: CommitQueue,
   winners: Winners,
   named: NamedWinners,
 ): Promise<Affected | undefined> {
@@ -120,14 +125,14 @@ async function judgeInTurn(
   await winners.keys.refuseClashes();
   if (ctx.gates.of(job).length > 0 && !(await whileUndecided(ctx, job, passGates(ctx, job, winners))))
     return undefined;
-  return inTurn(ctx, place, {
+  return waitInQueue(ctx, queue, {
     scope: await scopeOf(job, winners.keys),
     mayGrow: named.byHand === true,
-    read: () => judge(ctx, job, place, winners),
+    read: () => judge(ctx, job, queue, winners),
   });
 }
 
-async function judge(ctx: AppContext, job: Job, place: Place, winners: Winners): Promise<Affected> {
+async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Winners): Promise<Affected> {
   const { keys } = winners;
   const judged = judgeConflicts(ctx, job, keys);
   // In mode `fail`, wait for this check first. It may fail quickly, and the next check can cost one request per key.
@@ -135,7 +140,7 @@ async function judge(ctx: AppContext, job: Job, place: Place, winners: Winners):
   const [{ deletions, blockers }, found] = await allDone(judged, findOverwrites(ctx, keys));
   refuseOverwrites(job, [...found.keys()].sort());
   const [trial] = await allDone(
-    chooseTrialUpload(ctx, place, winners.sets, found),
+    chooseTrialUpload(ctx, queue, winners.sets, found),
     refuseObstacles(ctx, job, winners, found, blockers),
   );
   await refuseDirectories(ctx, keys, found, deletions);

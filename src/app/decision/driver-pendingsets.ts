@@ -20,16 +20,16 @@ const writeConcurrency = 4;
 export async function claimPendingsets(
   ctx: AppContext,
   job: JobAttempt,
-  handedOver: readonly DriverPendingset[],
+  submitted: readonly DriverPendingset[],
 ): Promise<string[]> {
-  const hashes = await writeClaims(job, handedOver);
-  await refuseAborted(ctx, job, handedOver);
+  const hashes = await writeClaims(job, submitted);
+  await refuseAborted(ctx, job, submitted);
   return hashes;
 }
 
-async function writeClaims(job: JobAttempt, handedOver: readonly DriverPendingset[]): Promise<string[]> {
-  const hashes = handedOver.map(({ claimed }) => claimed?.claim ?? '');
-  await eachLimit(chunksOf(handedOver), writeConcurrency, async (chunk) => {
+async function writeClaims(job: JobAttempt, submitted: readonly DriverPendingset[]): Promise<string[]> {
+  const hashes = submitted.map(({ claimed }) => claimed?.claim ?? '');
+  await eachLimit(chunksOf(submitted), writeConcurrency, async (chunk) => {
     const hash = await job.writeClaim(chunk.map(({ record }) => record));
     for (const { index } of chunk) hashes[index] = hash;
   });
@@ -41,10 +41,10 @@ interface ToClaim {
   readonly record: Uint8Array;
 }
 
-function* chunksOf(handedOver: readonly DriverPendingset[]): Generator<readonly ToClaim[]> {
+function* chunksOf(submitted: readonly DriverPendingset[]): Generator<readonly ToClaim[]> {
   let chunk: ToClaim[] = [];
   let bytes = 0;
-  for (const [index, { record, claimed }] of handedOver.entries()) {
+  for (const [index, { record, claimed }] of submitted.entries()) {
     if (claimed !== undefined) continue;
     if (bytes + record.length > maxClaimBytes && chunk.length > 0) {
       yield chunk;
@@ -60,9 +60,9 @@ function* chunksOf(handedOver: readonly DriverPendingset[]): Generator<readonly 
 async function refuseAborted(
   ctx: AppContext,
   job: JobAttempt,
-  handedOver: readonly DriverPendingset[],
+  submitted: readonly DriverPendingset[],
 ): Promise<void> {
-  const byName = new Map(handedOver.map(({ attempt }) => [`${attempt.task}/${attempt.number}`, attempt]));
+  const byName = new Map(submitted.map(({ attempt }) => [`${attempt.task}/${attempt.number}`, attempt]));
   // Read only the tombstones that match a submitted attempt.
   const named: ListedRecord[] = [];
   for await (const listed of job.listRecords()) {

@@ -4,7 +4,7 @@ import { pendingSetDigest, type PendingSet } from '../../core/records/attempt-re
 import { unreadable } from '../../core/records/codec.js';
 import { WinnerList, type Winner } from '../../core/records/plan.js';
 import { WinnerChoice } from '../../core/winners.js';
-import { carriedSet, readClaimed, type DriverPendingset } from '../records/claims.js';
+import { submittedSet, readClaimed, type DriverPendingset } from '../records/claims.js';
 import { claimPendingsets } from './driver-pendingsets.js';
 import type { AppContext } from '../context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
@@ -25,7 +25,7 @@ export interface NamedWinners {
   /** Publish exactly these attempts. */
   readonly exact?: Iterable<TaskAttempt> | undefined;
   /** With `TASK_RECORDS_DRIVER`: the driver's pendingsets, sorted by task. Exactly these are published. */
-  readonly handedOver?: readonly DriverPendingset[];
+  readonly submitted?: readonly DriverPendingset[];
   /** The caller is an operator, who cannot know whether all of the job's tasks have committed. */
   readonly byHand?: true;
   /** The listing that {@link listRecordsEarly} has started. */
@@ -37,9 +37,9 @@ export interface NamedWinners {
  * for a driver, whose tasks have all committed. During an operator's commit tasks may still be committing, and an early
  * listing would miss more of them.
  */
-export function listRecordsEarly(job: Job, { handedOver, byHand }: NamedWinners): NamedWinners['listing'] {
+export function listRecordsEarly(job: Job, { submitted, byHand }: NamedWinners): NamedWinners['listing'] {
   const { adopts, options } = job.record;
-  const isOfUse = adopts === undefined && handedOver === undefined && options.taskRecords !== 'driver';
+  const isOfUse = adopts === undefined && submitted === undefined && options.taskRecords !== 'driver';
   return isOfUse && byHand === undefined ? begun(job.listRecords()) : undefined;
 }
 
@@ -81,9 +81,9 @@ export class Winners {
 export async function findWinners(
   ctx: AppContext,
   job: Job,
-  { exact, handedOver, byHand, listing }: NamedWinners,
+  { exact, submitted, byHand, listing }: NamedWinners,
 ): Promise<Winners> {
-  if (handedOver !== undefined) return claimWinners(ctx, job, handedOver);
+  if (submitted !== undefined) return claimWinners(ctx, job, submitted);
   if (job.record.options.recordGroups === true)
     return claimWinners(ctx, job, await readGroupedWinners(ctx, job, exact, byHand === true));
   if (job.record.options.taskRecords === 'driver') {
@@ -116,10 +116,10 @@ export async function findWinners(
 async function claimWinners(
   ctx: AppContext,
   job: Job,
-  handedOver: readonly DriverPendingset[],
+  submitted: readonly DriverPendingset[],
 ): Promise<Winners> {
   const winners = new Winners(ctx, job);
-  const claims = await claimPendingsets(ctx, job, handedOver);
+  const claims = await claimPendingsets(ctx, job, submitted);
   for (const hash of new Set(claims)) winners.records.add({ key: job.layout.claim(hash) });
   // Add one pendingset at a time. Otherwise many runs of keys would be compressed at once and use too much memory.
   const oneByOne = new Limit(1);
@@ -127,10 +127,10 @@ async function claimWinners(
     const read = each.claimed === undefined ? undefined : await readClaimed(job, each.claimed);
     return oneByOne.run(async () => {
       await winners.keys.settled();
-      return ctx.throttle.run(() => winners.take(read ?? carriedSet(each), { claim: claims[index] }));
+      return ctx.throttle.run(() => winners.take(read ?? submittedSet(each), { claim: claims[index] }));
     });
   };
-  await eachInOrder(handedOver.entries(), ctx.options.recordConcurrency, take, (winner) => {
+  await eachInOrder(submitted.entries(), ctx.options.recordConcurrency, take, (winner) => {
     winners.list.add(winner);
   });
   return winners;

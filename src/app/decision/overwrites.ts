@@ -5,7 +5,7 @@ import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { latestStart, startOfObject, startOfUpload } from '../../core/upload-order.js';
 import { parseUri } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
-import type { Place } from '../queue/place.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
 import type { Job } from '../records/job.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -63,13 +63,13 @@ interface Lead {
  */
 export async function chooseTrialUpload(
   ctx: AppContext,
-  place: Place,
+  queue: CommitQueue,
   sets: WinnerSets,
   overwritten: Overwritten,
 ): Promise<string | undefined> {
   if (overwritten.size === 0) return undefined;
   // Without this correction, a daemon whose clock is behind would take every recent object for a newer one.
-  const behindMs = Math.max(0, place.storeNowMs - ctx.clock.nowMs());
+  const behindMs = Math.max(0, queue.storeNowMs - ctx.clock.nowMs());
   async function* overwriting(): AsyncGenerator<readonly [PendingFile, Existing]> {
     for await (const { files } of sets.withUploads()) {
       for (const file of files) {
@@ -80,7 +80,7 @@ export async function chooseTrialUpload(
   }
   let least: Lead | undefined;
   await eachLimit(overwriting(), ctx.options.completeConcurrency, async ([file, object]) => {
-    const lead = await leadOf(ctx, place.job, file, object, behindMs);
+    const lead = await leadOf(ctx, queue.job, file, object, behindMs);
     if (lead.isOutranked) {
       throw new CommitterError(
         'DESTINATION_EXISTS',

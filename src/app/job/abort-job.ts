@@ -8,7 +8,7 @@ import { removeProcessed } from '../cleanup/processed-records.js';
 import { isoNow, type AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
-import { Place } from '../queue/place.js';
+import { CommitQueue } from '../queue/commit-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import {
   listAttempts,
@@ -184,7 +184,7 @@ async function end(
         return 'published';
       case 'finish': {
         const job = await requireJob(attempt);
-        await Place.during(ctx, job, (place) => new Publication(ctx, job, place).run(now));
+        await CommitQueue.during(ctx, job, (queue) => new Publication(ctx, job, queue).run(now));
         return 'published';
       }
       case 'OVERWROTE_OBJECTS':

@@ -12,7 +12,7 @@ import type { AppContext } from '../context.js';
 import { decide } from '../decision/decide.js';
 import { listRecordsEarly, type NamedWinners } from '../decision/find-winners.js';
 import { Publication } from '../publication/publication.js';
-import { Place } from '../queue/place.js';
+import { CommitQueue } from '../queue/commit-queue.js';
 import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
@@ -80,7 +80,7 @@ export async function commitSetUpJob(
 }
 
 async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise<CommitDecision> {
-  const { job, decision, isOwnPlan } = await publishInPlace(ctx, found, named).catch(
+  const { job, decision, isOwnPlan } = await publishInQueue(ctx, found, named).catch(
     async (error: unknown) => {
       throw await withAdvice(ctx, found, error);
     },
@@ -102,43 +102,43 @@ interface Published {
  * 2. If nothing is decided: find what to publish, wait for the job's turn, and decide ({@link decide}).
  * 3. Publish ({@link Publication}).
  */
-async function publishInPlace(ctx: AppContext, found: Job, named: NamedWinners): Promise<Published> {
-  const result = await Place.during(ctx, found, async (place) => {
+async function publishInQueue(ctx: AppContext, found: Job, named: NamedWinners): Promise<Published> {
+  const result = await CommitQueue.during(ctx, found, async (queue) => {
     const listing = listRecordsEarly(found, named);
     const { job, state: seen } = await rereadJob(found);
     // The intent and the listing were made from a cached job.json. Removals, or a reuse of the token, outdate both.
     const isCurrent =
       job.record.hmacKey === found.record.hmacKey && isExclusive(job.record) === isExclusive(found.record);
     if (!isCurrent) return job;
-    const { publication, state, isOwnPlan } = await beginPublication(ctx, job, place, seen, {
+    const { publication, state, isOwnPlan } = await beginPublication(ctx, job, queue, seen, {
       ...named,
       listing,
     });
     return { job, decision: await publication.run(state), isOwnPlan };
   });
-  return result instanceof Job ? publishInPlace(ctx, result, named) : result;
+  return result instanceof Job ? publishInQueue(ctx, result, named) : result;
 }
 
 /** Passes the plan straight to the publication and keeps no reference, so that a large plan can be freed early. */
 async function beginPublication(
   ctx: AppContext,
   job: Job,
-  place: Place,
+  queue: CommitQueue,
   seen: JobState,
   named: NamedWinners,
 ): Promise<{ readonly publication: Publication; readonly state: JobState; readonly isOwnPlan: boolean }> {
   // A job attempt that adopted a commit never writes its own decision, even if the adopted decision is gone.
   const mayDecide = jobStep('commitJob', seen).step === 'decide' && job.decidedBy.number === job.number;
   // List the queue while the winners are read.
-  if (mayDecide) void place.neighbours();
-  const decided = mayDecide ? await decide(ctx, job, place, named) : undefined;
+  if (mayDecide) void queue.neighbours();
+  const decided = mayDecide ? await decide(ctx, job, queue, named) : undefined;
   const state = decided?.state ?? seen;
 
   // Another call may have ended the job and listed its claims before this call stored its own. Clean up again.
   const isLate = job.record.options.taskRecords === 'driver' && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
   const isOwnPlan = decided?.planned !== undefined;
-  return { publication: new Publication(ctx, job, place, decided), state, isOwnPlan };
+  return { publication: new Publication(ctx, job, queue, decided), state, isOwnPlan };
 }
 
 /**

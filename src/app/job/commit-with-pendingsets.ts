@@ -17,7 +17,7 @@ const maxPendingsets = 1_000_000;
 
 /** One CommitJobWithPendingsets: pendingsets are added in batches, and nothing is written before {@link commit}. */
 export class CommitWithPendingsets {
-  readonly #handedOver: DriverPendingset[] = [];
+  readonly #submitted: DriverPendingset[] = [];
   readonly #byTask = new Map<TaskName, TaskAttempt>();
   #heldBytes = 0;
 
@@ -64,9 +64,9 @@ export class CommitWithPendingsets {
       const earlier = this.#byTask.get(attempt.task);
       if (earlier !== undefined) refuseTwoOfOneTask([earlier, attempt], 'the driver submitted');
       this.#byTask.set(attempt.task, attempt);
-      this.#handedOver.push(opened);
+      this.#submitted.push(opened);
     }
-    if (this.#handedOver.length > this.count) this.#refuseCount();
+    if (this.#submitted.length > this.count) this.#refuseCount();
   }
 
   #open(sealed: Uint8Array): DriverPendingset {
@@ -95,14 +95,14 @@ export class CommitWithPendingsets {
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {
     const { ctx, job } = this;
-    const handedOver = this.#handedOver;
-    if (handedOver.length !== this.count) this.#refuseCount();
+    const submitted = this.#submitted;
+    if (submitted.length !== this.count) this.#refuseCount();
     // Sort by task, so that a retry writes identical claims.
-    handedOver.sort((a, b) => (a.attempt.task < b.attempt.task ? -1 : 1));
-    const digests = handedOver.map(({ record }) => sha256Hex(record)).join('');
+    submitted.sort((a, b) => (a.attempt.task < b.attempt.task ? -1 : 1));
+    const digests = submitted.map(({ record }) => sha256Hex(record)).join('');
     return ctx.commits.callers.attend(job.token, cancelled, () =>
       ctx.singleFlight.run(`commit ${job.name} ${sha256Hex(digests)}`, () =>
-        commitSetUpJob(ctx, job, { handedOver }),
+        commitSetUpJob(ctx, job, { submitted }),
       ),
     );
   }
@@ -111,7 +111,7 @@ export class CommitWithPendingsets {
   #refuseCount(): never {
     throw new CommitterError(
       'INVALID_FIELD',
-      `pendingset_count is ${this.count}, but the daemon received ${this.#handedOver.length} pendingsets. Nothing was committed`,
+      `pendingset_count is ${this.count}, but the daemon received ${this.#submitted.length} pendingsets. Nothing was committed`,
     );
   }
 }

@@ -4,7 +4,7 @@ import { pendingSetDigest } from '../../core/records/attempt-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { Plan } from '../../core/records/plan.js';
 import type { NamedWinners } from '../decision/find-winners.js';
-import { carriedSet } from '../records/claims.js';
+import { submittedSet } from '../records/claims.js';
 import type { Job } from '../records/job.js';
 import { refuseOperatorsDecision } from '../records/operator-decision.js';
 
@@ -20,7 +20,7 @@ export async function refuseOtherWinners(
 ): Promise<void> {
   // An operator accepts any decision. A job attempt that adopted a commit names its own reruns of the same tasks.
   if (named.byHand === true || (job.record.adopts !== undefined && decision.byHand !== true)) return;
-  const isNamed = named.exact !== undefined || named.handedOver !== undefined;
+  const isNamed = named.exact !== undefined || named.submitted !== undefined;
   const plan = isNamed ? await job.decidedBy.readPlan(decision.plan) : undefined;
   const difference = plan === undefined ? undefined : differenceFrom(plan, named);
   if (plan !== undefined && difference === undefined) return;
@@ -32,16 +32,16 @@ export async function refuseOtherWinners(
   );
 }
 
-function differenceFrom({ winners }: Plan, { exact = [], handedOver }: NamedWinners): string | undefined {
+function differenceFrom({ winners }: Plan, { exact = [], submitted }: NamedWinners): string | undefined {
   const nameOf = ({ task, number, id }: TaskAttempt): string => `${task}/${number}/${id}`;
   // A driver may hold several pendingsets of one attempt, so pendingsets are compared by content.
   const asked = new Map(
-    handedOver?.map((each) => [each.claimed?.digest ?? pendingSetDigest(carriedSet(each)), each.attempt]) ??
+    submitted?.map((each) => [each.claimed?.digest ?? pendingSetDigest(submittedSet(each)), each.attempt]) ??
       Array.from(exact, (attempt) => [nameOf(attempt), attempt]),
   );
   let extra: TaskAttempt | undefined;
   for (const { attempt, digest } of winners)
-    if (!asked.delete(handedOver === undefined ? nameOf(attempt) : digest)) extra = attempt;
+    if (!asked.delete(submitted === undefined ? nameOf(attempt) : digest)) extra = attempt;
   const [missing] = asked.values();
   if (missing !== undefined) return `without task attempt ${missing.id}`;
   return extra === undefined ? undefined : `with task attempt ${extra.id}, which this call does not name`;

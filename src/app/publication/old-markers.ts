@@ -5,7 +5,7 @@ import { parentKey, parseUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
 import { patiently, type AppContext } from '../context.js';
-import type { Place } from '../queue/place.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
 import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { sameEtag } from '../records/record-set.js';
@@ -28,11 +28,11 @@ export interface OldMarker {
  * Call this after the decision, or in the job's turn if it {@link excludesSiblings}. From then on no other job writes the
  * marker until this job is published.
  */
-export async function findOldMarker(ctx: AppContext, place: Place): Promise<OldMarker> {
-  const { record, root } = place.job;
+export async function findOldMarker(ctx: AppContext, queue: CommitQueue): Promise<OldMarker> {
+  const { record, root } = queue.job;
   // A sibling that saw this job undecided may be writing the marker. Only a listing after the decision shows all of them.
-  if (!excludesSiblings(record)) await place.listAgain(patiently(ctx));
-  await outwaitClosingSiblings(ctx, place);
+  if (!excludesSiblings(record)) await queue.listAgain(patiently(ctx));
+  await outwaitClosingSiblings(ctx, queue);
   const object = markerOf(record);
   const etag = (await root.store.head(object, patiently(ctx)))?.etag;
   // Only a rollback needs the content, so the commit goes on without it. The marker may have another writer's KMS key.
@@ -83,12 +83,12 @@ async function removeMarker(
  */
 export async function restoreOldMarker(
   ctx: AppContext,
-  place: Place,
+  queue: CommitQueue,
   { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
   { object, body }: OldMarker,
 ): Promise<void> {
   if (body === undefined || !(await isUntouched(ctx, plan))) return;
-  const { root, decidedBy } = place.job;
+  const { root, decidedBy } = queue.job;
   const isUndoing = async (): Promise<boolean> => {
     const outcome = (await decidedBy.readOutcome())?.value;
     return outcome?.outcome === 'rollback' && outcome.keepsFiles !== true;
@@ -101,8 +101,8 @@ export async function restoreOldMarker(
   await eachSet(({ files }) => abortUploads(ctx, files, limit));
   await removeOutputs(ctx, eachSet, limit);
   const isWanted = async (): Promise<boolean> => {
-    await place.announceClosing();
-    return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, place));
+    await queue.announceClosing();
+    return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
   };
   try {
     await signCheckSend(

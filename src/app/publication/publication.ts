@@ -11,7 +11,7 @@ import { abortLosers } from '../cleanup/abort-losers.js';
 import { removeProcessed, type Processed } from '../cleanup/processed-records.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
 import { hasEnded } from '../queue/liveness.js';
-import type { Place } from '../queue/place.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
 import type { RecordSet } from '../records/record-set.js';
@@ -72,10 +72,10 @@ export class Publication {
   constructor(
     private readonly ctx: AppContext,
     private readonly job: Job,
-    private readonly place: Place,
+    private readonly queue: CommitQueue,
     known: Known = { decidedHere: false },
   ) {
-    ({ ctx: this.ctx, job: this.job } = place.watch(ctx, job));
+    ({ ctx: this.ctx, job: this.job } = queue.watch(ctx, job));
     this.#deciding = this.job.decidedBy;
     this.#known = known;
   }
@@ -93,14 +93,14 @@ export class Publication {
             state = await this.#finish(now.decision);
             break;
           case 'return the result':
-            this.place.markJobDone();
+            this.queue.markJobDone();
             if (now.unfinished === undefined) return now.decision;
             throw new CommitterError('FOREIGN_OBJECT', `job ${this.job.token} was ended: ${now.unfinished}`);
           case 'finish the rollback, then reject':
             // Free the plan and the pendingsets, because the rollback reads them again.
             this.#known = { decidedHere: false };
             this.#sent = undefined;
-            await this.place.fallQuiet();
+            await this.queue.fallQuiet();
             await finishRollback(this.ctx, this.#deciding, now.decision);
             throw jobRefusal(this.job.token, now);
           case 'JOB_ABORTED':
@@ -121,8 +121,8 @@ export class Publication {
 
   /** Runs steps 1 and 2, and returns the resulting state. */
   async #publish(decision: CommitDecision): Promise<JobState> {
-    const { ctx, place } = this;
-    await place.hold();
+    const { ctx, queue } = this;
+    await queue.hold();
     let rollsBack = false;
     try {
       const planned = await this.#read(decision, 'publishing');
@@ -133,13 +133,13 @@ export class Publication {
       const mustFindNothing = options !== undefined && forbidsOverwrites(options);
       const isAppend = options?.conflictMode === 'append';
       const circumstances = { mustFindNothing, isAppend, isRepeated, attributes: options?.attributes };
-      const oldMarker = this.#known.oldMarker ?? (await findOldMarker(ctx, place));
+      const oldMarker = this.#known.oldMarker ?? (await findOldMarker(ctx, queue));
       await removeOldMarkers(ctx, this.#deciding, planned.plan, oldMarker);
       await deleteBlockers(ctx, this.#deciding, planned.plan);
       const made = await makeVisible(ctx, this.#deciding, planned, circumstances);
       rollsBack = made.result === 'failed';
       if (made.result === 'failed')
-        return await this.#rollBack(decision, made, () => restoreOldMarker(ctx, place, planned, oldMarker));
+        return await this.#rollBack(decision, made, () => restoreOldMarker(ctx, queue, planned, oldMarker));
       if (made.result === 'stopped') return await this.#deciding.readState();
       if (this.#isOrphaned(decision)) {
         await beginRollback(ctx, this.#deciding, 'its driver died during the commit');
@@ -168,8 +168,8 @@ export class Publication {
 
   /** Runs steps 3 to 5, and returns the resulting state. */
   async #finish(decision: CommitDecision): Promise<JobState> {
-    const { ctx, job, place } = this;
-    await place.hold();
+    const { ctx, job, queue } = this;
+    await queue.hold();
     const planned = await this.#read(decision, 'published');
     if (planned === undefined) return this.#deciding.readState();
     const { plan, sets } = planned;
@@ -187,7 +187,7 @@ export class Publication {
 
     const [seen, processed] = await allDone(
       record?.options.successMarker === true
-        ? writeMarker(ctx, place, record, { decision, sets }, this.#outcome)
+        ? writeMarker(ctx, queue, record, { decision, sets }, this.#outcome)
         : Promise.resolve(this.#outcome?.stored),
       this.#losers ?? this.#abortLosers(planned),
     );
@@ -196,7 +196,7 @@ export class Publication {
     this.#losers = undefined;
     const isDone = await this.#writeDone(seen);
     // One batch deletes the queue entries together with the first records.
-    removeProcessed(ctx, processed, isDone && ctx.options.cleanup ? await place.vacate() : []);
+    removeProcessed(ctx, processed, isDone && ctx.options.cleanup ? await queue.vacate() : []);
     return isDone ? { state: 'done', decision } : this.#deciding.readState();
   }
 
@@ -224,11 +224,11 @@ export class Publication {
 
   /** Starts the parts of step 4 that can run concurrently with step 2. */
   #prepareEnd(decision: CommitDecision, planned: Planned): Promise<PreparedMarker> | undefined {
-    const { job, place } = this;
+    const { job, queue } = this;
     this.#losers = this.#abortLosers(planned);
     this.#losers.catch(() => undefined);
     return job.record.options.successMarker
-      ? prepareMarker(place, job.record, { decision, sets: planned.sets }, {})
+      ? prepareMarker(queue, job.record, { decision, sets: planned.sets }, {})
       : undefined;
   }
 
@@ -263,7 +263,7 @@ export class Publication {
     if (!(await beginRollback(this.ctx, this.#deciding, problem))) return this.#deciding.readState();
     // The usual cause is an earlier commit, whose table is complete again without this job's files.
     if (rejection === 'outranked') await restoreMarker();
-    await this.place.fallQuiet();
+    await this.queue.fallQuiet();
     await finishRollback(this.ctx, this.#deciding, decision);
     throw new CommitterError(reason, `job ${this.job.token} was rolled back: ${problem}`);
   }

@@ -5,7 +5,7 @@ import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core
 import { joinKey, parseUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef, type PutOptions } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
-import type { Place } from '../queue/place.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
 import { hasUnfinishedSibling } from '../queue/siblings.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Stored } from '../records/record-store.js';
@@ -45,18 +45,18 @@ function markerBody(job: JobRecord, { decision, sets }: Output): Uint8Array {
 
 /** Signs the marker's PUT and announces it to the job's siblings. They wait at most until the signature expires. */
 export async function prepareMarker(
-  place: Place,
+  queue: CommitQueue,
   job: JobRecord,
   output: Output,
   condition: Condition,
 ): Promise<PreparedMarker> {
   const contentType =
     job.options.emptySuccessMarker === true ? 'application/octet-stream' : 'application/json';
-  const send = await signPut(place.job.root.store, markerOf(job), markerBody(job, output), {
+  const send = await signPut(queue.job.root.store, markerOf(job), markerBody(job, output), {
     ...condition,
     contentType,
   });
-  return { send, announced: excludesSiblings(job) ? undefined : place.announceClosing() };
+  return { send, announced: excludesSiblings(job) ? undefined : queue.announceClosing() };
 }
 
 /** True if every other job with this destination waits for this job. The marker then needs no announcement. */
@@ -73,16 +73,16 @@ export function excludesSiblings({ options }: JobRecord): boolean {
  */
 export async function writeMarker(
   ctx: AppContext,
-  place: Place,
+  queue: CommitQueue,
   job: JobRecord,
   output: Output,
   published: { readonly stored: Stored<Outcome>; readonly sendMarker: SendPut | undefined } | undefined,
 ): Promise<Stored<Outcome> | undefined> {
-  const deciding = place.job.decidedBy;
+  const deciding = queue.job.decidedBy;
   // A call that resumes the job must first find out whether a later job has written the marker.
   let condition: Condition = published === undefined ? { ifNoneMatch: '*' } : {};
   const prepare = async (): Promise<[SendPut, Stored<Outcome> | undefined]> => {
-    const { send, announced } = await prepareMarker(place, job, output, condition);
+    const { send, announced } = await prepareMarker(queue, job, output, condition);
     return [send, (await allDone(deciding.readOutcome(), announced))[0]];
   };
   let refusals = 0;
@@ -92,7 +92,7 @@ export async function writeMarker(
         ? [published.sendMarker, published.stored]
         : await prepare();
     if (stored?.value.outcome !== 'published') return stored;
-    if (!excludesSiblings(job) && (await hasUnfinishedSibling(ctx, place))) return stored;
+    if (!excludesSiblings(job) && (await hasUnfinishedSibling(ctx, queue))) return stored;
     try {
       await send();
       return stored;

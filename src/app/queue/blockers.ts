@@ -1,6 +1,6 @@
 import { isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
-import { compareTurns, mayConflict, mustWaitFor } from '../../core/queue/order.js';
+import { compareTickets, mayConflict, mustWaitFor } from '../../core/queue/order.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import type { AppContext } from '../context.js';
@@ -8,7 +8,7 @@ import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 import { idOf, readTicket, type QueuedJob } from './list-queue.js';
 import { waitFor } from './liveness.js';
-import type { Neighbours } from './place.js';
+import type { Neighbours } from './commit-queue.js';
 import { presentUntilMs } from './presence.js';
 import { overdueBlocker, overdueSiblings } from './siblings.js';
 
@@ -41,7 +41,7 @@ export class Blockers {
       ...job,
       ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(root, job)),
     }));
-    const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTurns);
+    const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTickets);
     const tickets = new Map(ahead.map((rival) => [idOf(rival), rival.ticket]));
     this.#tickets = tickets;
     for (const rival of ahead) {

@@ -7,7 +7,7 @@ import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { sendingCalls } from './late-requests.js';
 import { idOf, type QueuedJob } from './list-queue.js';
 import { livenessOf } from './liveness.js';
-import type { Neighbours, Place } from './place.js';
+import type { Neighbours, CommitQueue } from './commit-queue.js';
 import { Poller } from './poller.js';
 import { readPresence } from './presence.js';
 
@@ -55,25 +55,25 @@ export async function overdueBlocker(
 const usualClosingMs = 1_000;
 
 /** Returns once no sibling can write the marker without having seen this job. */
-export async function outwaitClosingSiblings(ctx: AppContext, place: Place): Promise<void> {
+export async function outwaitClosingSiblings(ctx: AppContext, queue: CommitQueue): Promise<void> {
   // The marker was signed before `closing` was announced. If the sibling's daemon has died, the signature expires.
   const remainingMs = (job: QueuedJob): number =>
-    Math.max(...sendingCalls(ctx, place.job.root, job).flatMap(({ closingMs }) => closingMs ?? [])) +
+    Math.max(...sendingCalls(ctx, queue.job.root, job).flatMap(({ closingMs }) => closingMs ?? [])) +
     ctx.options.requestBoundMs -
-    place.storeNowMs;
+    queue.storeNowMs;
   const isClosing = (job: QueuedJob): boolean => job.closingMs !== undefined && remainingMs(job) > 0;
-  let closing = siblingsOf(await place.neighbours()).filter(isClosing);
+  let closing = siblingsOf(await queue.neighbours()).filter(isClosing);
   for (const poller = new Poller(ctx); closing[0] !== undefined;) {
     if (poller.waitedMs > usualClosingMs) {
       ctx.onWait?.({ job: closing[0].token, reason: 'requests', remainingMs: remainingMs(closing[0]) });
       // An AbortJob may be waiting for this call to stop.
-      const now = await place.job.decidedBy.readState();
+      const now = await queue.job.decidedBy.readState();
       if (now.state === 'aborted' || now.state === 'rolling-back' || now.state === 'rolled-back')
-        throw jobRefusal(place.job.token, now);
+        throw jobRefusal(queue.job.token, now);
     }
     await poller.pause();
     const awaited = new Set(closing.map(idOf));
-    closing = (await place.listAgain()).others.filter((job) => awaited.has(idOf(job)) && isClosing(job));
+    closing = (await queue.listAgain()).others.filter((job) => awaited.has(idOf(job)) && isClosing(job));
   }
   ctx.onWait?.(undefined);
 }
@@ -82,9 +82,9 @@ export async function outwaitClosingSiblings(ctx: AppContext, place: Place): Pro
 const siblingsAhead = 8;
 
 /** True if a sibling is publishing, and so will write the marker. An undecided sibling may still be refused or die. */
-export async function hasUnfinishedSibling(ctx: AppContext, place: Place): Promise<boolean> {
-  const { root } = place.job;
-  const neighbours = await place.listAgain();
+export async function hasUnfinishedSibling(ctx: AppContext, queue: CommitQueue): Promise<boolean> {
+  const { root } = queue.job;
+  const neighbours = await queue.listAgain();
   const { own } = neighbours;
   const mayPublish = async (sibling: QueuedJob): Promise<boolean> => {
     const attempt = new JobAttempt(root, sibling.token, sibling.jobAttempt);
@@ -94,7 +94,7 @@ export async function hasUnfinishedSibling(ctx: AppContext, place: Place): Promi
       if (stored?.value.outcome === 'published' || stored?.value.outcome === 'done') return false;
     }
     if ((await attempt.readDecision()) === undefined) return false;
-    return (await readPresence(ctx, root, sibling, place.storeNowMs)) === 'active';
+    return (await readPresence(ctx, root, sibling, queue.storeNowMs)) === 'active';
   };
   const isUnfinished = async (sibling: QueuedJob): Promise<boolean> => {
     try {

@@ -22,7 +22,7 @@ export interface DriverPendingset {
 }
 
 /** Returns the decoded pendingset. Call this only if `claimed` is not set. */
-export function carriedSet({ set, record }: DriverPendingset): PendingSet {
+export function submittedSet({ set, record }: DriverPendingset): PendingSet {
   return set ?? decodePendingSet(record, 'from the driver');
 }
 

@@ -126,7 +126,7 @@ export class Ledger {
    * Notes that these uploads are in a pendingset returned to the driver. Until job commit, only the ledger
    * records them.
    */
-  handOver(job: Job, uploads: readonly UploadIdentity[], digest: string): void {
+  markDriverHeld(job: Job, uploads: readonly UploadIdentity[], digest: string): void {
     const open = this.#jobs.get(job.name)?.open;
     for (const upload of uploads) {
       const found = open?.get(uploadName(upload));

@@ -6,7 +6,7 @@ import { isStoreError } from '../../ports/object-store.js';
 import { isoNow, type AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
-import { Place } from '../queue/place.js';
+import { CommitQueue } from '../queue/commit-queue.js';
 import { readDecidingState, type DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
@@ -119,7 +119,7 @@ async function carryOut(
 ): Promise<Ending | undefined> {
   const { decision } = state;
   if (ending === 'finish') {
-    await Place.duringRepair(ctx, job, (place) => new Publication(ctx, job, place).run(state));
+    await CommitQueue.duringRepair(ctx, job, (queue) => new Publication(ctx, job, queue).run(state));
     return ending;
   }
   if (ending === 'roll-back') {

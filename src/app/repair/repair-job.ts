@@ -5,7 +5,7 @@ import { abortLeftovers } from '../cleanup/abort-losers.js';
 import type { AppContext } from '../context.js';
 import type { QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
-import { Place } from '../queue/place.js';
+import { CommitQueue } from '../queue/commit-queue.js';
 import { readPresence } from '../queue/presence.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
@@ -116,7 +116,7 @@ async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promi
     liveness === 'dead'
       ? 'its process died during the commit'
       : `no daemon worked on its commit for ${ctx.options.recovery.afterMs / 1_000} s (recovery.after)`;
-  const ending = await Place.duringRepair(ctx, job, async () =>
+  const ending = await CommitQueue.duringRepair(ctx, job, async () =>
     endAbandoned(ctx, await readDecidingState(job), {
       reason,
       wish: (await isAdopted(ctx, job)) ? 'adopt' : 'repair',

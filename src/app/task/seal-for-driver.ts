@@ -33,7 +33,7 @@ export async function sealForDriver(ctx: AppContext, job: Job, set: PendingSet):
   const digest = pendingSetDigest(set);
   const claim = fitsInResponse ? undefined : await job.writeClaim([record]);
   // The ledger keeps tracking the uploads, so that they can be aborted if the driver dies.
-  ctx.ledger.handOver(job, files, digest);
+  ctx.ledger.markDriverHeld(job, files, digest);
   if (claim !== undefined)
     return sealDriverRecord(
       job.hmacKey,

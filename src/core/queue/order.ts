@@ -37,11 +37,11 @@ export interface TicketHolder extends QueueName {
  */
 export function mustWaitFor(own: TicketHolder & { readonly ticket: Ticket }, rival: TicketHolder): boolean {
   if (rival.ticket === undefined) return true;
-  return conflicts(own.ticket, rival.ticket) && compareTurns(rival, own) < 0;
+  return conflicts(own.ticket, rival.ticket) && compareTickets(rival, own) < 0;
 }
 
 /** The order in which jobs commit. Jobs without a ticket sort last. */
-export function compareTurns(a: TicketHolder, b: TicketHolder): number {
+export function compareTickets(a: TicketHolder, b: TicketHolder): number {
   const numberOf = ({ ticket }: TicketHolder): number => ticket?.number ?? Number.MAX_SAFE_INTEGER;
   const byToken = Number(a.token > b.token) - Number(a.token < b.token);
   return numberOf(a) - numberOf(b) || byToken || a.jobAttempt - b.jobAttempt;

@@ -1,21 +1,21 @@
-import { carriedMutations } from './carried.js';
+import { driverRecordMutations } from './driver-records.js';
 import { deadJobMutations } from './dead-jobs.js';
 import { endingMutations } from './endings.js';
 import { fewerConditionsMutations } from './fewer-conditions.js';
 import type { Mutation } from './mutation.js';
 import { outrankedMutations } from './outranked.js';
 import { publicationMutations } from './publication.js';
-import { turnMutations } from './turns.js';
+import { queueMutations } from './queue.js';
 import { waitMutations } from './waits.js';
 
 export type { Mutation };
 export const mutations: readonly Mutation[] = [
   ...publicationMutations,
   ...endingMutations,
-  ...carriedMutations,
+  ...driverRecordMutations,
   ...fewerConditionsMutations,
   ...outrankedMutations,
-  ...turnMutations,
+  ...queueMutations,
   ...waitMutations,
   ...deadJobMutations,
 ];

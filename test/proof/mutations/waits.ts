@@ -1,13 +1,13 @@
 import { edit, type Mutation } from './mutation.js';
 
 const lateRequests = 'app/queue/late-requests.ts';
-const place = 'app/queue/place.ts';
+const queue = 'app/queue/commit-queue.ts';
 
 /** Mutations that skip a wait which has a reason. */
 export const waitMutations: readonly Mutation[] = [
   {
     name: 'waits: a call with an unanswered request falls quiet',
-    edits: [edit(place, 'if (this.#requests.mayLand || ', 'if (')],
+    edits: [edit(queue, 'if (this.#requests.mayLand || ', 'if (')],
     tryFirst: ['waits, a PUT outlives its call'],
   },
   {

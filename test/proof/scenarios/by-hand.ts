@@ -1,5 +1,5 @@
 import type { Scenario, Stage } from '../stage.js';
-import { options } from './carried-support.js';
+import { options } from './driver-records-support.js';
 
 /** Restarts a job after an operator's `jobs commit`, which published only the tasks that had committed by then. */
 

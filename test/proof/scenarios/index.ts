@@ -1,7 +1,7 @@
 import type { Scenario } from '../stage.js';
 import { byHandScenarios } from './by-hand.js';
-import { carriedRaceScenarios } from './carried-races.js';
-import { carriedScenarios } from './carried.js';
+import { driverRecordRaceScenarios } from './driver-records-races.js';
+import { driverRecordScenarios } from './driver-records.js';
 import { cleanupScenarios } from './cleanup.js';
 import { closedFileScenarios } from './closed-files.js';
 import { inlineScenarios } from './inline.js';
@@ -16,15 +16,15 @@ import { restartScenarios } from './restarts.js';
 import { setupScenarios } from './setup.js';
 import { storeScenarios } from './stores.js';
 import { taskCommitScenarios } from './task-commits.js';
-import { turnScenarios } from './turns.js';
+import { queueScenarios } from './queue.js';
 import { waitScenarios } from './waits.js';
 
 const ordinary: readonly Scenario[] = [
   ...oneJobScenarios,
   ...inlineScenarios,
   ...closedFileScenarios,
-  ...carriedScenarios,
-  ...carriedRaceScenarios,
+  ...driverRecordScenarios,
+  ...driverRecordRaceScenarios,
   ...recordGroupScenarios,
   ...raceScenarios,
   ...taskCommitScenarios,
@@ -37,7 +37,7 @@ const ordinary: readonly Scenario[] = [
   ...outrankedScenarios,
   ...outsideScenarios,
   ...storeScenarios,
-  ...turnScenarios,
+  ...queueScenarios,
   ...waitScenarios,
 ];
 
@@ -48,8 +48,8 @@ const asLarge = [
   'overwrite',
   'inline',
   'inline, overwrite',
-  'carried, inline',
-  'carried, replace',
+  'driver-held, inline',
+  'driver-held, replace',
   'commitJob on two daemons',
   'abortJob right after the decision',
   'abort overlapping commit',
@@ -61,20 +61,20 @@ const asLarge = [
 
 /** Scenarios that also run as if each pendingset were too large to return to the driver. */
 const asClaimedByTasks = [
-  'carried, two attempts of a task',
-  'carried, every call twice',
-  'carried, job aborted',
-  'carried, an aborted attempt gets submitted',
-  'carried, zombie after the end',
-  'carried, abortTask of a winner during commitJob',
-  'carried, commitJob on two daemons',
+  'driver-held, two attempts of a task',
+  'driver-held, every call twice',
+  'driver-held, job aborted',
+  'driver-held, an aborted attempt gets submitted',
+  'driver-held, zombie after the end',
+  'driver-held, abortTask of a winner during commitJob',
+  'driver-held, commitJob on two daemons',
 ];
 
 const asGrouped = [
-  'carried, job aborted',
-  'carried, zombie after the end',
-  'carried, abortTask of a winner during commitJob',
-  'carried, then a restart',
+  'driver-held, job aborted',
+  'driver-held, zombie after the end',
+  'driver-held, abortTask of a winner during commitJob',
+  'driver-held, then a restart',
 ];
 
 function named(name: string): Scenario {
@@ -92,7 +92,7 @@ function claimedByTasks(name: string): Scenario {
 function grouped(name: string): Scenario {
   const scenario = named(name);
   const about = `${scenario.about}; commitTask writes record groups`;
-  return { ...scenario, name: name.replace('carried', 'grouped'), about, recordGroups: true };
+  return { ...scenario, name: name.replace('driver-held', 'grouped'), about, recordGroups: true };
 }
 
 function large(name: string): Scenario {

@@ -1,5 +1,5 @@
 import type { Scenario } from '../stage.js';
-import { inlineTask, mustBeCommitted, mustHave, options } from './carried-support.js';
+import { inlineTask, mustBeCommitted, mustHave, options } from './driver-records-support.js';
 
 /** Scenarios with driver-held pendingsets that commitTask also stores in record groups. */
 export const recordGroupScenarios: readonly Scenario[] = [

@@ -1,5 +1,5 @@
 import type { Scenario } from '../stage.js';
-import { mustHave } from './carried-support.js';
+import { mustHave } from './driver-records-support.js';
 
 /** Scenarios for the effect of commitTask if the driver lists its winners, or if an abortTask follows. */
 export const taskCommitScenarios: readonly Scenario[] = [

@@ -96,7 +96,7 @@ export class TestJob {
   }
 
   /** Commits a `TASK_RECORDS_DRIVER` job with these pendingsets, one per message. */
-  handOver(...pendingsets: readonly Buffer[]): Promise<wire.CommitJobWithPendingsetsResponse__Output> {
+  submit(...pendingsets: readonly Buffer[]): Promise<wire.CommitJobWithPendingsetsResponse__Output> {
     return this.client.commitJobWithPendingsets(
       this.ref,
       pendingsets.map((each) => [each]),

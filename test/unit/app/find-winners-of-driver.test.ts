@@ -36,7 +36,7 @@ it('findWinners compresses the file keys that the driver sends one block at a ti
   const uri = { scheme: 's3', bucket: 'b', key: '' };
   const root: Root = { uri, storeName: 'memory', store, staging: { bucket: 'b', key: 'st' }, principals: [] };
   const token = 'job' as JobToken;
-  const handedOver = Array.from({ length: 16 }, (_, task) => {
+  const submitted = Array.from({ length: 16 }, (_, task) => {
     const files = Array.from({ length: 4_096 }, (_, file) => ({
       scheme: 's3',
       bucket: 'b',
@@ -57,7 +57,7 @@ it('findWinners compresses the file keys that the driver sends one block at a ti
     throttle: new CommitThrottle(new SystemClock()),
   } as unknown as AppContext;
   const job = Object.assign(new JobAttempt(root, token, 0), { record: { options: {} } });
-  const { list } = await findWinners(ctx, job as unknown as Job, { handedOver });
+  const { list } = await findWinners(ctx, job as unknown as Job, { submitted });
   expect(list.length).toBe(16);
   // Each run of 4,096 keys is compressed block by block, and never concurrently with another run.
   expect(packing.most).toBe(1);

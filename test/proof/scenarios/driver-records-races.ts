@@ -1,10 +1,10 @@
 import type { Scenario } from '../stage.js';
-import { inlineTask, mustBeCommitted, options } from './carried-support.js';
+import { inlineTask, mustBeCommitted, options } from './driver-records-support.js';
 
 /** Races between daemons with driver-held pendingsets (`TASK_RECORDS_DRIVER`). */
-export const carriedRaceScenarios: readonly Scenario[] = [
+export const driverRecordRaceScenarios: readonly Scenario[] = [
   {
-    name: 'carried, abortTask of a winner during commitJob',
+    name: 'driver-held, abortTask of a winner during commitJob',
     about:
       'attempts are aborted while the driver submits their pendingsets; they are published or the commit is rejected',
     isRace: true,
@@ -34,7 +34,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, abort overlapping commit',
+    name: 'driver-held, abort overlapping commit',
     about: 'commitJob and abortJob race on two daemons; all files are published or none',
     isRace: true,
     isSmall: true,
@@ -49,7 +49,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, abortJob right after the decision',
+    name: 'driver-held, abortJob right after the decision',
     about: 'a rollback races with another daemon’s publication; all files are published or none',
     isRace: true,
     async run(stage) {
@@ -67,7 +67,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, another daemon finishes',
+    name: 'driver-held, another daemon finishes',
     about: 'the operator finishes a decided job from its claims while the driver’s commitJob still runs',
     isRace: true,
     isSmall: true,
@@ -87,7 +87,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     check: mustBeCommitted,
   },
   {
-    name: 'carried, commitJob on two daemons',
+    name: 'driver-held, commitJob on two daemons',
     about: 'the client retries commitJob on another daemon while the first call still runs',
     isRace: true,
     isSmall: true,
@@ -106,7 +106,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, other pendingsets',
+    name: 'driver-held, other pendingsets',
     about: 'two concurrent calls submit different attempts; one commits and the other gets JOB_COMMITTED',
     isRace: true,
     isSmall: true,
@@ -133,7 +133,7 @@ export const carriedRaceScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, adopted',
+    name: 'driver-held, adopted',
     about: 'a second application master adopts the decision and finishes the commit from the claims',
     isRace: true,
     leavesToGc: 'records',

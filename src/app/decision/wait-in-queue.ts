@@ -9,7 +9,7 @@ import type { AppContext } from '../context.js';
 import { Blockers } from '../queue/blockers.js';
 import { idOf, readTicket } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
-import type { Neighbours, Place } from '../queue/place.js';
+import type { Neighbours, CommitQueue } from '../queue/commit-queue.js';
 import { Poller } from '../queue/poller.js';
 import { overdueSiblings } from '../queue/siblings.js';
 import type { Job } from '../records/job.js';
@@ -17,7 +17,7 @@ import { repairJob } from '../repair/repair-job.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
 
-export interface TurnRequest<T> {
+export interface QueueRequest<T> {
   readonly scope: Scope;
   /** An operator commits the tasks that have finished so far. The driver may follow with more. */
   readonly mayGrow: boolean;
@@ -31,24 +31,24 @@ export interface TurnRequest<T> {
  * @returns `undefined` if another call decided the job meanwhile.
  * @throws CommitterError JOB_ABORTED if the job can never get its turn. The caller must then abort the job.
  */
-export async function inTurn<T>(
+export async function waitInQueue<T>(
   ctx: AppContext,
-  place: Place,
-  request: TurnRequest<T>,
+  queue: CommitQueue,
+  request: QueueRequest<T>,
 ): Promise<T | undefined> {
-  const { job } = place;
+  const { job } = queue;
   const { scope, mayGrow, read } = request;
-  if ([...scope].some(({ uri }) => !isWithin(job.destination, uri))) await place.widen();
-  const repairs = new Repairs(ctx, place);
-  const neighbours = await repairs.run(await place.neighbours());
+  if ([...scope].some(({ uri }) => !isWithin(job.destination, uri))) await queue.widen();
+  const repairs = new Repairs(ctx, queue);
+  const neighbours = await repairs.run(await queue.neighbours());
   if (neighbours === undefined) return undefined;
-  const rivals = neighbours.others.filter(({ intents }) => mayConflict(place.intents, intents));
+  const rivals = neighbours.others.filter(({ intents }) => mayConflict(queue.intents, intents));
   const tickets = await mapLimit(rivals, ctx.options.recordConcurrency, (rival) =>
     readTicket(job.root, rival),
   );
-  const mustWait = overdueSiblings(ctx, neighbours, place.storeNowMs).length > 0;
+  const mustWait = overdueSiblings(ctx, neighbours, queue.storeNowMs).length > 0;
   const number = Math.max(nextNumber(tickets), mustWait ? 1 : 0);
-  const stored = place.storeTicket({
+  const stored = queue.storeTicket({
     number,
     isExclusive: isExclusive(job.record),
     scope: mayGrow ? new Scope([{ uri: job.destination, isShallow: false }, ...scope]) : scope,
@@ -65,25 +65,25 @@ export async function inTurn<T>(
     );
   }
   if (ticket.number === 0) return early ?? read();
-  return (await waitForTurn(ctx, place, ticket, repairs)) ? read() : undefined;
+  return (await waitForBlockers(ctx, queue, ticket, repairs)) ? read() : undefined;
 }
 
 /** Returns false if another call decided the job meanwhile. */
-async function waitForTurn(
+async function waitForBlockers(
   ctx: AppContext,
-  place: Place,
+  queue: CommitQueue,
   ticket: Ticket,
   repairs: Repairs,
 ): Promise<boolean> {
-  const { job } = place;
-  const blockers = new Blockers(ctx, job.root, { ...place.name, ticket });
+  const { job } = queue;
+  const blockers = new Blockers(ctx, job.root, { ...queue.name, ticket });
   const poller = new Poller(ctx);
   let hasWaited = false;
   try {
     for (;;) {
-      const neighbours = await repairs.run(await place.listAgain());
+      const neighbours = await repairs.run(await queue.listAgain());
       if (neighbours === undefined) return false;
-      const blocker = await blockers.first(neighbours, place.storeNowMs);
+      const blocker = await blockers.first(neighbours, queue.storeNowMs);
       if (blocker === undefined) return true;
       repairs.throwIfFailed(blocker);
       hasWaited = true;
@@ -122,22 +122,22 @@ class Repairs {
 
   constructor(
     private readonly ctx: AppContext,
-    private readonly place: Place,
+    private readonly queue: CommitQueue,
   ) {}
 
   /** Returns a listing that is at least as recent as `neighbours`, or `undefined` if another call decided the job. */
   async run(neighbours: Neighbours): Promise<Neighbours | undefined> {
-    const { ctx, place } = this;
+    const { ctx, queue } = this;
     const stale = neighbours.others.filter(
       (job) =>
-        isAbandoned(ctx, job, place.storeNowMs) &&
-        areasOverlap(place.intents, job.intents) &&
+        isAbandoned(ctx, job, queue.storeNowMs) &&
+        areasOverlap(queue.intents, job.intents) &&
         !this.#failures.has(idOf(job)),
     );
     if (stale.length === 0) return neighbours;
     const repaired = eachLimit(stale, ctx.options.recordConcurrency, async (job) => {
       try {
-        await repairJob(ctx, place.job.root, job, place.storeNowMs, place.job.record.destination);
+        await repairJob(ctx, queue.job.root, job, queue.storeNowMs, queue.job.record.destination);
       } catch (thrown) {
         const error = toError(thrown, `job ${job.token}`);
         if (error.code === 'UNAVAILABLE') throw error;
@@ -146,7 +146,7 @@ class Repairs {
     });
     // The repairs continue if the commit stops waiting for them.
     ctx.background.start('repair', () => repaired.catch(() => undefined));
-    return (await whileUndecided(ctx, place.job, repaired)) ? place.listAgain() : undefined;
+    return (await whileUndecided(ctx, queue.job, repaired)) ? queue.listAgain() : undefined;
   }
 
   /** A job that cannot be repaired fails only the commits that would otherwise wait for it forever. */
@@ -155,7 +155,7 @@ class Repairs {
     if (cause === undefined) return;
     throw new CommitterError(
       'JOB_ABORTED',
-      `job ${this.place.job.token} cannot commit before job ${blocker.token} has ended, and the repair of job ${blocker.token} failed: ${cause.message}`,
+      `job ${this.queue.job.token} cannot commit before job ${blocker.token} has ended, and the repair of job ${blocker.token} failed: ${cause.message}`,
       { cause },
     );
   }

@@ -20,18 +20,18 @@ beforeEach(async () => {
 });
 afterEach(closeAllDaemons);
 
-async function carried(attempt: TestAttempt): Promise<Buffer> {
+async function driverHeld(attempt: TestAttempt): Promise<Buffer> {
   return (await attempt.commit()).pendingset;
 }
 
-async function carriedTask(
+async function driverHeldTask(
   task: number,
   files: Readonly<Record<string, string>>,
   number = 0,
 ): Promise<Buffer> {
   const attempt = job.attempt(task, number);
   for (const [name, content] of Object.entries(files)) await attempt.write(name, content);
-  return carried(attempt);
+  return driverHeld(attempt);
 }
 
 /** Records the operation and the key of each store request. */
@@ -94,10 +94,14 @@ describe('CommitTask in a job with TASK_RECORDS_DRIVER', () => {
     const loser = job.attempt(1, 0);
     loser.files.push(...large.files.filter(({ inline }) => inline !== undefined));
     await loser.write('loser', 'l');
-    const sets = [await carried(large), await carried(loser), await carriedTask(1, { small: 's' }, 1)];
+    const sets = [
+      await driverHeld(large),
+      await driverHeld(loser),
+      await driverHeldTask(1, { small: 's' }, 1),
+    ];
     expect(sets.map((set) => set.length < 1_000)).toEqual([true, true, true]);
     expect(job.staged().filter((name) => name.includes('/claims/'))).toHaveLength(2);
-    expect(await job.handOver(sets[0]!, sets[2]!)).toMatchObject({ files: '6', tasks: '2' });
+    expect(await job.submit(sets[0]!, sets[2]!)).toMatchObject({ files: '6', tasks: '2' });
     const inline = Object.fromEntries([0, 1, 2, 3].map((file) => [file, content.toString()]));
     await expectEnd({ ...inline, upload: 'u', small: 's' });
   });
@@ -106,10 +110,10 @@ describe('CommitTask in a job with TASK_RECORDS_DRIVER', () => {
     const attempt = job.attempt(0);
     const content = Buffer.from('a');
     attempt.files.push({ inline: { uri: `${job.destination}/a`, content, contentType: '' } });
-    const set = await carried(attempt);
+    const set = await driverHeld(attempt);
     await attempt.commit();
     expect(job.staged().filter((name) => name.includes('/opened/'))).toHaveLength(1);
-    await job.handOver(set);
+    await job.submit(set);
     await expectEnd({ a: 'a' });
   });
 
@@ -129,11 +133,11 @@ describe('CommitJobWithPendingsets', () => {
     for (let task = 0; task < 10; task++) {
       const files = { [`${task}-a`]: 'a', [`${task}-b`]: 'bb' };
       Object.assign(expected, files);
-      sets.push(await carriedTask(task, files));
+      sets.push(await driverHeldTask(task, files));
     }
-    sets.push(await carriedTask(10, {}));
+    sets.push(await driverHeldTask(10, {}));
     const seen = watchRequests();
-    expect(await job.handOver(...sets)).toEqual({ files: '20', bytes: '30', tasks: '11' });
+    expect(await job.submit(...sets)).toEqual({ files: '20', bytes: '30', tasks: '11' });
     await expectEnd(expected);
     const claims = seen.filter(({ key }) => key.includes('/claims/'));
     expect(claims.map(({ op }) => op).filter((op) => op === 'put')).toEqual(['put']);
@@ -144,12 +148,12 @@ describe('CommitJobWithPendingsets', () => {
   });
 
   it('CommitJobWithPendingsets can be retried on any daemon, before and after cleanup', async () => {
-    const set = await carriedTask(0, { a: 'a' });
+    const set = await driverHeldTask(0, { a: 'a' });
     const other = await startMemoryDaemon({ memory: daemon.memory });
-    const answers = await Promise.all([job.handOver(set), job.through(other.client).handOver(set)]);
+    const answers = await Promise.all([job.submit(set), job.through(other.client).submit(set)]);
     expect(answers).toEqual([answers[0], answers[0]]);
     await expectEnd({ a: 'a' });
-    expect(await job.handOver(set)).toEqual(answers[0]);
+    expect(await job.submit(set)).toEqual(answers[0]);
     expect(await job.commit()).toEqual(answers[0]);
     await expectEnd({ a: 'a' });
   });
@@ -161,34 +165,34 @@ describe('CommitJobWithPendingsets', () => {
       attempt.files.push({ inline: { uri, content: Buffer.from(content), contentType: '' } });
     }
     await attempt.write('u', 'upload');
-    await job.handOver(await carried(attempt));
+    await job.submit(await driverHeld(attempt));
     await expectEnd({ i: 'inline', e: '', u: 'upload' });
   });
 
   it('CommitJobWithPendingsets aborts the uploads of attempts that the driver did not submit', async () => {
-    await carriedTask(0, { loser: 'x' }, 0);
-    await job.handOver(await carriedTask(0, { winner: 'y' }, 1));
+    await driverHeldTask(0, { loser: 'x' }, 0);
+    await job.submit(await driverHeldTask(0, { winner: 'y' }, 1));
     await expectEnd({ winner: 'y' });
   });
 
   it('CommitJobWithPendingsets rejects a pendingset that is altered, truncated, empty or from another job', async () => {
-    const set = await carriedTask(0, { a: 'a' });
+    const set = await driverHeldTask(0, { a: 'a' });
     const other = new TestJob(daemon.client, daemon.memory);
     await other.setup(options);
-    const theirs = await carried(other.attempt(0));
+    const theirs = await driverHeld(other.attempt(0));
     const flipped = Buffer.from(set);
     flipped[flipped.length - 5]! ^= 1;
     for (const bad of [flipped, set.subarray(0, -1), set.subarray(32), theirs, Buffer.alloc(0)])
-      await expectError(job.handOver(set, bad), 'FORGED_HANDLE', /Submit the bytes that CommitTask returned/);
+      await expectError(job.submit(set, bad), 'FORGED_HANDLE', /Submit the bytes that CommitTask returned/);
     expect(job.staged().filter((name) => name.includes('/claims/'))).toEqual([]);
-    await job.handOver(set);
+    await job.submit(set);
     await expectEnd({ a: 'a' });
   });
 
   it('CommitJobWithPendingsets rejects two pendingsets of one task, a wrong count and a malformed stream', async () => {
-    const sets = [await carriedTask(0, { a: 'a' }, 0), await carriedTask(0, { b: 'b' }, 1)];
-    await expectError(job.handOver(...sets), 'INVALID_FIELD', /two attempts of task m-000000/);
-    sets[1] = await carriedTask(1, { c: 'c' });
+    const sets = [await driverHeldTask(0, { a: 'a' }, 0), await driverHeldTask(0, { b: 'b' }, 1)];
+    await expectError(job.submit(...sets), 'INVALID_FIELD', /two attempts of task m-000000/);
+    sets[1] = await driverHeldTask(1, { c: 'c' });
     await expectError(
       daemon.client.commitJobWithPendingsets(job.ref, [sets], 3),
       'INVALID_FIELD',
@@ -223,11 +227,11 @@ describe('CommitJobWithPendingsets', () => {
   it('CommitJobWithPendingsets rejects an aborted task attempt and writes no commit decision', async () => {
     const attempt = job.attempt(0, 0);
     await attempt.write('a', 'a');
-    const set = await carried(attempt);
+    const set = await driverHeld(attempt);
     await attempt.abort();
-    await expectError(job.handOver(set), 'WINNER_NOT_COMMITTED', /it was aborted/);
+    await expectError(job.submit(set), 'WINNER_NOT_COMMITTED', /it was aborted/);
     expect(job.fact('decision.json')).toBeUndefined();
-    await job.handOver(await carriedTask(0, { b: 'b' }, 1));
+    await job.submit(await driverHeldTask(0, { b: 'b' }, 1));
     await expectEnd({ b: 'b' });
   });
 
@@ -236,10 +240,10 @@ describe('CommitJobWithPendingsets', () => {
     await aborted.write('a', 'a');
     const dead = job.attempt(1, 0);
     await dead.write('b', 'b');
-    const sets = [await carried(aborted), await carried(dead)];
+    const sets = [await driverHeld(aborted), await driverHeld(dead)];
     await dead.abort([]);
     // This call stores a claim for both attempts, then fails before it writes a decision.
-    await expectError(job.handOver(...sets), 'WINNER_NOT_COMMITTED');
+    await expectError(job.submit(...sets), 'WINNER_NOT_COMMITTED');
     await aborted.abort();
     expect(job.openUploads().sort()).toEqual(['a', 'b']);
     await job.abort();
@@ -249,10 +253,10 @@ describe('CommitJobWithPendingsets', () => {
   it('the job commit rejects a task attempt if another attempt with the same number was aborted', async () => {
     const [x, y] = [job.attempt(0, 0), job.attempt(0, 0)];
     await x.write('x', 'x');
-    const set = await carried(x);
+    const set = await driverHeld(x);
     await y.abort();
     await x.abort();
-    await expectError(job.handOver(set), 'WINNER_NOT_COMMITTED', /its attempt number was also used by/);
+    await expectError(job.submit(set), 'WINNER_NOT_COMMITTED', /its attempt number was also used by/);
     expect(job.fact('decision.json')).toBeUndefined();
     await job.abort();
     await expectEnd({});
@@ -261,20 +265,20 @@ describe('CommitJobWithPendingsets', () => {
   it('AbortFile fails for a file that the driver has already submitted for commit', async () => {
     const attempt = job.attempt(0);
     const [file] = [await attempt.write('a', 'a'), await attempt.write('b', 'b')];
-    const set = await carried(attempt);
+    const set = await driverHeld(attempt);
     daemon.faults.watch(({ key }) => (key.includes('/plan-') ? { fail: 'before' } : undefined));
-    await expectError(job.handOver(set), 'STORE_UNAVAILABLE');
+    await expectError(job.submit(set), 'STORE_UNAVAILABLE');
     daemon.faults.watch(() => undefined);
     await expectError(attempt.abortFile(file.pending!), 'JOB_COMMITTED', /has already committed/);
     await job.attempt(0, 1).write('c', 'c');
     const rerun = job.attempt(0, 2);
     await rerun.abortFile((await rerun.open('d')).file!);
-    await job.handOver(set);
+    await job.submit(set);
     await expectEnd({ a: 'a', b: 'b' });
   });
 
   it('CommitJobWithPendingsets rejects a duplicate pendingset before it checks the count', async () => {
-    const set = await carriedTask(0, { a: 'a' });
+    const set = await driverHeldTask(0, { a: 'a' });
     const stream = daemon.client.commitJobStream();
     stream.send({ header: { job: job.ref, pendingsetCount: 1_000_000 } });
     stream.send({ batch: { pendingsets: [set, set] } });
@@ -289,30 +293,30 @@ describe('CommitJobWithPendingsets', () => {
     const [first, second] = [await attempt.write('a', 'a'), await attempt.write('b', 'b')];
     await attempt.commit([first]);
     // The ledger has not been flushed yet, so only this daemon knows about the upload of `a`.
-    await job.handOver((await attempt.commit([second])).pendingset);
+    await job.submit((await attempt.commit([second])).pendingset);
     await expectEnd({ b: 'b' });
   });
 
   it('CommitJobWithPendingsets fails with JOB_COMMITTED if a retry submits different attempts', async () => {
-    const [first, second] = [await carriedTask(0, { a: 'a' }, 0), await carriedTask(0, { b: 'b' }, 1)];
-    const common = await carriedTask(1, { c: 'c' });
-    await job.handOver(first, common);
-    await expectError(job.handOver(second, common), 'JOB_COMMITTED', /without task attempt/);
-    await expectError(job.handOver(first), 'JOB_COMMITTED', /which this call does not name/);
+    const [first, second] = [await driverHeldTask(0, { a: 'a' }, 0), await driverHeldTask(0, { b: 'b' }, 1)];
+    const common = await driverHeldTask(1, { c: 'c' });
+    await job.submit(first, common);
+    await expectError(job.submit(second, common), 'JOB_COMMITTED', /without task attempt/);
+    await expectError(job.submit(first), 'JOB_COMMITTED', /which this call does not name/);
     await expectEnd({ a: 'a', c: 'c' });
   });
 
   it('CommitJobWithPendingsets fails with JOB_ABORTED after AbortJob', async () => {
-    const set = await carriedTask(0, { a: 'a' });
+    const set = await driverHeldTask(0, { a: 'a' });
     await job.abort();
-    await expectError(job.handOver(set), 'JOB_ABORTED');
+    await expectError(job.submit(set), 'JOB_ABORTED');
     await expectEnd({});
   });
 
   it('CommitJobWithPendingsets is rejected in a job without TASK_RECORDS_DRIVER', async () => {
     const plain = new TestJob(daemon.client, daemon.memory);
     await plain.setup();
-    await expectError(plain.handOver(), 'UNSUPPORTED', /call CommitJob/);
+    await expectError(plain.submit(), 'UNSUPPORTED', /call CommitJob/);
   });
 });
 
@@ -327,7 +331,7 @@ describe('a claim that is stored after the job has ended', () => {
     const isClaim = ({ op, key }: { op: string; key: string }): boolean =>
       op === 'put' && key.includes('/claims/');
     daemon.faults.watch((call) => (isClaim(call) ? { hold: 'before', until } : undefined));
-    const commit = job.handOver(set).catch((error: unknown) => error);
+    const commit = job.submit(set).catch((error: unknown) => error);
     await daemon.faults.reached(isClaim);
     await meanwhile(other);
     await other.idle();
@@ -337,7 +341,7 @@ describe('a claim that is stored after the job has ended', () => {
 
   it('pendingsets that are stored after AbortJob has listed the job’s state are still cleaned up', async () => {
     await startSlowLedger();
-    const set = await carriedTask(0, { a: 'a' });
+    const set = await driverHeldTask(0, { a: 'a' });
     const commit = whileClaiming(set, (other) => job.through(other.client).abort());
     await expectError(rethrow(commit), 'JOB_ABORTED');
     await expectEnd({});
@@ -345,8 +349,8 @@ describe('a claim that is stored after the job has ended', () => {
 
   it('pendingsets that are stored after another call has committed different attempts are cleaned up', async () => {
     await startSlowLedger();
-    const [first, second] = [await carriedTask(0, { a: 'a' }, 0), await carriedTask(0, { b: 'b' }, 1)];
-    const commit = whileClaiming(second, (other) => job.through(other.client).handOver(first));
+    const [first, second] = [await driverHeldTask(0, { a: 'a' }, 0), await driverHeldTask(0, { b: 'b' }, 1)];
+    const commit = whileClaiming(second, (other) => job.through(other.client).submit(first));
     await expectError(rethrow(commit), 'JOB_COMMITTED');
     await expectEnd({ a: 'a' });
   });
@@ -383,9 +387,9 @@ describe('requests of the daemon for a whole job', () => {
       const uri = `${own.destination}/${task}`;
       if (isInline) attempt.files.push({ inline: { uri, content: Buffer.from('i'), contentType: '' } });
       else await attempt.write(String(task), 'u');
-      sets.push(await carried(attempt));
+      sets.push(await driverHeld(attempt));
     }
-    await own.handOver(...sets);
+    await own.submit(...sets);
     await quiet.idle();
     expect(Object.keys(own.visible())).toHaveLength(tasks);
     return counts;
@@ -405,7 +409,7 @@ describe('requests of the daemon for a whole job', () => {
 
 describe('a job whose driver is gone', () => {
   it('only the driver can commit a TASK_RECORDS_DRIVER job; other callers are told to use `jobs abort`', async () => {
-    await carriedTask(0, { a: 'a' });
+    await driverHeldTask(0, { a: 'a' });
     const message = /only the driver can commit it.*jobs repair/;
     await expectError(job.commit(), 'WINNER_NOT_COMMITTED', message);
     await expect(daemon.app.admin.commit(job.token)).rejects.toThrow(message);
@@ -413,8 +417,8 @@ describe('a job whose driver is gone', () => {
   });
 
   it('an operator can abort a job whose driver died, including uploads listed only in the driver’s pendingsets', async () => {
-    await carriedTask(0, { a: 'a' });
-    await carriedTask(1, { b: 'b' });
+    await driverHeldTask(0, { a: 'a' });
+    await driverHeldTask(1, { b: 'b' });
     await expect.poll(() => job.staged().some((name) => name.includes('/opened/'))).toBe(true);
     const operator = await startMemoryDaemon({ memory: daemon.memory });
     expect((await operator.app.admin.abort(job.token, 'by hand')).published).toBe(false);
@@ -428,9 +432,9 @@ describe('a job whose driver is gone', () => {
     attempt.files.push({
       inline: { uri: `${job.destination}/i`, content: Buffer.from('inline'), contentType: '' },
     });
-    const set = await carried(attempt);
+    const set = await driverHeld(attempt);
     daemon.faults.watch(({ op }) => (op === 'complete' ? { fail: 'before' } : undefined));
-    await expectError(job.handOver(set), 'STORE_UNAVAILABLE');
+    await expectError(job.submit(set), 'STORE_UNAVAILABLE');
     daemon.faults.watch(() => undefined);
     const operator = await startMemoryDaemon({ memory: daemon.memory });
     expect(await operator.app.admin.show(job.token)).toMatchObject({ claims: 1, state: 'publishing' });

@@ -3,7 +3,7 @@ import { isCommitterError } from '../../../src/core/errors.js';
 import { decodeAttemptRecord, encodeAttemptRecord } from '../../../src/core/records/attempt-record.js';
 import type { Scenario } from '../stage.js';
 import { bucket } from '../world.js';
-import { inlineTask, mustBeCommitted, mustHave, options } from './carried-support.js';
+import { inlineTask, mustBeCommitted, mustHave, options } from './driver-records-support.js';
 
 /** Points a pendingset's files at another upload but keeps its signature, which only a daemon can recompute. */
 function altered(pendingset: Uint8Array, uploadId: string, key: string): Uint8Array {
@@ -17,9 +17,9 @@ function altered(pendingset: Uint8Array, uploadId: string, key: string): Uint8Ar
 /**
  * Driver-held pendingsets (`TASK_RECORDS_DRIVER`): commitTask stores nothing, and the driver passes them to commitJob.
  */
-export const carriedScenarios: readonly Scenario[] = [
+export const driverRecordScenarios: readonly Scenario[] = [
   {
-    name: 'carried',
+    name: 'driver-held',
     about: 'three tasks write two, one and no files, and the driver submits their pendingsets',
     isSmall: true,
     async run(stage) {
@@ -36,7 +36,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, two attempts of a task',
+    name: 'driver-held, two attempts of a task',
     about:
       'both attempts commit; the driver submits the later one, and the earlier one’s uploads are aborted',
     isSmall: true,
@@ -53,7 +53,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, every call twice',
+    name: 'driver-held, every call twice',
     about: 'every call is sent twice, and commitTask returns the same bytes both times',
     async run(stage) {
       const job = stage.driver({ token: 'job', options, repeats: true });
@@ -72,7 +72,7 @@ export const carriedScenarios: readonly Scenario[] = [
     check: mustBeCommitted,
   },
   {
-    name: 'carried, job aborted',
+    name: 'driver-held, job aborted',
     about:
       'abortJob cleans up committed, aborted and unfinished attempts that only the driver and the ledger know',
     isSmall: true,
@@ -96,7 +96,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, the driver dies before the commit',
+    name: 'driver-held, the driver dies before the commit',
     about:
       'the pendingsets are lost with the driver; `jobs commit` is rejected, and `jobs abort` finds all uploads',
     isSmall: true,
@@ -116,7 +116,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, an aborted attempt gets submitted',
+    name: 'driver-held, an aborted attempt gets submitted',
     about:
       'the driver submits an attempt that was already aborted; the commit is rejected without a decision',
     isSmall: true,
@@ -139,7 +139,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, an altered pendingset',
+    name: 'driver-held, an altered pendingset',
     about:
       'the driver submits foreign uploads or another job’s pendingset; the call is rejected and writes nothing',
     async prepare({ checks }) {
@@ -164,7 +164,7 @@ export const carriedScenarios: readonly Scenario[] = [
         ),
       ];
       for (const pendingset of forged) {
-        await job.handOver([pendingset]);
+        await job.submit([pendingset]);
         if (job.failure?.reason !== 'FORGED_HANDLE')
           stage.checks.violate(`a forged pendingset was answered with ${job.failure?.reason ?? 'OK'}`);
         job.failure = undefined;
@@ -175,7 +175,7 @@ export const carriedScenarios: readonly Scenario[] = [
     check: mustBeCommitted,
   },
   {
-    name: 'carried, zombie after the end',
+    name: 'driver-held, zombie after the end',
     about: 'a task opens, writes and commits after the job was committed; another after it was aborted',
     leavesToGc: 'records',
     async run(stage) {
@@ -190,7 +190,7 @@ export const carriedScenarios: readonly Scenario[] = [
         // commitTask may succeed. That is harmless, because the ended job accepts no more pendingsets.
         await zombie.commit();
         job.givenUp.add(zombie.ref.attemptId);
-        await job.handOver([zombie.pendingset]);
+        await job.submit([zombie.pendingset]);
         if (job.failure === undefined)
           stage.checks.violate('a zombie attempt was accepted after the job had ended');
         await stage.world.pass(1_500);
@@ -199,7 +199,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, inline',
+    name: 'driver-held, inline',
     about: 'inline files and an upload; one of them overwrites an object, so the job cannot be rolled back',
     isSmall: true,
     async prepare({ checks }) {
@@ -216,7 +216,7 @@ export const carriedScenarios: readonly Scenario[] = [
     check: mustBeCommitted,
   },
   {
-    name: 'carried, replace',
+    name: 'driver-held, replace',
     about: 'old objects are deleted after the new ones are published, and other partitions are kept',
     async prepare({ checks }) {
       await checks.addForeignObject('out/p=1/old', true);
@@ -239,7 +239,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, fail mode, occupied',
+    name: 'driver-held, fail mode, occupied',
     about: 'the destination has data, so the job is rejected and leaves nothing',
     async prepare({ checks }) {
       await checks.addForeignObject('out/old');
@@ -256,7 +256,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, then a restart',
+    name: 'driver-held, then a restart',
     about:
       'a second application master cannot recover driver-held tasks, not even an empty one, and reruns them',
     async run(stage) {
@@ -287,7 +287,7 @@ export const carriedScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'carried, replays after gc',
+    name: 'driver-held, replays after gc',
     about: 'calls are replayed after the job is done, and again after gc has purged it',
     leavesToGc: 'records',
     async run(stage) {

@@ -1,7 +1,7 @@
 import { edit, type Mutation } from './mutation.js';
 
 /** Mutations of the code for driver-held pendingsets (`TASK_RECORDS_DRIVER`). */
-export const carriedMutations: readonly Mutation[] = [
+export const driverRecordMutations: readonly Mutation[] = [
   {
     name: 'driver-held pendingsets are not stored as claims',
     edits: [
@@ -11,29 +11,29 @@ export const carriedMutations: readonly Mutation[] = [
         'void body;',
       ),
     ],
-    tryFirst: ['carried'],
+    tryFirst: ['driver-held'],
   },
   {
     name: 'commitJob does not check submitted pendingsets for tombstones',
     edits: [
       edit(
         'app/decision/driver-pendingsets.ts',
-        'await refuseAborted(ctx, job, handedOver);',
+        'await refuseAborted(ctx, job, submitted);',
         'void refuseAborted;',
       ),
     ],
-    tryFirst: ['carried, an aborted attempt gets submitted'],
+    tryFirst: ['driver-held, an aborted attempt gets submitted'],
   },
   {
     name: 'commitJob checks for tombstones before it writes the claims',
     edits: [
       edit(
         'app/decision/driver-pendingsets.ts',
-        'const hashes = await writeClaims(job, handedOver);\n  await refuseAborted(ctx, job, handedOver);',
-        'await refuseAborted(ctx, job, handedOver);\n  const hashes = await writeClaims(job, handedOver);',
+        'const hashes = await writeClaims(job, submitted);\n  await refuseAborted(ctx, job, submitted);',
+        'await refuseAborted(ctx, job, submitted);\n  const hashes = await writeClaims(job, submitted);',
       ),
     ],
-    tryFirst: ['carried, abortTask of a winner during commitJob'],
+    tryFirst: ['driver-held, abortTask of a winner during commitJob'],
   },
   {
     name: 'abortTask does not check for claims',
@@ -44,7 +44,7 @@ export const carriedMutations: readonly Mutation[] = [
         "(job.record.options.taskRecords as string) === ''",
       ),
     ],
-    tryFirst: ['carried, abortTask of a winner during commitJob'],
+    tryFirst: ['driver-held, abortTask of a winner during commitJob'],
   },
   {
     name: 'the decision comes before the claims',
@@ -83,7 +83,7 @@ export const carriedMutations: readonly Mutation[] = [
         "import { judgeConflicts } from './conflicts.js';\nimport { encodeClaim } from '../../core/records/claim.js';",
       ),
     ],
-    tryFirst: ['carried'],
+    tryFirst: ['driver-held'],
   },
   {
     name: 'the signature of a pendingset is not verified',
@@ -94,18 +94,18 @@ export const carriedMutations: readonly Mutation[] = [
         'return record;',
       ),
     ],
-    tryFirst: ['carried, an altered pendingset'],
+    tryFirst: ['driver-held, an altered pendingset'],
   },
   {
     name: 'the ledger drops uploads that were returned to the driver',
     edits: [
       edit(
         'app/task/seal-for-driver.ts',
-        'ctx.ledger.handOver(job, files, digest);',
+        'ctx.ledger.markDriverHeld(job, files, digest);',
         'ctx.ledger.remove(job, files);',
       ),
     ],
-    tryFirst: ['carried, the driver dies before the commit', 'carried, job aborted'],
+    tryFirst: ['driver-held, the driver dies before the commit', 'driver-held, job aborted'],
   },
   {
     name: 'the ledger deletes segments that list driver-held uploads',
@@ -116,7 +116,7 @@ export const carriedMutations: readonly Mutation[] = [
         '',
       ),
     ],
-    tryFirst: ['carried, job aborted'],
+    tryFirst: ['driver-held, job aborted'],
   },
   {
     name: 'the cleanup of losers ignores claims',
@@ -127,7 +127,7 @@ export const carriedMutations: readonly Mutation[] = [
         'void [readClaims, key];\n      const claims = { keys: [], sets: [] };',
       ),
     ],
-    tryFirst: ['carried, an aborted attempt gets submitted'],
+    tryFirst: ['driver-held, an aborted attempt gets submitted'],
   },
   {
     name: 'recoverTask treats a driver-held task as empty',
@@ -138,12 +138,12 @@ export const carriedMutations: readonly Mutation[] = [
         "if ((predecessor.options.taskRecords as string) === '') {",
       ),
     ],
-    tryFirst: ['carried, then a restart'],
+    tryFirst: ['driver-held, then a restart'],
   },
   {
     name: 'a repeated commitJob with different pendingsets succeeds',
     edits: [edit('app/job/refuse-other-winners.ts', 'if (difference === undefined) return;', 'return;')],
-    tryFirst: ['carried, other pendingsets'],
+    tryFirst: ['driver-held, other pendingsets'],
   },
   {
     name: 'commitTask answers before its group is written',

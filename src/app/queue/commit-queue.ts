@@ -45,7 +45,7 @@ export interface Neighbours {
  * therefore belongs to a call that died or stalled, and that call's requests may still be in flight. A call that must
  * leave its intent behind says so if it has no such request ({@link fallQuiet}).
  */
-export class Place {
+export class CommitQueue {
   readonly name: QueueName;
   readonly job: Job;
   readonly #caller: string;
@@ -89,19 +89,19 @@ export class Place {
   }
 
   /** Runs a call for a job. `work` begins while the announcement is still in flight. */
-  static async during<T>(ctx: AppContext, job: Job, work: (place: Place) => Promise<T>): Promise<T> {
-    const place = new Place(ctx, job, false);
+  static async during<T>(ctx: AppContext, job: Job, work: (queue: CommitQueue) => Promise<T>): Promise<T> {
+    const queue = new CommitQueue(ctx, job, false);
     // The daemon does not wait for its calls when it closes, so a queued call cannot count on reaching its end.
     const onClosing = (): void => {
-      if (place.#isHeld && !place.#publishes)
-        ctx.background.start('pause in the commit queue', () => place.fallQuiet());
+      if (queue.#isHeld && !queue.#publishes)
+        ctx.background.start('pause in the commit queue', () => queue.fallQuiet());
     };
     ctx.background.closing.addEventListener('abort', onClosing);
     try {
-      return await work(place);
+      return await work(queue);
     } finally {
       ctx.background.closing.removeEventListener('abort', onClosing);
-      ctx.background.start('leave the commit queue', () => place.#leave());
+      ctx.background.start('leave the commit queue', () => queue.#leave());
     }
   }
 
@@ -109,14 +109,18 @@ export class Place {
    * Runs a repair. All repairs of a job share one intent, so failed attempts do not pile up. The intent stays behind,
    * which tells the repair loops of all daemons to wait before the next attempt.
    */
-  static async duringRepair<T>(ctx: AppContext, job: Job, work: (place: Place) => Promise<T>): Promise<T> {
-    const place = new Place(ctx, job, true);
+  static async duringRepair<T>(
+    ctx: AppContext,
+    job: Job,
+    work: (queue: CommitQueue) => Promise<T>,
+  ): Promise<T> {
+    const queue = new CommitQueue(ctx, job, true);
     try {
-      await place.#announced;
-      return await work(place);
+      await queue.#announced;
+      return await work(queue);
     } finally {
-      await place.#stop();
-      if (place.#isHeld && !place.#requests.mayLand) await place.#delete(place.#keys).catch(ignoreStoreError);
+      await queue.#stop();
+      if (queue.#isHeld && !queue.#requests.mayLand) await queue.#delete(queue.#keys).catch(ignoreStoreError);
     }
   }
 

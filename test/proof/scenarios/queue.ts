@@ -16,21 +16,21 @@ function partition(token: string, day: number, options: TableJob['options'] = {}
   });
 }
 
-export const turnScenarios: readonly Scenario[] = [
+export const queueScenarios: readonly Scenario[] = [
   sharedTable({
-    name: 'turns, two overwrites',
+    name: 'queue, two overwrites',
     about: 'the files of exactly one job remain',
     old: ['out/old'],
     jobs: [job('a', 'replace'), job('b', 'replace')],
   }),
   sharedTable({
-    name: 'turns, an overwrite between two appends',
+    name: 'queue, an overwrite between two appends',
     about: 'each append is kept whole or replaced whole, although listings of the queue are not snapshots',
     pageSize: 3,
     jobs: [job('a', 'append'), job('b', 'replace', { files: ['b'] }), job('c', 'append')],
   }),
   sharedTable({
-    name: 'turns, a third overwrite comes late',
+    name: 'queue, a third overwrite comes late',
     about: 'it arrives while the second job publishes, and would win a tie by its name',
     completeMs: 3_000,
     jobs: ['x', 'z', 'b'].map((token) => job(token, 'replace', { files: [token] })),
@@ -42,17 +42,17 @@ export const turnScenarios: readonly Scenario[] = [
       ]),
   }),
   sharedTable({
-    name: 'turns, two jobs in mode fail',
+    name: 'queue, two jobs in mode fail',
     about: 'one job is refused, and the marker of the other job stays',
     jobs: [job('a', 'fail'), job('b', 'fail')],
   }),
   sharedTable({
-    name: 'turns, two appends',
+    name: 'queue, two appends',
     about: 'no marker exists while either job is partly published, and one of them writes the marker',
     jobs: [job('a', 'append'), job('b', 'append')],
   }),
   sharedTable({
-    name: 'turns, an append follows the end of an append',
+    name: 'queue, an append follows the end of an append',
     about: 'the second job begins while the first job writes the marker, and removes that marker',
     // The second job publishes in three waves, so a marker that is delayed by 20 s arrives while that job is partly
     // published.
@@ -62,7 +62,7 @@ export const turnScenarios: readonly Scenario[] = [
   }),
   {
     ...sharedTable({
-      name: 'turns, an append next to a refused job',
+      name: 'queue, an append next to a refused job',
       about: 'the append writes the marker, because the other job never will',
       old: ['out/day=1/old'],
       jobs: [job('a', 'append', { files: ['day=2/a'] }), { ...partition('b', 1), mode: 'fail' }],
@@ -72,7 +72,7 @@ export const turnScenarios: readonly Scenario[] = [
     },
   },
   sharedTable({
-    name: 'turns, a slow marker',
+    name: 'queue, a slow marker',
     about:
       'an append decides while the marker of a job that began later is in flight, and waits for that marker',
     completeMs: 1_000,
@@ -87,7 +87,7 @@ export const turnScenarios: readonly Scenario[] = [
     },
   }),
   sharedTable({
-    name: 'turns, nested destinations',
+    name: 'queue, nested destinations',
     about: 'an overwrite of a table, and one whose destination is a partition of that table',
     old: ['out/day=1/old'],
     jobs: [
@@ -96,7 +96,7 @@ export const turnScenarios: readonly Scenario[] = [
     ],
   }),
   sharedTable({
-    name: 'turns, an overwrite outside its destination',
+    name: 'queue, an overwrite outside its destination',
     about: 'it waits for an append to the directory that it empties',
     completeMs: 700,
     commit: ({ world }, a, b) => Promise.all([a.commit(), world.pass(1_000).then(() => b.commit())]),
@@ -115,20 +115,20 @@ export const turnScenarios: readonly Scenario[] = [
     ],
   }),
   sharedTable({
-    name: 'turns, two partitions',
+    name: 'queue, two partitions',
     about: 'overwrites of different partitions run at the same time and share the marker',
     old: ['out/day=1/old', 'out/day=2/old'],
     jobs: [partition('a', 1), partition('b', 2, { taskRecords: 'driver' })],
   }),
   sharedTable({
-    name: 'turns, manifests of two partitions',
+    name: 'queue, manifests of two partitions',
     about: 'the manifests match the table on a store that cannot replace them conditionally',
     capabilities: { conditionalOverwrite: false },
     old: ['out/day=1/old', 'out/day=2/old'],
     jobs: [partition('a', 1, { publishManifest: true }), partition('b', 2, { publishManifest: true })],
   }),
   sharedTable({
-    name: 'turns, one job on two daemons',
+    name: 'queue, one job on two daemons',
     about: 'both daemons use the same ticket',
     jobs: [job('z', 'replace'), job('b', 'replace')],
     commit: (stage, z, b) =>
@@ -143,7 +143,7 @@ export const turnScenarios: readonly Scenario[] = [
       ]),
   }),
   sharedTable({
-    name: 'turns, an overwrite after inline PUTs',
+    name: 'queue, an overwrite after inline PUTs',
     about: 'a PUT of a dead daemon cannot bring back a file that the next job has deleted',
     jobs: [job('a', 'append', { isInline: true, files: ['a-0', 'a-1', 'a-2', 'a-3'] }), job('b', 'replace')],
     async commit(_, a, b) {
