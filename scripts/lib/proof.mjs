@@ -14,17 +14,28 @@ export async function proofProgram(args) {
   const nodeArgs = ['--max-semi-space-size=64'];
   if (args.some((arg) => fromSources.some((option) => arg.startsWith(option))))
     return [...nodeArgs, '--import', 'tsx', 'test/proof/run.ts', ...args];
-  const { build } = await import('esbuild');
   const outfile = join(root, 'test-results/proof.mjs');
+  await bundleProof(outfile);
+  return [...nodeArgs, outfile, ...args];
+}
+
+/**
+ * @param {string} outfile a path inside the checkout, so that the bundle finds node_modules
+ * @param {import('esbuild').Plugin[]} plugins
+ */
+export async function bundleProof(outfile, plugins = []) {
+  const { build } = await import('esbuild');
   await build({
     entryPoints: [join(root, 'test/proof/run.ts')],
     outfile,
     bundle: true,
     packages: 'external',
+    // These run only from the sources. Bundling them would load gRPC and the AWS SDK at every start.
+    external: ['./real.js', './mutate.js'],
     platform: 'node',
     target: 'node20.19',
     format: 'esm',
-    logLevel: 'warning',
+    logLevel: 'error',
+    plugins,
   });
-  return [...nodeArgs, outfile, ...args];
 }

@@ -2,7 +2,6 @@ import { availableParallelism } from 'node:os';
 import { missingRows } from './design-rows.js';
 import { Enumeration, modelName, runModel, type Extent, type Unit, type UnitResult } from './enumerate.js';
 import { impatientName, replayImpatient, runImpatient } from './impatient/impatient-user.js';
-import { mutate } from './mutate.js';
 import { answerAll, serveQuestions } from './pool.js';
 import { parseReplay } from './replay.js';
 import { scenarios } from './scenarios/index.js';
@@ -28,7 +27,7 @@ In the scenario 'impatient user', a user reruns the job or changes the table bef
   --replay RUN       repeat one run, as a violation prints it: scenario|seed|faults|recovery|retries
   --model N          check N random histories against the reference model (add --only =model to run only those)
   --mutate [NAME]    apply deliberate bugs to the code, and check that the expected scenarios detect each one;
-                     with --all, any scenario may detect it
+                     with --all, any scenario may detect it; with --stride N, apply only one in N
   --real N           kill real daemons on real S3 servers N times; --seeds N chooses the moments
   -h, --help         show this help`;
 
@@ -98,8 +97,10 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   const mutation = flags.get('--mutate');
-  if (mutation !== undefined)
-    return (await mutate(mutation, options.workers, extent === 'all', print)) ? 0 : 1;
+  if (mutation !== undefined) {
+    const { mutate } = await import('./mutate.js');
+    return (await mutate(mutation, options, print)) ? 0 : 1;
+  }
   const kills = flags.get('--real');
   if (kills !== undefined) {
     // Import it only when needed, because it loads gRPC and the AWS SDK.
@@ -189,7 +190,8 @@ async function prove(options: Options, args: readonly string[]): Promise<number>
       const parts = results.get(result.scenario) ?? [];
       parts.push(result);
       results.set(result.scenario, parts);
-      if (parts.length === partsOf) report(parts, totals, options.isJson);
+      if (parts.length === partsOf || (options.stops && result.violations > 0))
+        report(parts, totals, options.isJson);
     },
     () => options.stops && totals.violations > 0,
   );

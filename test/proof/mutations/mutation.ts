@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
 /** A deliberate bug in the production code, which the proof must detect. */
 export interface Mutation {
   readonly name: string;
@@ -18,4 +21,16 @@ export interface Mutation {
 
 export function edit(file: string, find: string, replace: string): Mutation['edits'][number] {
   return { file, find, replace };
+}
+
+/** Returns the edited text of each file that the mutation changes, keyed by its absolute path. */
+export function mutatedSources({ edits }: Mutation): Map<string, string> {
+  const sources = new Map<string, string>();
+  for (const { file, find, replace } of edits) {
+    const path = fileURLToPath(new URL(`../../../src/${file}`, import.meta.url));
+    const pieces = (sources.get(path) ?? readFileSync(path, 'utf8')).split(find);
+    if (pieces.length !== 2) throw new Error(`'${find}' is not in src/${file} exactly once`);
+    sources.set(path, pieces.join(replace));
+  }
+  return sources;
 }
