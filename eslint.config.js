@@ -17,6 +17,7 @@ const layers = {
 };
 /** The modules of src/app. Each may import only the modules that follow it in this list. */
 const appModules = [
+  'reads',
   'operator',
   'gc',
   'job',

@@ -31,6 +31,7 @@ import { settleAnswered } from './task/settle-record.js';
 
 export interface AppDependencies {
   readonly roots: readonly Root[];
+  readonly readRoots?: readonly Root[];
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -64,6 +65,7 @@ export class CommitterApp {
     );
     this.context = {
       roots,
+      readRoots: new Roots(dependencies.readRoots ?? dependencies.roots),
       clock,
       random,
       logger,
@@ -97,6 +99,7 @@ export class CommitterApp {
       gates: new DestinationGates(),
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),
+      nextExpiryMs: new Map(),
       host: dependencies.host,
       tryOutput: dependencies.tryOutput,
       tryAttributes: dependencies.tryAttributes,

@@ -27,6 +27,8 @@ import type { WrittenRecords } from './records/written-records.js';
 /** The services and options that all operations share. */
 export interface AppContext {
   readonly roots: Roots;
+  /** The same roots for calls that only read. Their stores do not wait for a probe, which writes. */
+  readonly readRoots: Roots;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -46,6 +48,8 @@ export interface AppContext {
   readonly partBuffers: PartBuffers;
   readonly singleFlight: SingleFlight;
   readonly commits: RunningCommits;
+  /** When a commit next looks for expired change records, by staging root and on the monotonic clock. */
+  readonly nextExpiryMs: Map<string, number>;
   /** Without a host, no process is ever proven dead. */
   readonly host?: Host | undefined;
   /** Reports what the current call waits for, or that its wait has ended. */

@@ -193,6 +193,8 @@ export interface RootConfig {
   readonly stagingStore?: string;
   /** The principals that may use this root. An empty list allows all callers. */
   readonly principals: readonly string[];
+  /** Further principals, which may only list committed files. */
+  readonly readers?: readonly string[];
   readonly dataPlane: 'direct' | 'stream';
   /** The root's own `listing` setting, or `cleanup.listing` if it has none. */
   readonly listing: 'never' | 'exclusive';

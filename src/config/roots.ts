@@ -95,7 +95,11 @@ export function rootsOf(
     if (staging === undefined) continue;
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
     if (twin !== undefined) problems.push(`${path}.uri ("${root.uri}") duplicates roots[${twin.index}].`);
-    const { principals, dataPlane, listing = values.cleanup.listing } = root;
+    const { principals, readers = [], dataPlane, listing = values.cleanup.listing } = root;
+    if (readers.length > 0 && principals.length === 0)
+      problems.push(
+        `${path}.readers is set, but every caller may write there: name the writers in ${path}.principals.`,
+      );
     roots.push({
       index,
       uri: root.uri,
@@ -106,6 +110,7 @@ export function rootsOf(
       ...(formerStagings.length > 0 && { formerStagings }),
       ...(stagingStore !== undefined && { stagingStore }),
       principals,
+      ...(readers.length > 0 && { readers }),
       dataPlane,
       listing,
     });

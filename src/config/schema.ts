@@ -23,6 +23,9 @@ const root = section('A URI prefix that jobs may write to. If roots are nested, 
   principals: z.array(text('A principal.')).prefault([]).meta({
     description: 'Principals that may use this root. Default: every caller that the daemon accepts.',
   }),
+  readers: z.array(text('A principal.')).optional().meta({
+    description: 'Further principals that may list the committed files of this root, but not write to it.',
+  }),
   dataPlane: oneOf(
     ['direct', 'stream'],
     'How file data reaches the store. `direct`: clients upload to presigned URLs. `stream`: all parts go ' +

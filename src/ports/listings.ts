@@ -40,6 +40,8 @@ export interface ListedObject {
   readonly etag: string;
   readonly sizeBytes: number;
   readonly lastModifiedMs: number;
+  /** A symbolic link on a disk. The other fields describe the link, not its target. */
+  readonly isLink?: true;
 }
 
 export interface UploadPageOptions {

@@ -1,6 +1,9 @@
 import type { ListedFile } from '../app/job/list-files.js';
+import type { CommittedFiles } from '../app/reads/list-committed-files.js';
 import type { FileRef } from '../app/requests/file-ref.js';
 import type { SignedPart } from '../app/task/sign-parts.js';
+import type { CommittedFile } from './generated/commitbridge/v1/CommittedFile.js';
+import type { ListCommittedFilesResponse } from './generated/commitbridge/v1/ListCommittedFilesResponse.js';
 import type { ListedFile as WireListedFile } from './generated/commitbridge/v1/ListedFile.js';
 import type { PendingFile } from './generated/commitbridge/v1/PendingFile.js';
 import type { SignedPart as WireSignedPart } from './generated/commitbridge/v1/SignedPart.js';
@@ -33,6 +36,27 @@ export function signedPart({ headers, expiresAtMs, ...part }: SignedPart): WireS
 
 export function listedFile({ lastModifiedMs, ...file }: ListedFile): WireListedFile {
   return { ...file, modifyTime: timestamp(lastModifiedMs) };
+}
+
+/** Keeps a message below gRPC's default limit of 4 MiB, even with the longest paths on a disk. */
+const filesPerMessage = 500;
+
+export function* committedFiles({
+  files,
+  unservedDirectories,
+}: CommittedFiles): Generator<ListCommittedFilesResponse> {
+  let message: { files: CommittedFile[]; unservedDirectories?: number[] } = {
+    files: [],
+    unservedDirectories,
+  };
+  for (const { directory, path, sizeBytes, lastModifiedMs } of files) {
+    if (message.files.length === filesPerMessage) {
+      yield message;
+      message = { files: [] };
+    }
+    message.files.push({ directory, path, sizeBytes, modifyTime: timestamp(lastModifiedMs) });
+  }
+  yield message;
 }
 
 function timestamp(ms: number): Timestamp {

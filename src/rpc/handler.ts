@@ -1,9 +1,11 @@
 import { isAscii } from 'node:buffer';
+import { once } from 'node:events';
 import type {
   Metadata,
   handleClientStreamingCall,
   handleUnaryCall,
   ServerReadableStream,
+  ServerWritableStream,
   ServiceDefinition,
 } from '@grpc/grpc-js';
 import type { AppContext } from '../app/context.js';
@@ -114,6 +116,27 @@ export function clientStream<Request, Response>(
     readOneAhead(call);
     const messages = new Messages(call, wellFormed);
     respond(ctx, call, (context) => work(messages, context, call), callback);
+  };
+}
+
+/** Creates a handler that sends messages as fast as the client reads them. Only tracing passes `onEnd`. */
+export function serverStream<Request, Response>(
+  ctx: CallReports,
+  work: (request: Request, context: CallContext, cancelled: AbortSignal) => Promise<Iterable<Response>>,
+): (call: ServerWritableStream<Request, Response>, onEnd?: Callback<void>) => void {
+  return (call, onEnd) => {
+    const signal = cancellationOf(call);
+    const send = async (context: CallContext): Promise<void> => {
+      for (const message of await work(wellFormed(call.request), context, signal)) {
+        if (signal.aborted) return;
+        if (!call.write(message)) await once(call, 'drain', { signal }).catch(() => undefined);
+      }
+    };
+    respond(ctx, call, send, (error) => {
+      onEnd?.(error);
+      if (error === null) call.end();
+      else call.emit('error', error);
+    });
   };
 }
 

@@ -4,6 +4,7 @@ import { addRemovals } from '../app/job/add-removals.js';
 import { describeDeletions } from '../app/job/describe-deletions.js';
 import { findOmittedTasks } from '../app/job/find-omitted-tasks.js';
 import { listFiles } from '../app/job/list-files.js';
+import { listCommittedFiles } from '../app/reads/list-committed-files.js';
 import { abortTask } from '../app/task/abort-task.js';
 import { commitJob, type CommitJobResult } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
@@ -20,7 +21,7 @@ import * as encode from './encode.js';
 import type { CommitJobWithPendingsetsRequest__Output } from './generated/commitbridge/v1/CommitJobWithPendingsetsRequest.js';
 import type { CommitTaskRequest__Output } from './generated/commitbridge/v1/CommitTaskRequest.js';
 import type { JobServiceHandlers } from './generated/commitbridge/v1/JobService.js';
-import { cancellationOf, clientStream, unary } from './handler.js';
+import { cancellationOf, clientStream, serverStream, unary } from './handler.js';
 import type { CallContext } from './server/call-context.js';
 
 export function jobService(ctx: AppContext): JobServiceHandlers {
@@ -113,6 +114,10 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       const page = await listFiles(ctx, { ...request, job: decode.jobRef(request.job) }, principal);
       return { ...page, files: page.files.map(encode.listedFile) };
     }),
+
+    ListCommittedFiles: serverStream(ctx, async (request, { principal }, cancelled) =>
+      encode.committedFiles(await listCommittedFiles(ctx, request, principal, cancelled)),
+    ),
 
     AddRemovals: unary(ctx, async ({ job, files, directories, filesMustExist }, { principal }) => {
       const removals = { files, directories, ...(filesMustExist && { filesMustExist }) };

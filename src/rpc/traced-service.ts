@@ -16,7 +16,8 @@ interface Request {
 }
 
 type Callback = (error: { code?: Status | null; details?: string } | null, ...answer: unknown[]) => void;
-type Handler = (call: Call, callback: Callback) => void;
+/** A call with a streamed response has no callback. */
+type Handler = (call: Call, callback?: Callback) => void;
 
 /** Wraps each call of a service in a span. The call's store requests become child spans. */
 export function traced(service: GrpcService, tracer: Tracer): GrpcService {
@@ -35,7 +36,7 @@ function tracedHandler(name: string, handle: Handler, tracer: Tracer): Handler {
       handle(call, (error, ...answer) => {
         const code = Status[error?.code ?? Status.OK];
         end({ 'rpc.response.status_code': code }, error === null ? undefined : (error.details ?? code));
-        callback(error, ...answer);
+        callback?.(error, ...answer);
       });
     });
   };

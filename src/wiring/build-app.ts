@@ -60,10 +60,12 @@ export const buildApp: BuildApp = async ({
   const clock = new SystemClock();
   const random = new SystemRandom();
   const stores = new Map<string, ObjectStore>();
+  const unprobed = new Map<string, ObjectStore>();
   const probes = new Map<string, StoreProbe>();
   for (const [name, configured] of config.stores) {
     const store = await withSharedSettings(configured);
     const built = await buildStore(store, config, { clock, random, logger, metrics, tracer });
+    unprobed.set(name, built);
     if (isReadOnly === true) {
       stores.set(name, built);
     } else {
@@ -77,6 +79,7 @@ export const buildApp: BuildApp = async ({
   const otherStagings = new OtherStagings(config.roots, stores);
   const committer = new CommitterApp({
     roots: buildRoots(config, stores, probes),
+    readRoots: buildRoots(config, unprobed, new Map()),
     tryOutput: async (root, destination, isExclusive) => {
       if (isExclusive) await refuseSplitQueue(root, destination);
       const { uri, store, staging } = root;
@@ -177,6 +180,7 @@ function buildRoots(
       uri: root.location,
       storeName: root.store,
       principals: root.principals,
+      readers: root.readers,
       dataPlane: root.dataPlane,
       listing: root.listing,
       formerStagings: root.formerStagings,

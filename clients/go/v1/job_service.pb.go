@@ -2840,6 +2840,195 @@ func (x *FindOmittedTasksResponse) GetTasks() []string {
 	return nil
 }
 
+// The request of ListCommittedFiles.
+type ListCommittedFilesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// REQUIRED. The URIs of the directories, written like a job's destination.
+	// They may be nested, and in different roots. A missing directory has no files.
+	Directories []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
+	// OPTIONAL. If true, a directory outside the daemon's roots is reported in
+	// `unserved_directories`. By default the call fails with OUTSIDE_ROOTS.
+	SkipUnserved  bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListCommittedFilesRequest) Reset() {
+	*x = ListCommittedFilesRequest{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListCommittedFilesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListCommittedFilesRequest) ProtoMessage() {}
+
+func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
+func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *ListCommittedFilesRequest) GetDirectories() []string {
+	if x != nil {
+		return x.Directories
+	}
+	return nil
+}
+
+func (x *ListCommittedFilesRequest) GetSkipUnserved() bool {
+	if x != nil {
+		return x.SkipUnserved
+	}
+	return false
+}
+
+// One message of the response of ListCommittedFiles.
+type ListCommittedFilesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Some of the files, in no particular order. A file occurs once for each
+	// requested directory that contains it. As in Spark, a path is left out if a
+	// segment starts with `.`, or starts with `_` and contains no `=`.
+	Files []*CommittedFile `protobuf:"bytes,1,rep,name=files,proto3" json:"files,omitempty"`
+	// The indexes of the requested directories that the daemon does not serve.
+	// Only set in the first message.
+	UnservedDirectories []int32 `protobuf:"varint,2,rep,packed,name=unserved_directories,json=unservedDirectories,proto3" json:"unserved_directories,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *ListCommittedFilesResponse) Reset() {
+	*x = ListCommittedFilesResponse{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListCommittedFilesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListCommittedFilesResponse) ProtoMessage() {}
+
+func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
+func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
+	if x != nil {
+		return x.Files
+	}
+	return nil
+}
+
+func (x *ListCommittedFilesResponse) GetUnservedDirectories() []int32 {
+	if x != nil {
+		return x.UnservedDirectories
+	}
+	return nil
+}
+
+// A data file in the response of ListCommittedFiles.
+type CommittedFile struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// An index into the request's `directories`.
+	Directory int32 `protobuf:"varint,1,opt,name=directory,proto3" json:"directory,omitempty"`
+	// Relative to that directory, and not percent-encoded.
+	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
+	// The size of the file.
+	SizeBytes int64 `protobuf:"varint,3,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
+	// When the file was written, by the store's clock. If the file appeared during
+	// the call, this may be the time at which its commit began.
+	ModifyTime    *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=modify_time,json=modifyTime,proto3" json:"modify_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CommittedFile) Reset() {
+	*x = CommittedFile{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CommittedFile) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CommittedFile) ProtoMessage() {}
+
+func (x *CommittedFile) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
+func (*CommittedFile) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *CommittedFile) GetDirectory() int32 {
+	if x != nil {
+		return x.Directory
+	}
+	return 0
+}
+
+func (x *CommittedFile) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *CommittedFile) GetSizeBytes() int64 {
+	if x != nil {
+		return x.SizeBytes
+	}
+	return 0
+}
+
+func (x *CommittedFile) GetModifyTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ModifyTime
+	}
+	return nil
+}
+
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_job_service_proto_rawDesc = "" +
@@ -3002,7 +3191,20 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\vknown_tasks\x18\x02 \x03(\tR\n" +
 	"knownTasks\"0\n" +
 	"\x18FindOmittedTasksResponse\x12\x14\n" +
-	"\x05tasks\x18\x01 \x03(\tR\x05tasks*z\n" +
+	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"b\n" +
+	"\x19ListCommittedFilesRequest\x12 \n" +
+	"\vdirectories\x18\x01 \x03(\tR\vdirectories\x12#\n" +
+	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\x85\x01\n" +
+	"\x1aListCommittedFilesResponse\x124\n" +
+	"\x05files\x18\x01 \x03(\v2\x1e.commitbridge.v1.CommittedFileR\x05files\x121\n" +
+	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\"\x9d\x01\n" +
+	"\rCommittedFile\x12\x1c\n" +
+	"\tdirectory\x18\x01 \x01(\x05R\tdirectory\x12\x12\n" +
+	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1d\n" +
+	"\n" +
+	"size_bytes\x18\x03 \x01(\x03R\tsizeBytes\x12;\n" +
+	"\vmodify_time\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"modifyTime*z\n" +
 	"\fConflictMode\x12\x1d\n" +
 	"\x19CONFLICT_MODE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14CONFLICT_MODE_APPEND\x10\x01\x12\x16\n" +
@@ -3022,7 +3224,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"AbortScope\x12\x1b\n" +
 	"\x17ABORT_SCOPE_UNSPECIFIED\x10\x00\x12)\n" +
 	"%ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS\x10\x01\x12 \n" +
-	"\x1cABORT_SCOPE_EARLIER_ATTEMPTS\x10\x022\x9a\f\n" +
+	"\x1cABORT_SCOPE_EARLIER_ATTEMPTS\x10\x022\x8b\r\n" +
 	"\n" +
 	"JobService\x12O\n" +
 	"\bSetupJob\x12 .commitbridge.v1.SetupJobRequest\x1a!.commitbridge.v1.SetupJobResponse\x12R\n" +
@@ -3041,7 +3243,8 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tListFiles\x12!.commitbridge.v1.ListFilesRequest\x1a\".commitbridge.v1.ListFilesResponse\x12X\n" +
 	"\vAddRemovals\x12#.commitbridge.v1.AddRemovalsRequest\x1a$.commitbridge.v1.AddRemovalsResponse\x12j\n" +
 	"\x11DescribeDeletions\x12).commitbridge.v1.DescribeDeletionsRequest\x1a*.commitbridge.v1.DescribeDeletionsResponse\x12g\n" +
-	"\x10FindOmittedTasks\x12(.commitbridge.v1.FindOmittedTasksRequest\x1a).commitbridge.v1.FindOmittedTasksResponseBL\n" +
+	"\x10FindOmittedTasks\x12(.commitbridge.v1.FindOmittedTasksRequest\x1a).commitbridge.v1.FindOmittedTasksResponse\x12o\n" +
+	"\x12ListCommittedFiles\x12*.commitbridge.v1.ListCommittedFilesRequest\x1a+.commitbridge.v1.ListCommittedFilesResponse0\x01BL\n" +
 	"\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3"
 
 var (
@@ -3057,7 +3260,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -3104,12 +3307,15 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*DescribeDeletionsResponse)(nil),        // 42: commitbridge.v1.DescribeDeletionsResponse
 	(*FindOmittedTasksRequest)(nil),          // 43: commitbridge.v1.FindOmittedTasksRequest
 	(*FindOmittedTasksResponse)(nil),         // 44: commitbridge.v1.FindOmittedTasksResponse
-	(*JobRef)(nil),                           // 45: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 46: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 47: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 48: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 49: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 50: google.protobuf.Timestamp
+	(*ListCommittedFilesRequest)(nil),        // 45: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 46: commitbridge.v1.ListCommittedFilesResponse
+	(*CommittedFile)(nil),                    // 47: commitbridge.v1.CommittedFile
+	(*JobRef)(nil),                           // 48: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 49: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 50: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 51: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 52: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 53: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -3118,79 +3324,83 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	5,  // 3: commitbridge.v1.JobOptions.object_attributes:type_name -> commitbridge.v1.ObjectAttributes
 	6,  // 4: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	6,  // 5: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	45, // 6: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 6: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	4,  // 7: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
-	45, // 8: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 9: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	47, // 10: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	45, // 11: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 12: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	48, // 8: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	49, // 9: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	50, // 10: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	48, // 11: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	49, // 12: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	14, // 13: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
 	15, // 14: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	45, // 15: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	46, // 16: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	48, // 17: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	45, // 18: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 19: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	49, // 20: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	45, // 21: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 15: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	49, // 16: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	51, // 17: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	48, // 18: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	49, // 19: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	52, // 20: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	48, // 21: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
 	20, // 22: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
-	46, // 23: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	49, // 23: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	23, // 24: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
 	24, // 25: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	45, // 26: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	45, // 27: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 28: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 26: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	48, // 27: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 28: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
 	3,  // 29: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	45, // 30: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 31: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 32: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 33: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	45, // 34: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 30: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 31: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 32: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	49, // 33: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	48, // 34: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
 	38, // 35: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	50, // 36: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	45, // 37: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	45, // 38: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	53, // 36: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	48, // 37: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 38: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
 	0,  // 39: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
 	1,  // 40: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	45, // 41: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	7,  // 42: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	9,  // 43: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	11, // 44: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	13, // 45: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	17, // 46: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	19, // 47: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	22, // 48: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	26, // 49: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	28, // 50: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	30, // 51: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	32, // 52: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	34, // 53: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	36, // 54: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	39, // 55: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	41, // 56: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	43, // 57: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	8,  // 58: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	10, // 59: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	12, // 60: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	16, // 61: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	18, // 62: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	21, // 63: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	25, // 64: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	27, // 65: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	29, // 66: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	31, // 67: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	33, // 68: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	35, // 69: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	37, // 70: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	40, // 71: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	42, // 72: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	44, // 73: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	58, // [58:74] is the sub-list for method output_type
-	42, // [42:58] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	48, // 41: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	47, // 42: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	53, // 43: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	7,  // 44: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	9,  // 45: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	11, // 46: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	13, // 47: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	17, // 48: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	19, // 49: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	22, // 50: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	26, // 51: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	28, // 52: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	30, // 53: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	32, // 54: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	34, // 55: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	36, // 56: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	39, // 57: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	41, // 58: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	43, // 59: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	45, // 60: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	8,  // 61: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	10, // 62: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	12, // 63: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	16, // 64: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	18, // 65: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	21, // 66: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	25, // 67: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	27, // 68: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	29, // 69: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	31, // 70: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	33, // 71: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	35, // 72: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	37, // 73: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	40, // 74: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	42, // 75: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	44, // 76: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	46, // 77: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	61, // [61:78] is the sub-list for method output_type
+	44, // [44:61] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -3213,7 +3423,7 @@ func file_commitbridge_v1_job_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   41,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

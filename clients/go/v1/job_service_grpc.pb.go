@@ -37,6 +37,7 @@ const (
 	JobService_AddRemovals_FullMethodName              = "/commitbridge.v1.JobService/AddRemovals"
 	JobService_DescribeDeletions_FullMethodName        = "/commitbridge.v1.JobService/DescribeDeletions"
 	JobService_FindOmittedTasks_FullMethodName         = "/commitbridge.v1.JobService/FindOmittedTasks"
+	JobService_ListCommittedFiles_FullMethodName       = "/commitbridge.v1.JobService/ListCommittedFiles"
 )
 
 // JobServiceClient is the client API for JobService service.
@@ -351,6 +352,25 @@ type JobServiceClient interface {
 	//	NOT_FOUND JOB_NOT_FOUND: the job was not set up.
 	//	UNIMPLEMENTED: the daemon predates this call.
 	FindOmittedTasks(ctx context.Context, in *FindOmittedTasksRequest, opts ...grpc.CallOption) (*FindOmittedTasksResponse, error)
+	// Lists the data files below some directories as they were at one instant
+	// during the call. Each job is included completely or not at all. A job whose
+	// CommitJob succeeded before the call is included. Files from other programs,
+	// older daemons and other staging roots are listed as they are found. A later
+	// overwrite can delete the files before the client reads them.
+	//
+	// The call needs no job and writes nothing. A root's `readers` may call it. It
+	// waits while a job overwrites files of the same name. The list is complete
+	// only if the stream ends with OK.
+	//
+	// Idempotency: read-only. A retry MUST discard the messages of the failed call.
+	//
+	// Visibility: none.
+	//
+	// Errors:
+	//
+	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
+	//	  same files. The message names a job.
+	ListCommittedFiles(ctx context.Context, in *ListCommittedFilesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListCommittedFilesResponse], error)
 }
 
 type jobServiceClient struct {
@@ -526,6 +546,25 @@ func (c *jobServiceClient) FindOmittedTasks(ctx context.Context, in *FindOmitted
 	}
 	return out, nil
 }
+
+func (c *jobServiceClient) ListCommittedFiles(ctx context.Context, in *ListCommittedFilesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListCommittedFilesResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &JobService_ServiceDesc.Streams[2], JobService_ListCommittedFiles_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ListCommittedFilesRequest, ListCommittedFilesResponse]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type JobService_ListCommittedFilesClient = grpc.ServerStreamingClient[ListCommittedFilesResponse]
 
 // JobServiceServer is the server API for JobService service.
 // All implementations must embed UnimplementedJobServiceServer
@@ -839,6 +878,25 @@ type JobServiceServer interface {
 	//	NOT_FOUND JOB_NOT_FOUND: the job was not set up.
 	//	UNIMPLEMENTED: the daemon predates this call.
 	FindOmittedTasks(context.Context, *FindOmittedTasksRequest) (*FindOmittedTasksResponse, error)
+	// Lists the data files below some directories as they were at one instant
+	// during the call. Each job is included completely or not at all. A job whose
+	// CommitJob succeeded before the call is included. Files from other programs,
+	// older daemons and other staging roots are listed as they are found. A later
+	// overwrite can delete the files before the client reads them.
+	//
+	// The call needs no job and writes nothing. A root's `readers` may call it. It
+	// waits while a job overwrites files of the same name. The list is complete
+	// only if the stream ends with OK.
+	//
+	// Idempotency: read-only. A retry MUST discard the messages of the failed call.
+	//
+	// Visibility: none.
+	//
+	// Errors:
+	//
+	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
+	//	  same files. The message names a job.
+	ListCommittedFiles(*ListCommittedFilesRequest, grpc.ServerStreamingServer[ListCommittedFilesResponse]) error
 	mustEmbedUnimplementedJobServiceServer()
 }
 
@@ -896,6 +954,9 @@ func (UnimplementedJobServiceServer) DescribeDeletions(context.Context, *Describ
 }
 func (UnimplementedJobServiceServer) FindOmittedTasks(context.Context, *FindOmittedTasksRequest) (*FindOmittedTasksResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindOmittedTasks not implemented")
+}
+func (UnimplementedJobServiceServer) ListCommittedFiles(*ListCommittedFilesRequest, grpc.ServerStreamingServer[ListCommittedFilesResponse]) error {
+	return status.Error(codes.Unimplemented, "method ListCommittedFiles not implemented")
 }
 func (UnimplementedJobServiceServer) mustEmbedUnimplementedJobServiceServer() {}
 func (UnimplementedJobServiceServer) testEmbeddedByValue()                    {}
@@ -1184,6 +1245,17 @@ func _JobService_FindOmittedTasks_Handler(srv interface{}, ctx context.Context, 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _JobService_ListCommittedFiles_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ListCommittedFilesRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(JobServiceServer).ListCommittedFiles(m, &grpc.GenericServerStream[ListCommittedFilesRequest, ListCommittedFilesResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type JobService_ListCommittedFilesServer = grpc.ServerStreamingServer[ListCommittedFilesResponse]
+
 // JobService_ServiceDesc is the grpc.ServiceDesc for JobService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -1258,6 +1330,11 @@ var JobService_ServiceDesc = grpc.ServiceDesc{
 			StreamName:    "CommitJobWithPendingsets",
 			Handler:       _JobService_CommitJobWithPendingsets_Handler,
 			ClientStreams: true,
+		},
+		{
+			StreamName:    "ListCommittedFiles",
+			Handler:       _JobService_ListCommittedFiles_Handler,
+			ServerStreams: true,
 		},
 	},
 	Metadata: "commitbridge/v1/job_service.proto",

@@ -96,6 +96,7 @@ export class FileListings {
 
   async #listed(key: string): Promise<ListedObject[]> {
     const stats = await statOf(this.tree.pathOf(key));
-    return stats === undefined ? [] : [{ key, ...headFromStats(stats) }];
+    if (stats === undefined) return [];
+    return [{ key, ...headFromStats(stats), ...(stats.isSymbolicLink() && { isLink: true }) }];
   }
 }

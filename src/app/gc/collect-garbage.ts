@@ -1,3 +1,4 @@
+import { changeLifeMs } from '../../core/change-layout.js';
 import type { Ending } from '../../core/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
@@ -5,6 +6,7 @@ import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
+import { expiredChanges } from '../publication/record-changes.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
@@ -16,6 +18,7 @@ import { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { purgeJob } from './purge-job.js';
 import { forgetMetadata } from './forget-metadata.js';
+import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
@@ -118,6 +121,7 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
       },
     );
     await run.removeProbes(probes);
+    await run.removeChanges();
   }
   if (!options.dryRun) await forgetMetadata(ctx, roots, publishingSinceMs);
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
@@ -242,6 +246,15 @@ class StagingRun {
       if (job !== undefined) return job;
     }
     return undefined;
+  }
+
+  /** Lists the queue again, because this run may have removed entries. Only tests use a TTL below a record's life. */
+  async removeChanges(): Promise<void> {
+    const { ctx, root, options } = this;
+    if (options.dryRun) return;
+    const { jobs } = await listQueue(root);
+    const keys = await expiredChanges(root, jobs, this.nowMs - Math.min(changeLifeMs, options.ttlMs));
+    await deleteAll(root.store, root.staging.bucket, keys, ctx.options.recordConcurrency);
   }
 
   /** Deletes the probe objects that killed gc runs left behind. A recent probe may belong to a running gc. */

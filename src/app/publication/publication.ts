@@ -25,6 +25,7 @@ import { deleteReplaced, type KeptDirectory } from './delete-replaced.js';
 import { makeVisible, type Failure } from './make-visible.js';
 import { switchManifests } from './manifests.js';
 import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
+import { recordChanges } from './record-changes.js';
 import { beginRollback, finishRollback, removeOutputs } from './rollback.js';
 import { prepareMarker, writeMarker, type PreparedMarker } from './success-marker.js';
 
@@ -47,7 +48,7 @@ export interface Known {
 /**
  * Takes a job from its commit decision to `done`:
  *
- * 1. Remove the old success marker and make every file visible.
+ * 1. Write the change record, remove the old success marker and make every file visible.
  * 2. Write the outcome `published`. From here on the job cannot be rolled back.
  * 3. Update the manifests, if the job has any, then delete the replaced objects.
  * 4. Write the success marker and abort the losers' uploads. The aborts may start right after step 1.
@@ -66,6 +67,7 @@ export class Publication {
    * reading the outcome again.
    */
   #outcome: { readonly stored: Stored<Outcome>; readonly sendMarker: SendPut | undefined } | undefined;
+  #expiredChanges: readonly string[] = [];
   #losers: Promise<Processed> | undefined;
   #decidingRecord: Promise<JobRecord | undefined> | undefined;
 
@@ -133,7 +135,11 @@ export class Publication {
       const mustFindNothing = options !== undefined && forbidsOverwrites(options);
       const isAppend = options?.conflictMode === 'append';
       const circumstances = { mustFindNothing, isAppend, isRepeated, attributes: options?.attributes };
-      const oldMarker = this.#known.oldMarker ?? (await findOldMarker(ctx, queue));
+      const [oldMarker, expiredChanges] = await allDone(
+        this.#known.oldMarker ?? findOldMarker(ctx, queue),
+        recordChanges(ctx, queue, decision, planned),
+      );
+      this.#expiredChanges = expiredChanges;
       await removeOldMarkers(ctx, this.#deciding, planned.plan, oldMarker);
       await deleteBlockers(ctx, this.#deciding, planned.plan);
       const made = await makeVisible(ctx, this.#deciding, planned, circumstances);
@@ -196,7 +202,8 @@ export class Publication {
     this.#losers = undefined;
     const isDone = await this.#writeDone(seen);
     // One batch deletes the queue entries together with the first records.
-    removeProcessed(ctx, processed, isDone && ctx.options.cleanup ? await queue.vacate() : []);
+    const entries = isDone && ctx.options.cleanup ? await queue.vacate() : [];
+    removeProcessed(ctx, processed, [...entries, ...this.#expiredChanges]);
     return isDone ? { state: 'done', decision } : this.#deciding.readState();
   }
 

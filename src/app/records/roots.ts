@@ -19,6 +19,8 @@ export interface Root {
   readonly formerStagings?: readonly Root['staging'][] | undefined;
   /** The principals that may use this root. If the list is empty, every authenticated caller may. */
   readonly principals: readonly string[];
+  /** Further principals, which may only list committed files. */
+  readonly readers?: readonly string[] | undefined;
   /**
    * `exclusive` means that only Commitbridge jobs open uploads here, and only one job at a time per
    * destination.
@@ -75,6 +77,22 @@ export class Roots {
     } catch (error) {
       if (isCommitterError(error, 'OUTSIDE_ROOTS', 'PRINCIPAL_NOT_ALLOWED')) return false;
       throw error;
+    }
+  }
+
+  /**
+   * Also checks the roots inside the directory, because a list without their files would look complete.
+   *
+   * @throws CommitterError OUTSIDE_ROOTS or PRINCIPAL_NOT_ALLOWED if the principal may not list the directory.
+   */
+  requireReader(directory: StoreUri, principal: string): void {
+    const inner = this.#roots.filter(({ uri }) => isWithin(directory, uri));
+    for (const { uri, principals, readers = [] } of [this.#find(directory), ...inner]) {
+      if (principals.length === 0 || principals.includes(principal) || readers.includes(principal)) continue;
+      throw new CommitterError(
+        'PRINCIPAL_NOT_ALLOWED',
+        `${principal} may not list the root ${formatUri(uri)}: see roots[].readers`,
+      );
     }
   }
 

@@ -1,9 +1,12 @@
 import { UploadSet } from '../../core/abort-rule.js';
+import { PackedList } from '../../core/collections/packed-list.js';
 import type { TaskName } from '../../core/ids.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';
+import type { Change } from '../../core/records/change-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
 import { maxFilenames } from '../../core/records/success-marker.js';
+import { formatUri, type StoreUri } from '../../core/uri.js';
 import { patiently, type AppContext } from '../context.js';
 import { fileCount, heldBytesOf, outputsOf } from './files-of.js';
 import type { JobAttempt } from './job-attempt.js';
@@ -28,6 +31,10 @@ const indexBatchSize = 100;
  * pendingset of a decision's winner never changes.
  */
 export class WinnerSets {
+  /** Every file, for the change record. */
+  readonly added = new PackedList<Change>();
+  /** What the URIs of all files begin with. */
+  #commonPrefix: string | undefined;
   readonly #uploads = new UploadSet();
   /**
    * Uploads that are not in `#uploads` yet. If the sets are in memory anyway, hashing is deferred until after
@@ -72,6 +79,12 @@ export class WinnerSets {
   add(set: PendingSet): void {
     const files = fileCount(set);
     if (files === 0) return;
+    for (const file of outputsOf([set])) {
+      const uri = formatUri(file);
+      this.added.add({ add: uri, size: file.lengthBytes });
+      this.#commonPrefix ??= uri;
+      while (!uri.startsWith(this.#commonPrefix)) this.#commonPrefix = this.#commonPrefix.slice(0, -1);
+    }
     const { task } = set.attempt;
     if (set.inline.length > 0) this.#inlineFiles.set(task, set.inline.length);
     const bytes = heldBytesOf(set);
@@ -84,6 +97,11 @@ export class WinnerSets {
     if (set.files.length > 0) this.#unindexed.push(set.files);
     // Index this set's uploads now, plus a few from the backlog of the sets that were released.
     if (!this.#holdsUploads) this.#index(set.files.length + indexBatchSize);
+  }
+
+  /** Whether every file is below the directory. */
+  isWithin(directory: StoreUri): boolean {
+    return this.#commonPrefix?.startsWith(`${formatUri(directory)}/`) ?? true;
   }
 
   /** All multipart uploads that the winners publish. */

@@ -31,6 +31,11 @@ export class PackedList<T> implements Iterable<T> {
     return this.#packedLength + Buffer.byteLength(this.#open);
   }
 
+  /** The lines as they are held: blocks in raw DEFLATE, and then the rest. Change records store them in this form. */
+  get stored(): { readonly deflated: readonly Uint8Array[]; readonly rest: Uint8Array } {
+    return { deflated: this.#packed, rest: utf8Bytes(this.#open) };
+  }
+
   /** @param value must survive a JSON round trip unchanged. */
   add(value: T): void {
     this.#open += `${JSON.stringify(value)}\n`;

@@ -6,8 +6,8 @@ const initialSlots = 1_024;
  * A set of strings that stores only 64 bits of each string's SHA-256. A million strings take 16 MB outside
  * the heap, instead of hundreds of MB on it.
  *
- * With n entries, `has` gives a false positive with probability n / 2^64. Use this set only if a false
- * positive merely leaves work for `gc`. Never use it to decide what is published or deleted.
+ * With n entries, `has` gives a false positive with probability n / 2^64. Never use this set
+ * to decide what is published or deleted.
  */
 export class TextSet {
   /** A hash table with open addressing and two 32-bit words per slot. A slot is free if both words are 0. */

@@ -33,3 +33,8 @@ export function respelledScope({ scheme, bucket }: StoreUri, scope: Scope): Scop
     ...aliases.map(({ uri, isShallow }) => ({ uri: { ...uri, scheme }, isShallow })),
   ]);
 }
+
+export function respelledUri({ scheme, bucket }: StoreUri, uri: string): string {
+  const other = otherSchemes[scheme]?.find((each) => uri.startsWith(`${each}://${bucket}/`));
+  return other === undefined ? uri : scheme + uri.slice(other.length);
+}

@@ -17,6 +17,7 @@ import type { CommitJobWithPendingsetsResponse as _commitbridge_v1_CommitJobWith
 import type { CommitTaskHeader as _commitbridge_v1_CommitTaskHeader, CommitTaskHeader__Output as _commitbridge_v1_CommitTaskHeader__Output } from './commitbridge/v1/CommitTaskHeader.js';
 import type { CommitTaskRequest as _commitbridge_v1_CommitTaskRequest, CommitTaskRequest__Output as _commitbridge_v1_CommitTaskRequest__Output } from './commitbridge/v1/CommitTaskRequest.js';
 import type { CommitTaskResponse as _commitbridge_v1_CommitTaskResponse, CommitTaskResponse__Output as _commitbridge_v1_CommitTaskResponse__Output } from './commitbridge/v1/CommitTaskResponse.js';
+import type { CommittedFile as _commitbridge_v1_CommittedFile, CommittedFile__Output as _commitbridge_v1_CommittedFile__Output } from './commitbridge/v1/CommittedFile.js';
 import type { DescribeDeletionsRequest as _commitbridge_v1_DescribeDeletionsRequest, DescribeDeletionsRequest__Output as _commitbridge_v1_DescribeDeletionsRequest__Output } from './commitbridge/v1/DescribeDeletionsRequest.js';
 import type { DescribeDeletionsResponse as _commitbridge_v1_DescribeDeletionsResponse, DescribeDeletionsResponse__Output as _commitbridge_v1_DescribeDeletionsResponse__Output } from './commitbridge/v1/DescribeDeletionsResponse.js';
 import type { ExactWinners as _commitbridge_v1_ExactWinners, ExactWinners__Output as _commitbridge_v1_ExactWinners__Output } from './commitbridge/v1/ExactWinners.js';
@@ -33,6 +34,8 @@ import type { JobOptions as _commitbridge_v1_JobOptions, JobOptions__Output as _
 import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge_v1_JobRef__Output } from './commitbridge/v1/JobRef.js';
 import type { JobServiceClient as _commitbridge_v1_JobServiceClient, JobServiceDefinition as _commitbridge_v1_JobServiceDefinition } from './commitbridge/v1/JobService.js';
 import type { KeyValue as _commitbridge_v1_KeyValue, KeyValue__Output as _commitbridge_v1_KeyValue__Output } from './commitbridge/v1/KeyValue.js';
+import type { ListCommittedFilesRequest as _commitbridge_v1_ListCommittedFilesRequest, ListCommittedFilesRequest__Output as _commitbridge_v1_ListCommittedFilesRequest__Output } from './commitbridge/v1/ListCommittedFilesRequest.js';
+import type { ListCommittedFilesResponse as _commitbridge_v1_ListCommittedFilesResponse, ListCommittedFilesResponse__Output as _commitbridge_v1_ListCommittedFilesResponse__Output } from './commitbridge/v1/ListCommittedFilesResponse.js';
 import type { ListFilesRequest as _commitbridge_v1_ListFilesRequest, ListFilesRequest__Output as _commitbridge_v1_ListFilesRequest__Output } from './commitbridge/v1/ListFilesRequest.js';
 import type { ListFilesResponse as _commitbridge_v1_ListFilesResponse, ListFilesResponse__Output as _commitbridge_v1_ListFilesResponse__Output } from './commitbridge/v1/ListFilesResponse.js';
 import type { ListedFile as _commitbridge_v1_ListedFile, ListedFile__Output as _commitbridge_v1_ListedFile__Output } from './commitbridge/v1/ListedFile.js';
@@ -78,6 +81,7 @@ export interface ProtoGrpcType {
       CommitTaskHeader: MessageTypeDefinition<_commitbridge_v1_CommitTaskHeader, _commitbridge_v1_CommitTaskHeader__Output>
       CommitTaskRequest: MessageTypeDefinition<_commitbridge_v1_CommitTaskRequest, _commitbridge_v1_CommitTaskRequest__Output>
       CommitTaskResponse: MessageTypeDefinition<_commitbridge_v1_CommitTaskResponse, _commitbridge_v1_CommitTaskResponse__Output>
+      CommittedFile: MessageTypeDefinition<_commitbridge_v1_CommittedFile, _commitbridge_v1_CommittedFile__Output>
       ConflictMode: EnumTypeDefinition
       ConflictScope: EnumTypeDefinition
       DescribeDeletionsRequest: MessageTypeDefinition<_commitbridge_v1_DescribeDeletionsRequest, _commitbridge_v1_DescribeDeletionsRequest__Output>
@@ -96,6 +100,8 @@ export interface ProtoGrpcType {
       JobRef: MessageTypeDefinition<_commitbridge_v1_JobRef, _commitbridge_v1_JobRef__Output>
       JobService: SubtypeConstructor<typeof grpc.Client, _commitbridge_v1_JobServiceClient> & { service: _commitbridge_v1_JobServiceDefinition }
       KeyValue: MessageTypeDefinition<_commitbridge_v1_KeyValue, _commitbridge_v1_KeyValue__Output>
+      ListCommittedFilesRequest: MessageTypeDefinition<_commitbridge_v1_ListCommittedFilesRequest, _commitbridge_v1_ListCommittedFilesRequest__Output>
+      ListCommittedFilesResponse: MessageTypeDefinition<_commitbridge_v1_ListCommittedFilesResponse, _commitbridge_v1_ListCommittedFilesResponse__Output>
       ListFilesRequest: MessageTypeDefinition<_commitbridge_v1_ListFilesRequest, _commitbridge_v1_ListFilesRequest__Output>
       ListFilesResponse: MessageTypeDefinition<_commitbridge_v1_ListFilesResponse, _commitbridge_v1_ListFilesResponse__Output>
       ListedFile: MessageTypeDefinition<_commitbridge_v1_ListedFile, _commitbridge_v1_ListedFile__Output>

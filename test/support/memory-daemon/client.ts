@@ -107,6 +107,28 @@ export class DaemonClient {
     return stream.end();
   }
 
+  /** Returns all messages of the response. */
+  async listCommittedFiles(
+    request: wire.ListCommittedFilesRequest,
+  ): Promise<wire.ListCommittedFilesResponse__Output[]> {
+    const { path, requestSerialize, responseDeserialize } = methodOf('JobService', 'ListCommittedFiles');
+    const call = this.#client.makeServerStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      request,
+      this.#metadata,
+    );
+    this.#running.add(call);
+    try {
+      return (await call.toArray()) as wire.ListCommittedFilesResponse__Output[];
+    } catch (error) {
+      throw RpcError.of(error as ServiceError);
+    } finally {
+      this.#running.delete(call);
+    }
+  }
+
   commitTaskStream(): CommitTaskStream {
     return this.#clientStream('CommitTask');
   }

@@ -40,6 +40,7 @@ export interface MemoryDaemonOptions {
   readonly roots?: readonly {
     readonly uri: string;
     readonly principals?: readonly string[];
+    readonly readers?: readonly string[];
     readonly listing?: 'exclusive';
     /** Key of the staging root, in the same bucket. */
     readonly staging?: string;
@@ -252,7 +253,7 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
 
 function rootsOf(options: MemoryDaemonOptions, store: ObjectStore): Root[] {
   return (options.roots ?? [{ uri: `s3a://${bucket}` }]).map(
-    ({ uri, principals, listing, staging: stagingKey }) => {
+    ({ uri, principals, readers, listing, staging: stagingKey }) => {
       const location = parseUri(uri, 'uri');
       return {
         uri: location,
@@ -260,6 +261,7 @@ function rootsOf(options: MemoryDaemonOptions, store: ObjectStore): Root[] {
         store,
         staging: { bucket: location.bucket, key: stagingKey ?? staging },
         principals: principals ?? [],
+        readers,
         ...(listing === undefined ? {} : { listing }),
       };
     },

@@ -177,3 +177,5 @@ export type { GetCommitStatusRequest } from '../../../src/rpc/generated/commitbr
 export type { GetCommitStatusResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/GetCommitStatusResponse.js';
 export type { DescribeDeletionsRequest } from '../../../src/rpc/generated/commitbridge/v1/DescribeDeletionsRequest.js';
 export type { DescribeDeletionsResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/DescribeDeletionsResponse.js';
+export type { ListCommittedFilesRequest } from '../../../src/rpc/generated/commitbridge/v1/ListCommittedFilesRequest.js';
+export type { ListCommittedFilesResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/ListCommittedFilesResponse.js';

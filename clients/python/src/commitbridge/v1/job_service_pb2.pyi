@@ -417,3 +417,31 @@ class FindOmittedTasksResponse(_message.Message):
     TASKS_FIELD_NUMBER: _ClassVar[int]
     tasks: _containers.RepeatedScalarFieldContainer[str]
     def __init__(self, tasks: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class ListCommittedFilesRequest(_message.Message):
+    __slots__ = ("directories", "skip_unserved")
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    SKIP_UNSERVED_FIELD_NUMBER: _ClassVar[int]
+    directories: _containers.RepeatedScalarFieldContainer[str]
+    skip_unserved: bool
+    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ...) -> None: ...
+
+class ListCommittedFilesResponse(_message.Message):
+    __slots__ = ("files", "unserved_directories")
+    FILES_FIELD_NUMBER: _ClassVar[int]
+    UNSERVED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    files: _containers.RepeatedCompositeFieldContainer[CommittedFile]
+    unserved_directories: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class CommittedFile(_message.Message):
+    __slots__ = ("directory", "path", "size_bytes", "modify_time")
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    MODIFY_TIME_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    path: str
+    size_bytes: int
+    modify_time: _timestamp_pb2.Timestamp
+    def __init__(self, directory: _Optional[int] = ..., path: _Optional[str] = ..., size_bytes: _Optional[int] = ..., modify_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...

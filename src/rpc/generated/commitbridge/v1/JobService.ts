@@ -24,6 +24,8 @@ import type { IsCommitJobRepeatableRequest as _commitbridge_v1_IsCommitJobRepeat
 import type { IsCommitJobRepeatableResponse as _commitbridge_v1_IsCommitJobRepeatableResponse, IsCommitJobRepeatableResponse__Output as _commitbridge_v1_IsCommitJobRepeatableResponse__Output } from '../../commitbridge/v1/IsCommitJobRepeatableResponse.js';
 import type { IsRecoverySupportedRequest as _commitbridge_v1_IsRecoverySupportedRequest, IsRecoverySupportedRequest__Output as _commitbridge_v1_IsRecoverySupportedRequest__Output } from '../../commitbridge/v1/IsRecoverySupportedRequest.js';
 import type { IsRecoverySupportedResponse as _commitbridge_v1_IsRecoverySupportedResponse, IsRecoverySupportedResponse__Output as _commitbridge_v1_IsRecoverySupportedResponse__Output } from '../../commitbridge/v1/IsRecoverySupportedResponse.js';
+import type { ListCommittedFilesRequest as _commitbridge_v1_ListCommittedFilesRequest, ListCommittedFilesRequest__Output as _commitbridge_v1_ListCommittedFilesRequest__Output } from '../../commitbridge/v1/ListCommittedFilesRequest.js';
+import type { ListCommittedFilesResponse as _commitbridge_v1_ListCommittedFilesResponse, ListCommittedFilesResponse__Output as _commitbridge_v1_ListCommittedFilesResponse__Output } from '../../commitbridge/v1/ListCommittedFilesResponse.js';
 import type { ListFilesRequest as _commitbridge_v1_ListFilesRequest, ListFilesRequest__Output as _commitbridge_v1_ListFilesRequest__Output } from '../../commitbridge/v1/ListFilesRequest.js';
 import type { ListFilesResponse as _commitbridge_v1_ListFilesResponse, ListFilesResponse__Output as _commitbridge_v1_ListFilesResponse__Output } from '../../commitbridge/v1/ListFilesResponse.js';
 import type { NeedsTaskCommitRequest as _commitbridge_v1_NeedsTaskCommitRequest, NeedsTaskCommitRequest__Output as _commitbridge_v1_NeedsTaskCommitRequest__Output } from '../../commitbridge/v1/NeedsTaskCommitRequest.js';
@@ -135,6 +137,11 @@ export interface JobServiceClient extends grpc.Client {
   isRecoverySupported(argument: _commitbridge_v1_IsRecoverySupportedRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_IsRecoverySupportedResponse__Output>): grpc.ClientUnaryCall;
   isRecoverySupported(argument: _commitbridge_v1_IsRecoverySupportedRequest, callback: grpc.requestCallback<_commitbridge_v1_IsRecoverySupportedResponse__Output>): grpc.ClientUnaryCall;
   
+  ListCommittedFiles(argument: _commitbridge_v1_ListCommittedFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_commitbridge_v1_ListCommittedFilesResponse__Output>;
+  ListCommittedFiles(argument: _commitbridge_v1_ListCommittedFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_commitbridge_v1_ListCommittedFilesResponse__Output>;
+  listCommittedFiles(argument: _commitbridge_v1_ListCommittedFilesRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_commitbridge_v1_ListCommittedFilesResponse__Output>;
+  listCommittedFiles(argument: _commitbridge_v1_ListCommittedFilesRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_commitbridge_v1_ListCommittedFilesResponse__Output>;
+  
   ListFiles(argument: _commitbridge_v1_ListFilesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_ListFilesResponse__Output>): grpc.ClientUnaryCall;
   ListFiles(argument: _commitbridge_v1_ListFilesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_ListFilesResponse__Output>): grpc.ClientUnaryCall;
   ListFiles(argument: _commitbridge_v1_ListFilesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_ListFilesResponse__Output>): grpc.ClientUnaryCall;
@@ -205,6 +212,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   IsRecoverySupported: grpc.handleUnaryCall<_commitbridge_v1_IsRecoverySupportedRequest__Output, _commitbridge_v1_IsRecoverySupportedResponse>;
   
+  ListCommittedFiles: grpc.handleServerStreamingCall<_commitbridge_v1_ListCommittedFilesRequest__Output, _commitbridge_v1_ListCommittedFilesResponse>;
+  
   ListFiles: grpc.handleUnaryCall<_commitbridge_v1_ListFilesRequest__Output, _commitbridge_v1_ListFilesResponse>;
   
   NeedsTaskCommit: grpc.handleUnaryCall<_commitbridge_v1_NeedsTaskCommitRequest__Output, _commitbridge_v1_NeedsTaskCommitResponse>;
@@ -229,6 +238,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   GetCommitStatus: MethodDefinition<_commitbridge_v1_GetCommitStatusRequest, _commitbridge_v1_GetCommitStatusResponse, _commitbridge_v1_GetCommitStatusRequest__Output, _commitbridge_v1_GetCommitStatusResponse__Output>
   IsCommitJobRepeatable: MethodDefinition<_commitbridge_v1_IsCommitJobRepeatableRequest, _commitbridge_v1_IsCommitJobRepeatableResponse, _commitbridge_v1_IsCommitJobRepeatableRequest__Output, _commitbridge_v1_IsCommitJobRepeatableResponse__Output>
   IsRecoverySupported: MethodDefinition<_commitbridge_v1_IsRecoverySupportedRequest, _commitbridge_v1_IsRecoverySupportedResponse, _commitbridge_v1_IsRecoverySupportedRequest__Output, _commitbridge_v1_IsRecoverySupportedResponse__Output>
+  ListCommittedFiles: MethodDefinition<_commitbridge_v1_ListCommittedFilesRequest, _commitbridge_v1_ListCommittedFilesResponse, _commitbridge_v1_ListCommittedFilesRequest__Output, _commitbridge_v1_ListCommittedFilesResponse__Output>
   ListFiles: MethodDefinition<_commitbridge_v1_ListFilesRequest, _commitbridge_v1_ListFilesResponse, _commitbridge_v1_ListFilesRequest__Output, _commitbridge_v1_ListFilesResponse__Output>
   NeedsTaskCommit: MethodDefinition<_commitbridge_v1_NeedsTaskCommitRequest, _commitbridge_v1_NeedsTaskCommitResponse, _commitbridge_v1_NeedsTaskCommitRequest__Output, _commitbridge_v1_NeedsTaskCommitResponse__Output>
   RecoverTask: MethodDefinition<_commitbridge_v1_RecoverTaskRequest, _commitbridge_v1_RecoverTaskResponse, _commitbridge_v1_RecoverTaskRequest__Output, _commitbridge_v1_RecoverTaskResponse__Output>

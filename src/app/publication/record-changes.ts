@@ -1,0 +1,84 @@
+import { areaOf, changeKey, changeLifeMs } from '../../core/change-layout.js';
+import { PackedList } from '../../core/collections/packed-list.js';
+import { everywhere } from '../../core/queue/layout.js';
+import { encodeChanges, type Change } from '../../core/records/change-record.js';
+import type { CommitDecision } from '../../core/records/decision.js';
+import type { Plan } from '../../core/records/plan.js';
+import { formatUri, isWithin, parseUri } from '../../core/uri.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
+import { idOf, type QueuedJob } from '../queue/list-queue.js';
+import { listChanges } from '../records/change-records.js';
+import { RecordStore } from '../records/record-store.js';
+import { stagedName, stagingName, type Root } from '../records/roots.js';
+import type { WinnerSets } from '../records/winner-sets.js';
+import { allDone } from '../support/map-limit.js';
+
+/** How often the commits of one process look for expired records. */
+const expiryIntervalMs = 5 * 60_000;
+
+/**
+ * Tells readers which files the job changes (docs/decisions/0046). Call this before the first of those changes.
+ *
+ * @returns the keys of expired records, which the caller deletes with its own task records. Many users never run `gc`.
+ */
+export async function recordChanges(
+  ctx: AppContext,
+  queue: CommitQueue,
+  decision: CommitDecision,
+  { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
+): Promise<readonly string[]> {
+  const { root, destination } = queue.job;
+  let isInside = sets.isWithin(destination);
+  const removed = new PackedList<Change>();
+  for (const uri of plan.overwrites) removed.add({ remove: formatUri(parseUri(uri, 'uri')) });
+  for (const deletion of plan.deletions) {
+    removed.add({ remove: formatUri(deletion) });
+    isInside &&= isWithin(destination, deletion);
+  }
+  const area = isInside ? areaOf(destination) : everywhere;
+  const key = changeKey(root.staging.key, { ...queue.name, area, plan: decision.plan });
+  const same = (body: Uint8Array): Uint8Array => body;
+  // A resumed commit leaves the record as it is, because some stores do not list an object while it is overwritten.
+  const written = new RecordStore(root.store, root.staging.bucket).createOnce(
+    key,
+    encodeChanges(sets.added, removed),
+    same,
+    same,
+  );
+  const [, expired] = await allDone(written, findExpired(ctx, queue));
+  return expired;
+}
+
+async function findExpired(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+  const { root } = queue.job;
+  const name = stagedName(root, root.staging.key);
+  const nowMs = ctx.clock.monotonicMs();
+  if (!ctx.options.cleanup || nowMs < (ctx.nextExpiryMs.get(name) ?? nowMs)) return [];
+  ctx.nextExpiryMs.set(name, nowMs + expiryIntervalMs);
+  const { own, others } = await queue.neighbours();
+  try {
+    return await expiredChanges(root, [own, ...others], own.renewedMs - changeLifeMs);
+  } catch (error) {
+    if (!isStoreError(error)) throw error;
+    ctx.logger.warn('could not list expired change records', { staging: stagingName(root), error });
+    return [];
+  }
+}
+
+/**
+ * Returns the keys of the old records whose jobs have ended. A job with a record stays in the queue until then.
+ *
+ * @param queued must come from a listing that began after `notAfterMs` on the store's clock.
+ */
+export async function expiredChanges(
+  root: Root,
+  queued: readonly QueuedJob[],
+  notAfterMs: number,
+): Promise<string[]> {
+  const open = new Set(queued.map(idOf));
+  return (await listChanges(root))
+    .filter((change) => change.writtenMs <= notAfterMs && !open.has(idOf(change)))
+    .map(({ key }) => key);
+}

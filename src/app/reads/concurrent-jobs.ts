@@ -1,0 +1,104 @@
+import { changesPrefix } from '../../core/change-layout.js';
+import { hasEnded, type JobState } from '../../core/job-state.js';
+import type { ListedDirectories } from '../../core/listed-directories.js';
+import { idOf, listQueue } from '../queue/list-queue.js';
+import { changesAmong, listChanges, type ListedChange } from '../records/change-records.js';
+import { readDecidingState } from '../records/deciding-states.js';
+import { JobAttempt } from '../records/job-attempt.js';
+import type { Root } from '../records/roots.js';
+import { listPrefixes } from '../support/list-all.js';
+import { mapLimit } from '../support/map-limit.js';
+
+/** Thrown if a listing cannot be corrected for a job, and must start again. */
+export class Disturbed extends Error {
+  constructor(readonly job: ListedChange) {
+    super(`job ${job.token} disturbed a listing`);
+  }
+}
+
+/** A HEAD has whole seconds, and a listing may have fractions. */
+const dateToleranceMs = 2_000;
+
+/** The jobs of one staging root that may change the directories during one listing. */
+export class ConcurrentJobs {
+  /** The jobs that had not ended before the listing, by the key of their record. */
+  readonly open = new Map<string, ListedChange>();
+  readonly published = new Set<ListedChange>();
+  readonly #ended = new Set<string>();
+  #isCrowded = false;
+
+  constructor(
+    private readonly root: Root,
+    private readonly directories: ListedDirectories,
+    private readonly concurrency: number,
+  ) {}
+
+  /** Call this before the listing. Returns true if it found another job that has ended. */
+  async findEnded(): Promise<boolean> {
+    await this.#discover();
+    if (this.open.size === 0) return false;
+    // A job with a record stays in the queue until it has ended, so one request settles most jobs.
+    const queued = new Set((await listQueue(this.root)).jobs.map(idOf));
+    const found = await mapLimit([...this.open.values()], this.concurrency, async (job) => {
+      const state = queued.has(idOf(job)) ? await stateOf(job) : undefined;
+      if (state !== undefined && !hasEnded(state)) return false;
+      this.#ended.add(job.key);
+      this.open.delete(job.key);
+      return true;
+    });
+    return found.includes(true);
+  }
+
+  /** Call this after the listing. Returns true if it found another job that is published. @throws Disturbed */
+  async findPublished(): Promise<boolean> {
+    await this.#discover();
+    const unpublished = [...this.open.values()].filter((job) => !this.published.has(job));
+    const found = await mapLimit(unpublished, this.concurrency, async (job) => {
+      const state = (await stateOf(job))?.state;
+      if (state === 'publishing' || state === 'rolling-back') return false;
+      // A stalled daemon may write the record of a job that ended long ago, and whose files others have replaced.
+      const isCurrent = state === 'published' || (state === 'done' && !(await isLate(job)));
+      if (!isCurrent) throw new Disturbed(job);
+      this.published.add(job);
+      return true;
+    });
+    return found.includes(true);
+  }
+
+  async #discover(): Promise<void> {
+    for (const job of await this.#listRecords()) {
+      const isNew = !this.#ended.has(job.key) && !this.open.has(job.key);
+      if (isNew && this.directories.overlaps(job.area)) this.open.set(job.key, job);
+    }
+  }
+
+  /** If the records need more than one page, it lists the areas first, to skip those of busy other tables. */
+  async #listRecords(): Promise<ListedChange[]> {
+    const { root } = this;
+    const { store, staging } = root;
+    const prefix = changesPrefix(staging.key);
+    if (!this.#isCrowded) {
+      const { objects, next } = await store.list(staging.bucket, prefix, { etagsOptional: true });
+      if (next === undefined) return changesAmong(root, objects);
+      this.#isCrowded = true;
+    }
+    const areas = await listPrefixes(store, staging.bucket, prefix);
+    const near = areas.filter((area) => this.directories.overlaps(area.slice(prefix.length, -1)));
+    return (await mapLimit(near, this.concurrency, (area) => listChanges(root, area))).flat();
+  }
+}
+
+/** Returns `undefined` if `gc` has deleted the job's state, or part of it. The token may belong to a new job by now. */
+async function stateOf(job: ListedChange): Promise<JobState | undefined> {
+  const { state, isOver } = await readDecidingState(attemptOf(job));
+  const isSameJob = 'decision' in state && state.decision.plan.startsWith(job.plan);
+  return isSameJob && isOver === hasEnded(state) ? state : undefined;
+}
+
+async function isLate(job: ListedChange): Promise<boolean> {
+  return job.writtenMs > ((await attemptOf(job).outcomeMs()) ?? 0) + dateToleranceMs;
+}
+
+function attemptOf({ root, token, jobAttempt }: ListedChange): JobAttempt {
+  return new JobAttempt(root, token, jobAttempt);
+}

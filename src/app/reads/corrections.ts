@@ -1,0 +1,82 @@
+import { PackedList } from '../../core/collections/packed-list.js';
+import { TextSet } from '../../core/collections/text-set.js';
+import type { ListedDirectories } from '../../core/listed-directories.js';
+import { respelledUri } from '../../core/queue/spellings.js';
+import { decodeChanges, type Change } from '../../core/records/change-record.js';
+import { isBeingWritten } from '../../core/staging-layout.js';
+import type { AppContext } from '../context.js';
+import type { ListedChange } from '../records/change-records.js';
+import { eachLimit } from '../support/map-limit.js';
+import { Disturbed } from './concurrent-jobs.js';
+
+export type FoundFile = readonly [uri: string, sizeBytes: number, lastModifiedMs: number];
+
+interface JobChanges {
+  readonly added: PackedList<FoundFile>;
+  readonly removed: TextSet;
+}
+
+/** A record can have tens of megabytes. */
+const readConcurrency = 8;
+/** The length of the dash and the UUID that end the name of a server's temporary file. */
+const temporarySuffixLength = 37;
+
+/** What concurrent jobs change in the directories of one listing. */
+export class Corrections {
+  /** With a million files both here and in the listing, one in 18 million listings meets a hash collision. */
+  readonly #changed = new TextSet();
+  readonly #jobs = new Map<ListedChange, JobChanges>();
+
+  constructor(
+    private readonly ctx: Pick<AppContext, 'throttle'>,
+    private readonly directories: ListedDirectories,
+  ) {}
+
+  /** @throws Disturbed if a record has expired, or if a file is changed twice, because records have no order. */
+  async read(jobs: readonly ListedChange[]): Promise<void> {
+    const unread = jobs.filter((job) => !this.#jobs.has(job));
+    await eachLimit(unread, readConcurrency, async (job) => {
+      const { root, key } = job;
+      const record = await root.store.get({ bucket: root.staging.bucket, key });
+      if (record === undefined) throw new Disturbed(job);
+      const changes = { added: new PackedList<FoundFile>(), removed: new TextSet() };
+      this.#jobs.set(job, changes);
+      for (const batch of decodeChanges(record.body, key))
+        await this.ctx.throttle.run(() => this.#note(job, batch, changes));
+    });
+  }
+
+  /** Yields the files with all changes of the published jobs, and with none of the others. */
+  *apply(listed: Iterable<FoundFile>, published: ReadonlySet<ListedChange>): Generator<FoundFile> {
+    const stillPresent: TextSet[] = [];
+    for (const [job, { added, removed }] of this.#jobs) {
+      if (published.has(job)) yield* added;
+      else stillPresent.push(removed);
+    }
+    for (const file of listed) {
+      const [uri] = file;
+      if (!this.#isChanged(uri) || stillPresent.some((removed) => removed.has(uri))) yield file;
+    }
+  }
+
+  #isChanged(uri: string): boolean {
+    if (this.#changed.size === 0) return false;
+    return (
+      this.#changed.has(uri) ||
+      (isBeingWritten(uri) && this.#changed.has(uri.slice(0, -temporarySuffixLength)))
+    );
+  }
+
+  #note(job: ListedChange, batch: readonly Change[], { added, removed }: JobChanges): void {
+    for (const change of batch) {
+      const written = 'add' in change ? change.add : change.remove;
+      // Only a staging root inside the bucket proves that another scheme names the same bucket.
+      const uri = job.root.staging.scheme === undefined ? respelledUri(job.root.uri, written) : written;
+      if (this.directories.positionsOf(uri).length === 0) continue;
+      if (this.#changed.has(uri)) throw new Disturbed(job);
+      this.#changed.add(uri);
+      if ('add' in change) added.add([uri, change.size, job.writtenMs]);
+      else removed.add(uri);
+    }
+  }
+}

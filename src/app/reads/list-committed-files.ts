@@ -1,0 +1,151 @@
+import { maxListingMs } from '../../core/change-layout.js';
+import { PackedList } from '../../core/collections/packed-list.js';
+import { CommitterError } from '../../core/errors.js';
+import { ListedDirectories, type Position } from '../../core/listed-directories.js';
+import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
+import type { CallSignal } from '../../ports/call-signal.js';
+import type { AppContext } from '../context.js';
+import { Poller } from '../queue/poller.js';
+import type { ListedChange } from '../records/change-records.js';
+import { stagingRoots } from '../records/staging-roots.js';
+import { listAll } from '../support/list-all.js';
+import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { ConcurrentJobs, Disturbed } from './concurrent-jobs.js';
+import { Corrections, type FoundFile } from './corrections.js';
+
+export interface CommittedFile extends Position {
+  readonly sizeBytes: number;
+  readonly lastModifiedMs: number;
+}
+
+export interface CommittedFiles {
+  /** May be iterated only once. That needs no further request. */
+  readonly files: Iterable<CommittedFile>;
+  readonly unservedDirectories: number[];
+}
+
+/** A disturbed listing starts again until it has used up both of these. */
+const patience = { ms: 60_000, tries: 3 };
+
+/** Lists the data files below some directories, with each job included completely or not at all (docs/decisions/0046). */
+export async function listCommittedFiles(
+  ctx: AppContext,
+  input: { readonly directories: readonly string[]; readonly skipUnserved?: boolean },
+  principal: string,
+  cancelled?: CallSignal,
+): Promise<CommittedFiles> {
+  if (input.directories.length === 0)
+    throw new CommitterError('INVALID_FIELD', 'directories must name at least one URI');
+  const served = new Map<number, StoreUri>();
+  const unservedDirectories: number[] = [];
+  for (const [index, text] of input.directories.entries()) {
+    const uri = parseUri(text, 'directories');
+    if (input.skipUnserved === true && ctx.readRoots.rootOf(uri) === undefined)
+      unservedDirectories.push(index);
+    else {
+      ctx.readRoots.requireReader(uri, principal);
+      served.set(index, uri);
+    }
+  }
+  const directories = new ListedDirectories(served);
+  const poller = new Poller(ctx);
+  for (let tries = 1; ; tries++) {
+    try {
+      const found = await new Listing(ctx, directories, cancelled).run();
+      return { files: positioned(found, directories), unservedDirectories };
+    } catch (error) {
+      if (!(error instanceof Disturbed)) throw error;
+      if (tries >= patience.tries && poller.waitedMs >= patience.ms) throw keptChanging(error.job);
+    }
+    await poller.pause();
+  }
+}
+
+/** One try to list the directories. */
+class Listing {
+  readonly #deadlineMs: number;
+  readonly #stagings: readonly ConcurrentJobs[];
+
+  constructor(
+    private readonly ctx: AppContext,
+    private readonly directories: ListedDirectories,
+    private readonly cancelled: CallSignal | undefined,
+  ) {
+    this.#deadlineMs = ctx.clock.monotonicMs() + maxListingMs;
+    const near = ctx.readRoots.all.filter(({ uri }) =>
+      directories.outermost.some((directory) => isWithin(uri, directory) || isWithin(directory, uri)),
+    );
+    this.#stagings = stagingRoots(near).map(
+      (root) => new ConcurrentJobs(root, directories, ctx.options.recordConcurrency),
+    );
+  }
+
+  /** @throws Disturbed */
+  async run(): Promise<Iterable<FoundFile>> {
+    const corrections = new Corrections(this.ctx, this.directories);
+    await this.#untilNoMore((jobs) => jobs.findEnded());
+    // Reading these now avoids listing a large table again and again while one job disturbs every try.
+    await corrections.read(this.#openJobs);
+    const listed = await this.#list();
+    await this.#untilNoMore((jobs) => jobs.findPublished());
+    await corrections.read(this.#openJobs);
+    return corrections.apply(listed, new Set(this.#stagings.flatMap(({ published }) => [...published])));
+  }
+
+  get #openJobs(): ListedChange[] {
+    return this.#stagings.flatMap(({ open }) => [...open.values()]);
+  }
+
+  /** One pass is not atomic. It could find a job, but miss an earlier one on which that job has built. */
+  async #untilNoMore(find: (jobs: ConcurrentJobs) => Promise<boolean>): Promise<void> {
+    for (let found = [true]; found.includes(true); this.#requireTime())
+      found = await mapLimit(this.#stagings, this.ctx.options.recordConcurrency, find);
+  }
+
+  async #list(): Promise<Iterable<FoundFile>> {
+    const { readRoots, options } = this.ctx;
+    const listed = new PackedList<FoundFile>();
+    await eachLimit(this.directories.outermost, options.recordConcurrency, async (directory) => {
+      const prefix = directory.key === '' ? '' : `${directory.key}/`;
+      const objects = listAll(readRoots.storeOf(directory), directory.bucket, prefix, {
+        etagsOptional: true,
+      });
+      for await (const { key, sizeBytes, lastModifiedMs, isLink } of objects) {
+        this.#requireTime();
+        const file = { ...directory, key };
+        const uri = formatUri(file);
+        if (isLink === true && this.directories.positionsOf(uri).length > 0) {
+          throw new CommitterError(
+            'UNSUPPORTED',
+            `cannot list the committed files, because ${uri} is a symbolic link. Replace the link with its target, or read the directory directly`,
+          );
+        }
+        if (!readRoots.isStaging(file)) listed.add([uri, sizeBytes, lastModifiedMs]);
+      }
+    });
+    return listed;
+  }
+
+  #requireTime(): void {
+    if (this.cancelled?.aborted === true)
+      throw new CommitterError('DRAINING', 'the listing stopped, because its caller had disconnected');
+    if (this.ctx.clock.monotonicMs() <= this.#deadlineMs) return;
+    throw new CommitterError(
+      'STORE_UNAVAILABLE',
+      `the listing took more than ${maxListingMs / 60_000} minutes, so it may have missed a commit. Retry, or list fewer directories`,
+    );
+  }
+}
+
+function* positioned(found: Iterable<FoundFile>, directories: ListedDirectories): Generator<CommittedFile> {
+  for (const [uri, sizeBytes, lastModifiedMs] of found)
+    for (const { directory, path } of directories.positionsOf(uri))
+      yield { directory, path, sizeBytes, lastModifiedMs };
+}
+
+function keptChanging({ token }: ListedChange): CommitterError {
+  return new CommitterError(
+    'STORE_UNAVAILABLE',
+    `cannot list the committed files, because job ${token} overwrites files of the same name, or other jobs keep changing the same files. Retry later. If that job has died, end it with \`commitbridge jobs repair\``,
+  );
+}

@@ -1,0 +1,60 @@
+import { areaOf } from './change-layout.js';
+import { isDataFile } from './data-objects.js';
+import { formatUri, type StoreUri } from './uri.js';
+
+/** Where a file is within one of the directories. */
+export interface Position {
+  /** The directory's index in the request. */
+  readonly directory: number;
+  readonly path: string;
+}
+
+/** The directories that a reader asks for. There may be thousands, so no lookup goes through all of them. */
+export class ListedDirectories {
+  /** The indexes of each directory, by its URI with a final slash. */
+  readonly #indexes = new Map<string, number[]>();
+  readonly #areas = new Set<string>();
+  readonly #areasAbove = new Set<string>();
+  /** Listing these covers all directories, each file once. */
+  readonly outermost: readonly StoreUri[];
+
+  constructor(directories: ReadonlyMap<number, StoreUri>) {
+    for (const [index, uri] of directories) {
+      if (this.#indexes.get(prefixOf(uri))?.push(index) === undefined)
+        this.#indexes.set(prefixOf(uri), [index]);
+      this.#areas.add(areaOf(uri));
+    }
+    for (const area of this.#areas) for (const start of startsOf(area)) this.#areasAbove.add(start);
+    this.outermost = [...directories]
+      .filter(([index, uri]) => this.#containing(prefixOf(uri))[0]?.directory === index)
+      .map(([, uri]) => uri);
+  }
+
+  /** The positions of a file in those directories for which it is a data file. */
+  positionsOf(uri: string): Position[] {
+    return this.#containing(uri).filter(({ path }) => path !== '' && isDataFile('', path));
+  }
+
+  /** False if a job with this area cannot change any of the directories. */
+  overlaps(area: string): boolean {
+    return this.#areasAbove.has(area) || startsOf(area).some((start) => this.#areas.has(start));
+  }
+
+  /** The outermost directory comes first. */
+  #containing(uri: string): Position[] {
+    const found: Position[] = [];
+    for (let end = uri.indexOf('/') + 1; end > 0; end = uri.indexOf('/', end) + 1) {
+      for (const directory of this.#indexes.get(uri.slice(0, end)) ?? [])
+        found.push({ directory, path: uri.slice(end) });
+    }
+    return found;
+  }
+}
+
+function prefixOf(directory: StoreUri): string {
+  return formatUri(directory).replace(/\/?$/, '/');
+}
+
+function startsOf(area: string): string[] {
+  return Array.from({ length: area.length + 1 }, (_, length) => area.slice(0, length));
+}
