@@ -19,18 +19,9 @@ const { outputFiles, metafile } = await bundle({
   // The bundled CommonJS packages call `require`, some through eval, and ES modules do not define it.
   // `import.meta` is empty if a program bundles the library as CommonJS.
   banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url ?? process.execPath); const distFileUrl = import.meta.url;",
+    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url ?? process.execPath);",
   },
 });
-// The daemon once more as one CommonJS file, because Node 20 cannot cache the code of ES modules (src/code-cache.ts).
-const serve = await bundle({
-  entryPoints: [join(root, 'src/wiring/command-line.ts')],
-  outfile: join(outdir, 'serve.cjs'),
-  format: 'cjs',
-  supported: { 'dynamic-import': false },
-  banner: { js: '"use strict";' },
-});
-outputFiles.push(...serve.outputFiles);
 const licenses = { path: join(outdir, 'LICENSES'), contents: licensesOf(root, metafile) };
 const types = { path: join(outdir, 'index.d.ts'), contents: await readFile(join(root, 'src/client/api.ts')) };
 const files = [...outputFiles, licenses, types];

@@ -10,6 +10,6 @@ import { root } from './setup.mjs';
 export function bundleDaemon(bundle) {
   mkdirSync(bundle);
   cpSync(join(root, 'package.json'), join(bundle, 'package.json'));
-  const filter = (path) => !/\.(map|cache(\.\d+)?)$/.test(path);
+  const filter = (path) => !path.endsWith('.map');
   cpSync(join(root, 'dist'), join(bundle, 'dist'), { recursive: true, filter });
 }

@@ -28,8 +28,6 @@ export interface CommandDeps {
   readonly version: string;
   /** Registers a callback for SIGTERM and SIGINT. Returns a function that unregisters it. */
   readonly onStopSignal: (callback: (signal: string) => void) => () => void;
-  /** Called once the daemon listens, before it changes any V8 flag. */
-  readonly onListening?: (() => void) | undefined;
   /** Registers a callback for SIGHUP. After that, SIGHUP no longer terminates the process. */
   readonly onHangUp: (callback: () => void) => void;
 }

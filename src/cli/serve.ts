@@ -26,7 +26,7 @@ import { endpointOption, withRootArgument } from './root-argument.js';
 import { startPage, type StartPageDeps } from './start-page.js';
 import { StopSignals } from './stop-signals.js';
 import { StoreWatch } from './store-watch.js';
-import { growHeapSlowly, disableParallelScavenge, trimHeapSoon } from './heap.js';
+import { growHeapSlowly, disableParallelScavenge } from './heap.js';
 
 /** If a store's probe has no result after this time, the daemon starts without waiting for it. */
 const probeDeadlineMs = 5_000;
@@ -102,11 +102,9 @@ async function serve(
     await refuseUnfitStagings(config, app, logger);
     server = await listen(config, app, logger, metrics);
     onServing(server);
-    deps.onListening?.();
-    // Set the V8 flags only now: after a flag changes, V8 rejects every code cache, including Node's own.
+    // Set the V8 flags only now: after a flag changes, V8 rejects the code cache of Node's own modules.
     growHeapSlowly(app.engine.partBuffers);
     disableParallelScavenge();
-    trimHeapSoon();
     void app.maintain(watching.signal);
     const watch = new StoreWatch({
       roots: config.roots,

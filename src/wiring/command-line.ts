@@ -6,7 +6,7 @@ import { buildApp } from './build-app.js';
 import { version } from './version.js';
 
 /** Runs the command that the process's arguments name, and sets the exit code. */
-export async function main(onListening?: () => void): Promise<void> {
+export async function main(): Promise<void> {
   // Ignore EPIPE: a reader such as `head` may close the pipe before the output ends.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
@@ -31,7 +31,6 @@ export async function main(onListening?: () => void): Promise<void> {
     },
     buildApp,
     version,
-    onListening,
     onStopSignal: (callback) => onStopSignal(process, callback),
     onHangUp: (callback) => {
       process.on('SIGHUP', callback);
