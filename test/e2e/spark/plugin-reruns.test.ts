@@ -14,6 +14,19 @@ const rounds = [
   { store: 'a disk', mode: 'append', hitsDaemon: true },
 ] as const;
 
+/** The plugin needs a configuration file for any store but S3. */
+function diskSettings(): Record<string, string> {
+  const config = {
+    stores: { disk: { type: 'file' } },
+    roots: [{ uri: `file://${disk.home}`, store: 'disk' }],
+  };
+  const directory = disk.directoryWith({ 'daemon.yaml': JSON.stringify(config) });
+  return {
+    'spark.hadoop.commitbridge.daemon.config': join(directory, 'daemon.yaml'),
+    'spark.hadoop.commitbridge.schemes': 'file',
+  };
+}
+
 it.each(process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? rounds : rounds.slice(0, 1))(
   'a rerun with BridgePlugin right after kill -9 in the commit gives each row once: %j',
   async ({ store, mode, hitsDaemon }) => {
@@ -30,7 +43,9 @@ it.each(process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? rounds : rounds.slice(0, 
         ...(s3 && { s3: s3.server }),
         conf: {
           'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
-          'spark.hadoop.commitbridge.daemon.roots': s3 === undefined ? `file://${disk.home}/` : 's3a://lake/',
+          ...(s3 === undefined
+            ? diskSettings()
+            : { 'spark.hadoop.commitbridge.daemon.roots': 's3a://lake/' }),
           'spark.hadoop.commitbridge.daemon.executable': join(repoRoot, 'dist/main.js'),
           'spark.hadoop.commitbridge.inline-limit': '0',
         },
