@@ -11,8 +11,8 @@ import threading
 import weakref
 from itertools import count
 
-from commitbridge._attempt import TaskAttempt
 from commitbridge._errors import CommitbridgeError
+from commitbridge._output import AttemptOutput
 
 PROTOCOL = "commitbridge"
 
@@ -20,7 +20,7 @@ PROTOCOL = "commitbridge"
 class Binding:
     """The task attempt behind one filesystem object. It lives as long as that object."""
 
-    def __init__(self, attempt: TaskAttempt) -> None:
+    def __init__(self, attempt: AttemptOutput) -> None:
         self.attempt = attempt
         self._protocol: str | tuple[str, str] | None = None
         self._thread: int | None = None

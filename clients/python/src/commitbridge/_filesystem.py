@@ -13,11 +13,11 @@ from fsspec.compression import compr
 from fsspec.core import get_compression
 from fsspec.spec import AbstractFileSystem
 
-from commitbridge._attempt import TaskAttempt
 from commitbridge._duckdb import PROTOCOL, Binding
 from commitbridge._existing import parents
+from commitbridge._layers import parse_mode
 from commitbridge._move import MovePlan
-from commitbridge._opening import parse_mode
+from commitbridge._output import AttemptOutput
 from commitbridge._overwrite import is_data
 from commitbridge._pyarrow import (
     forbids_replacing,
@@ -46,7 +46,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
     protocol = _Protocol()
     cachable = False
 
-    def __init__(self, attempt: TaskAttempt) -> None:
+    def __init__(self, attempt: AttemptOutput) -> None:
         super().__init__(attempt)
         self._binding = Binding(attempt)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import io
 from collections.abc import Callable
 from contextlib import suppress
@@ -120,3 +121,26 @@ def for_writing(
 def for_reading(file: BinaryIO, compressor: Compressor | None, text: TextOptions | None) -> IO[Any]:
     binary = file if compressor is None else compressor(file, mode="r")
     return binary if text is None else io.TextIOWrapper(binary, **text)
+
+
+def parse_mode(
+    mode: str, encoding: str | None, errors: str | None, newline: str | None
+) -> tuple[str, TextOptions | None]:
+    """Returns the access letter (r, w, x or a), and the text options, or None in binary mode."""
+    if "+" in mode:
+        raise io.UnsupportedOperation(
+            f"mode {mode!r} is not supported, because a file is uploaded while it is written: use"
+            " 'w', or build the content in an io.BytesIO first"
+        )
+    access = mode.replace("b" if "b" in mode else "t", "", 1)
+    if access not in ("r", "w", "x", "a"):
+        raise ValueError(f"invalid mode: {mode!r}")
+    if "b" in mode:
+        if (encoding, errors, newline) != (None, None, None):
+            raise ValueError("binary mode takes no encoding, errors or newline: use mode 'w'")
+        return access, None
+    # These are checked here so that a bad argument does not replace a file that was written before.
+    codecs.lookup(encoding if encoding not in (None, "locale") else "utf-8")
+    if newline not in (None, "", "\n", "\r", "\r\n"):
+        raise ValueError(f"illegal newline value: {newline!r}")
+    return access, TextOptions(encoding=encoding, errors=errors, newline=newline)

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import codecs
-import io
 from abc import ABC, abstractmethod
 from typing import IO, TYPE_CHECKING, Any, Literal, overload
 
 from commitbridge._file import OutputFile
-from commitbridge._layers import TextOptions, TextOutputFile
+from commitbridge._layers import TextOutputFile, parse_mode
+from commitbridge._output import AttemptOutput
 from commitbridge._paths import StrPath
 
 if TYPE_CHECKING:
-    from commitbridge._attempt import TaskAttempt
     from commitbridge._filesystem import OutputFileSystem
 
 
 class OpensFiles(ABC):
     @abstractmethod
-    def _attempt(self) -> TaskAttempt:
+    def _attempt(self) -> AttemptOutput:
         """Returns the task attempt that new files belong to."""
 
     @overload
@@ -100,26 +98,3 @@ class OpensFiles(ABC):
         except ModuleNotFoundError as error:
             raise ModuleNotFoundError("the filesystem needs fsspec: pip install fsspec") from error
         return OutputFileSystem(self._attempt())
-
-
-def parse_mode(
-    mode: str, encoding: str | None, errors: str | None, newline: str | None
-) -> tuple[str, TextOptions | None]:
-    """Returns the access letter (r, w, x or a), and the text options, or None in binary mode."""
-    if "+" in mode:
-        raise io.UnsupportedOperation(
-            f"mode {mode!r} is not supported, because a file is uploaded while it is written: use"
-            " 'w', or build the content in an io.BytesIO first"
-        )
-    access = mode.replace("b" if "b" in mode else "t", "", 1)
-    if access not in ("r", "w", "x", "a"):
-        raise ValueError(f"invalid mode: {mode!r}")
-    if "b" in mode:
-        if (encoding, errors, newline) != (None, None, None):
-            raise ValueError("binary mode takes no encoding, errors or newline: use mode 'w'")
-        return access, None
-    # These are checked here so that a bad argument does not replace a file that was written before.
-    codecs.lookup(encoding if encoding not in (None, "locale") else "utf-8")
-    if newline not in (None, "", "\n", "\r", "\r\n"):
-        raise ValueError(f"illegal newline value: {newline!r}")
-    return access, TextOptions(encoding=encoding, errors=errors, newline=newline)

@@ -1,0 +1,33 @@
+"""What `open` and the filesystem need from a task attempt."""
+
+from __future__ import annotations
+
+from typing import IO, Any, Protocol
+
+from commitbridge._layers import Compressor, TextOptions
+from commitbridge._paths import Paths
+from commitbridge._view import View
+
+
+class AttemptOutput(Protocol):
+    token: str
+    paths: Paths
+    has_ended: bool
+
+    @property
+    def view(self) -> View: ...
+
+    def open_resolved(
+        self,
+        path: str,
+        access: str,
+        text: TextOptions | None,
+        *,
+        compressor: Compressor | None = None,
+        content_type: str = "",
+        part_bytes: int | None = None,
+    ) -> IO[Any]: ...
+
+    def remove(self, path: str, *, recursive: bool) -> None: ...
+
+    def empty_directory(self, path: str) -> bool: ...
