@@ -40,7 +40,7 @@ for job in jobs:
         file.write(b"x" * 100_000)
     job.commit()
 children = psutil.Process().children(recursive=True)
-print(sum(child.cmdline()[1].endswith("main.js") for child in children), jobs[0].token)
+print(sum(child.cmdline()[2:3] == ["serve"] for child in children), jobs[0].token)
 print(endpoint.removeprefix("unix://"))
 """
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import logging
 import os
-import subprocess
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -14,9 +13,10 @@ from typing import Any
 
 from commitbridge._backoff import Backoff
 from commitbridge._daemon import Daemon
-from commitbridge._daemon_process import daemon_command, daemon_environment
+from commitbridge._daemon_process import daemon_environment
 from commitbridge._errors import AccessDeniedError, CommitbridgeError, DaemonUnreachableError
 from commitbridge._paths import StrPath, split_uri
+from commitbridge._resolver import ask_kept_process, ask_new_process
 from commitbridge._rpc import PATIENCE_SECONDS
 from commitbridge._stores import Options, store_settings
 
@@ -62,7 +62,7 @@ def find_root(
     variables = {**daemon_environment(), **settings.variables, **settings.account}
     # A path can mean something else for each job, because links and directories change.
     if scheme == "file" or (chosen is not None and split_uri(chosen) is None):
-        answer = _ask(question, variables)
+        answer = _ask(question, variables, is_local=scheme == "file")
     else:
         period = time.monotonic() // _ANSWER_SECONDS
         answer = _ask_once(question, tuple(variables.items()), period)
@@ -111,17 +111,11 @@ def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: fl
     return _ask(question, dict(variables))
 
 
-def _ask(question: str, variables: Mapping[str, str]) -> Any:
-    command = [*daemon_command(), "internal-describe-root"]
+def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False) -> Any:
+    ask = ask_kept_process if is_local else ask_new_process
     backoff = Backoff(PATIENCE_SECONDS)
     while True:
-        result = subprocess.run(
-            command, input=question.encode(), env=variables, capture_output=True, check=False
-        )
-        if result.returncode != 0:
-            said = result.stderr.decode(errors="replace").strip()
-            raise DaemonUnreachableError(f"the private daemon did not start: {said}")
-        answer = json.loads(result.stdout)
+        answer = json.loads(ask(question, variables))
         if "reason" not in answer:
             return answer
         if answer["reason"] != "STORE_UNAVAILABLE" or not backoff.wait():
