@@ -10,6 +10,7 @@ import { runTaskOn } from './client/task.js';
 import { ConfigError } from './config/config.js';
 import { chosenStaging, parseDestination, spellDestination } from './config/destination/destination.js';
 import { isCommitterError } from './core/errors.js';
+import { fileList } from './core/file-list.js';
 
 export type * from './client/api.js';
 
@@ -20,16 +21,7 @@ export const runJob: typeof api.runJob = async (
   ...rest: Arguments<api.JobOptions, api.JobWork>
 ) => {
   const [options, work] = withOptions(rest);
-  if (typeof destination !== 'string')
-    throw failure(
-      'INVALID_FIELD',
-      `the destination must be a string, but its type is ${typeof destination}: pass a path or a URI, and convert a file URL with fileURLToPath()`,
-    );
-  checkJobOptions(options);
-  const daemon = chooseDaemon(options.daemon, destination, process.env);
-  const uri = await configured(() =>
-    spellDestination(parseDestination(destination, process.env, daemon === undefined), destination),
-  );
+  const { uri, daemon } = await locate(destination, options);
   // Tasks go to other processes, so they must not carry the keys that can hold secrets.
   const { credentials, proxy, ...store } = options.store ?? {};
   const staging = await configured(() => chosenStaging(options.staging, process.env));
@@ -57,6 +49,44 @@ export const runTask: typeof api.runTask = async (
   );
 };
 
+export const files: typeof api.files = async (directory: string, options: api.ReadOptions = {}) => {
+  const { uri, daemon } = await locate(directory, options);
+  refuseStoreSettings(daemon, options);
+  const found = await configured(async () =>
+    daemon === undefined
+      ? (await import('./wiring/embedded-engine.js')).readInProcess(uri, options, process.env)
+      : (await import('./client/daemon/read-through-daemon.js')).readThroughDaemon(daemon, uri),
+  );
+  return fileList(uri, found).map((file) => file.uri);
+};
+
+/** Checks the arguments, and returns the destination as a URI with the daemon that serves it, if any. */
+async function locate(
+  destination: string,
+  options: api.JobOptions,
+): Promise<{ readonly uri: string; readonly daemon: api.Daemon | undefined }> {
+  if (typeof destination !== 'string')
+    throw failure(
+      'INVALID_FIELD',
+      `the destination must be a string, but its type is ${typeof destination}: pass a path or a URI, and convert a file URL with fileURLToPath()`,
+    );
+  checkJobOptions(options);
+  const daemon = chooseDaemon(options.daemon, destination, process.env);
+  const uri = await configured(() =>
+    spellDestination(parseDestination(destination, process.env, daemon === undefined), destination),
+  );
+  return { uri, daemon };
+}
+
+function refuseStoreSettings(daemon: api.Daemon | undefined, { store = {}, staging }: api.ReadOptions): void {
+  if (daemon !== undefined && (Object.keys(store).length > 0 || staging !== undefined)) {
+    throw failure(
+      'INVALID_FIELD',
+      `the daemon at ${daemon.endpoints} uses its own store settings: remove the "${staging === undefined ? 'store' : 'staging'}" option, or do not use a daemon`,
+    );
+  }
+}
+
 type Arguments<Options, Work> = [work: Work] | [options: Options, work: Work];
 
 function withOptions<Options, Work>(given: Arguments<Options, Work>): [Partial<Options>, Work] {
@@ -78,12 +108,7 @@ async function withConnection<T>(
   { store = {}, staging }: Pick<api.JobOptions, 'store' | 'staging'>,
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  if (daemon !== undefined && (Object.keys(store).length > 0 || staging !== undefined)) {
-    throw failure(
-      'INVALID_FIELD',
-      `the daemon at ${daemon.endpoints} uses its own store settings: remove the "${staging === undefined ? 'store' : 'staging'}" option, or do not use a daemon`,
-    );
-  }
+  refuseStoreSettings(daemon, { store, staging });
   const connection = await configured(async () =>
     daemon === undefined
       ? (await import('./wiring/embedded-engine.js')).startEngine(

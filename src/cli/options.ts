@@ -31,7 +31,12 @@ export interface ParsedCommand {
   readonly configFile: string | undefined;
   readonly configFlags: readonly ConfigFlag[];
   /** Stands in for the configuration's `roots` and `stores`, if it has no roots. */
-  readonly root?: { readonly location: StoreUri; readonly isExact: boolean; readonly isWritten?: boolean };
+  readonly root?: {
+    readonly location: StoreUri;
+    readonly isExact: boolean;
+    readonly isWritten?: boolean;
+    readonly isReader?: boolean;
+  };
 }
 
 interface ConfigOption {

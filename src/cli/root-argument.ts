@@ -19,6 +19,14 @@ export const endpointOption: Options = {
   },
 };
 
+export const daemonOption: Options = {
+  daemon: {
+    type: 'string',
+    placeholder: 'ADDRESS',
+    doc: 'Use the running daemon at host:port or unix:///path. Env, for a URI: COMMITBRIDGE_ENDPOINTS.',
+  },
+};
+
 /**
  * Reads the optional last argument of a command, which names a bucket, a prefix or a directory in place of a configuration.
  *

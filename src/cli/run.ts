@@ -8,6 +8,7 @@ import { gcCommand } from './gc.js';
 import { helpOf, overview } from './help.js';
 import { print } from './io.js';
 import { jobsCommand } from './jobs.js';
+import { lsCommand } from './ls/ls.js';
 import { parseCommand } from './options.js';
 import { publishCommand } from './publish/publish.js';
 import { serveCommand } from './serve.js';
@@ -16,6 +17,7 @@ import { versionCommand } from './version.js';
 
 const commands: readonly Command[] = [
   publishCommand,
+  lsCommand,
   serveCommand,
   checkCommand,
   jobsCommand,

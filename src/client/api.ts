@@ -20,6 +20,16 @@ export declare function runJob(destination: string, options: JobOptions, work: J
 export declare function runTask(task: Task, work: TaskWork): Promise<Receipt>;
 export declare function runTask(task: Task, options: TaskOptions, work: TaskWork): Promise<Receipt>;
 
+/**
+ * Lists the data files below a directory, with each job included completely or not at all. It writes nothing.
+ *
+ * @param directory a local directory or a URI, as for {@link runJob}.
+ * @returns URIs in sorted order, or absolute paths on a disk.
+ */
+export declare function files(directory: string, options?: ReadOptions): Promise<string[]>;
+
+export type ReadOptions = Pick<JobOptions, 'store' | 'staging' | 'daemon'>;
+
 export type JobWork = (job: Job) => unknown;
 export type TaskWork = (attempt: FileWriter) => unknown;
 

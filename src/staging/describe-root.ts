@@ -5,9 +5,11 @@ import { chosenStaging, parseDestination, spellDestination } from '../config/des
 import { libraryConfig } from '../config/destination/library-config.js';
 import { UnwritableError } from '../config/destination/local-root.js';
 import { isCommitterError } from '../core/errors.js';
+import { fileList } from '../core/file-list.js';
 import { formatUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import { OtherStagings } from './other-stagings.js';
+import { readDirectly } from './read-directly.js';
 import { resolveStagings, type BuildStores } from './resolve-stagings.js';
 
 const ignore = (): void => undefined;
@@ -16,6 +18,8 @@ const questionSchema = z.object({
   destination: z.string(),
   staging: z.string().nullable(),
   store: z.record(z.string(), z.unknown()),
+  /** Asks for the destination's committed files instead. */
+  list: z.boolean().default(false),
 });
 
 /**
@@ -27,7 +31,7 @@ export async function describeRoot(
   env: Environment,
   buildApp: BuildStores,
 ): Promise<object> {
-  const { destination: written, staging, store } = questionSchema.parse(question);
+  const { destination: written, staging, store, list } = questionSchema.parse(question);
   const warnings: unknown[] = [];
   const warn: Logger['warn'] = (message, fields) => {
     warnings.push(fields?.['why'] ?? message);
@@ -36,9 +40,13 @@ export async function describeRoot(
   let invalid = 'argument';
   try {
     const destination = parseDestination(written, env);
-    const options = { store, staging: chosenStaging(staging ?? undefined, env) };
+    const options = { store, staging: chosenStaging(staging ?? undefined, env), isReader: list };
     invalid = 'configuration';
     const { config, derived } = libraryConfig(destination, options, env);
+    if (list) {
+      const files = await readDirectly(config, destination, { buildApp, logger });
+      return { files: fileList(spellDestination(destination, written), files), warnings };
+    }
     const { roots } = await resolveStagings(config, { buildApp, logger, destination });
     const main = config.stores.get('main');
     // The URIs below are canonical, so they no longer name an OSS endpoint.

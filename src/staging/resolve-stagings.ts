@@ -1,3 +1,4 @@
+import type { AppContext } from '../app/context.js';
 import { toError } from '../app/support/store-errors.js';
 import type { Config, RootConfig } from '../config/config.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
@@ -8,13 +9,18 @@ import { isStoreError, type ObjectStore } from '../ports/object-store.js';
 import { searchStaging, type Found } from './search.js';
 import { unreachableCommits } from './split-queues.js';
 
-/** What the search needs of the composition root. */
+/** What this folder needs of the composition root. */
 export type BuildStores = (deps: {
   config: Config;
   logger: Logger;
   metrics: Metrics;
   isReadOnly: true;
-}) => Promise<{ stores: ReadonlyMap<string, ObjectStore>; random: Random; close(): Promise<void> }>;
+}) => Promise<{
+  engine: AppContext;
+  stores: ReadonlyMap<string, ObjectStore>;
+  random: Random;
+  close(): Promise<void>;
+}>;
 
 export interface ResolveOptions {
   readonly buildApp: BuildStores;

@@ -4,8 +4,10 @@ import { messageOf } from '../client/errors.js';
 import type { Environment } from '../config/credentials.js';
 import { parseDestination } from '../config/destination/destination.js';
 import { libraryConfig, type LibraryOptions } from '../config/destination/library-config.js';
+import type { RelativeFile } from '../core/file-list.js';
 import type { LogFields, Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';
+import { readDirectly } from '../staging/read-directly.js';
 import { resolveStagings } from '../staging/resolve-stagings.js';
 import { buildApp } from './build-app.js';
 
@@ -19,6 +21,17 @@ export async function startEngine(
   const loaded = libraryConfig(uri, options, variables).config;
   const config = await resolveStagings(loaded, { buildApp, logger, destination: uri });
   return connectToEngine(await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid }));
+}
+
+/** Lists the committed files for a program that has no daemon. @throws ConfigError, CommitterError */
+export function readInProcess(
+  directory: string,
+  options: LibraryOptions,
+  variables: Environment,
+): Promise<Iterable<RelativeFile>> {
+  const uri = parseDestination(directory, variables);
+  const { config } = libraryConfig(uri, { ...options, isReader: true }, variables);
+  return readDirectly(config, uri, { buildApp, logger });
 }
 
 function ignore(): void {

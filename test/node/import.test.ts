@@ -15,7 +15,11 @@ it('importing the built library has no side effects, and the process can exit af
     console.log(Object.keys(library).join(), state() === before);
     await library.runJob(process.argv[1], (job) => job.writeFile('a', 'a'));`;
   const { result } = start(process.execPath, ['--input-type=module', '-e', program, table], disk.env);
-  expect(await result).toEqual({ code: 0, stdout: 'CommitbridgeError,runJob,runTask true\n', stderr: '' });
+  expect(await result).toEqual({
+    code: 0,
+    stdout: 'CommitbridgeError,files,runJob,runTask true\n',
+    stderr: '',
+  });
   expect(await disk.read(table)).toEqual({ a: 'a', _SUCCESS: '' });
 });
 

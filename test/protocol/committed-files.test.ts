@@ -146,6 +146,13 @@ describe('ListCommittedFiles', () => {
     expect(await listed()).toEqual(['a']);
   });
 
+  it('ignores a job that has a late queue entry, and of which gc has left only the decision', async () => {
+    await commit(['a'], append, { token: 'old' });
+    await memory.deleteMany(bucket, [`${staging}/old/0/job.json`, `${staging}/old/0/outcome.json`]);
+    await put(`${staging}/.queue/old/0.ticket`);
+    expect(await listed()).toEqual(['a']);
+  });
+
   it('lets a reader list a root, but neither write there nor list a root inside it', async () => {
     await put('t/a');
     const root = { uri: `s3a://${bucket}`, principals: ['etl'], readers: ['analyst'] };

@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { abortJob } from '../../src/app/job/abort-job.js';
 import { CommitterApp } from '../../src/app/app.js';
 import { commitJob } from '../../src/app/job/commit-job.js';
@@ -222,6 +224,11 @@ await scenario(`${tasks * 2} ended jobs in the staging root add no requests to a
 await scenario(`${tasks / 10} jobs leave the handles and the memory of a daemon flat`, () =>
   runDaemonJobs(tasks / 10),
 );
+await scenario('a million committed files are listed within the memory of a sidecar', async () => {
+  const program = fileURLToPath(new URL('./large-listing.ts', import.meta.url));
+  const { status } = spawnSync(process.execPath, [...process.execArgv, program], { stdio: 'inherit' });
+  return status === 0 ? undefined : `exit status ${status}`;
+});
 await app.close();
 await stop();
 console.log(`${passed} passed, ${failed} failed`);

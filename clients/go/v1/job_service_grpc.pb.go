@@ -370,6 +370,7 @@ type JobServiceClient interface {
 	//
 	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
 	//	  same files. The message names a job.
+	//	FAILED_PRECONDITION UNSUPPORTED: a directory holds a symbolic link.
 	ListCommittedFiles(ctx context.Context, in *ListCommittedFilesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListCommittedFilesResponse], error)
 }
 
@@ -896,6 +897,7 @@ type JobServiceServer interface {
 	//
 	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
 	//	  same files. The message names a job.
+	//	FAILED_PRECONDITION UNSUPPORTED: a directory holds a symbolic link.
 	ListCommittedFiles(*ListCommittedFilesRequest, grpc.ServerStreamingServer[ListCommittedFilesResponse]) error
 	mustEmbedUnimplementedJobServiceServer()
 }

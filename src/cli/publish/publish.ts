@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import { endpointOption } from '../root-argument.js';
+import { daemonOption, endpointOption } from '../root-argument.js';
 
 export const publishCommand: Command = {
   name: 'publish',
@@ -56,11 +56,7 @@ export const publishCommand: Command = {
       doc: 'Add user metadata to every file. May be repeated.',
     },
     ...endpointOption,
-    daemon: {
-      type: 'string',
-      placeholder: 'ADDRESS',
-      doc: 'Use the running daemon at host:port or unix:///path. Env, for a URI: COMMITBRIDGE_ENDPOINTS.',
-    },
+    ...daemonOption,
   },
   takesConfig: true,
   // The daemon should not hold the client's code in memory.

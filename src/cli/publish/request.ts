@@ -1,9 +1,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import type { Daemon, JobOptions } from '../../client/api.js';
 import { attributesOf } from '../../client/attributes.js';
-import { chooseDaemon } from '../../client/daemon/daemon-options.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
 import { formatUri, isKeyWithin, quote, type StoreUri } from '../../core/uri.js';
+import { daemonOf } from '../client-commands.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
 import type { CliIo } from '../io.js';
 import type { ParsedCommand } from '../options.js';
@@ -63,26 +63,6 @@ function refuseWideOverwrite(destination: StoreUri, { HOME: home = '' }: CliIo['
   throw new CommandError(
     exitCodes.usage,
     `An overwrite of ${formatUri(destination)} would delete the data in ${holdsHome ? 'your home directory' : 'all its directories'}. Name a table's directory, or add --force.`,
-  );
-}
-
-/** Options that configure a store take precedence over a daemon in the environment. */
-function daemonOf(
-  { values, configFlags }: ParsedCommand,
-  destination: string,
-  env: CliIo['env'],
-): Daemon | undefined {
-  const address = typeof values['daemon'] === 'string' ? values['daemon'] : undefined;
-  const isConfigured =
-    values['config'] !== undefined ||
-    values['endpoint-url'] !== undefined ||
-    values['staging'] !== undefined ||
-    configFlags.some(({ path }) => /^(?:stores|roots)\b/.test(path));
-  if (!isConfigured) return chooseDaemon(address, destination, env);
-  if (address === undefined) return undefined;
-  throw new CommandError(
-    exitCodes.usage,
-    'A daemon uses its own configuration. Remove --daemon, or remove --config, --endpoint-url, --staging and the keys of stores and roots.',
   );
 }
 

@@ -12,6 +12,7 @@ import { printable } from '../../core/text/printable.js';
 import { quote } from '../../core/uri.js';
 import { noMetrics } from '../../ports/metrics.js';
 import { resolveStagings } from '../../staging/resolve-stagings.js';
+import { exitCodeOf } from '../client-commands.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { growHeapSlowly } from '../heap.js';
@@ -185,22 +186,6 @@ function commandErrorOf(error: unknown): CommandError | undefined {
     .replaceAll('options.publish_manifest', '--manifest');
   const outcome = reason === 'OUTCOME_UNKNOWN' ? '' : ' Nothing was published.';
   return withText(exitCodeOf(reason), `Cannot publish: ${message} (${reason}).${outcome}`);
-}
-
-function exitCodeOf(reason: string): ExitCode {
-  switch (reason) {
-    case 'DESTINATION_EXISTS':
-      return exitCodes.expectation;
-    case 'STORE_UNAVAILABLE':
-    case 'DAEMON_UNREACHABLE':
-      return exitCodes.unreachable;
-    case 'INVALID_FIELD':
-    case 'OUTSIDE_ROOTS':
-    case 'KEY_TOO_LONG':
-      return exitCodes.usage;
-    default:
-      return exitCodes.failed;
-  }
 }
 
 function note(io: CliIo, text: string): void {

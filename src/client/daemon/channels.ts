@@ -39,34 +39,61 @@ export class Channels {
   }
 
   /** Makes one try of a call. A unary method takes one message. */
-  async call<Request, Response>(
+  call<Request, Response>(
     method: Method<Request, Response>,
     messages: Iterable<NoInfer<Request>>,
     timeoutMs = defaultTimeoutMs,
     signal?: AbortSignal,
   ): Promise<Response> {
+    return this.#try(
+      method.path,
+      signal,
+      (client, metadata) =>
+        new Promise<Response>((resolve, reject) => {
+          // On the wire, a unary call is a stream of one message.
+          const stream: Writable & { cancel(): void } = client.makeClientStreamRequest(
+            method.path,
+            method.requestSerialize,
+            method.responseDeserialize,
+            metadata,
+            { deadline: Date.now() + timeoutMs },
+            (error, response) => (error === null ? resolve(response as Response) : reject(error)),
+          );
+          const cancel = (): void => stream.cancel();
+          signal?.addEventListener('abort', cancel);
+          stream.once('status', () => signal?.removeEventListener('abort', cancel));
+          Readable.from(messages, { highWaterMark: 1 }).pipe(stream);
+        }),
+    );
+  }
+
+  /** Makes one try of a call with a streamed response, and returns all its messages. */
+  readAll<Request, Response>(
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response[]> {
+    const { path, requestSerialize, responseDeserialize } = method;
+    const options = { deadline: Date.now() + longTimeoutMs };
+    return this.#try<Response[]>(path, undefined, (client, metadata) =>
+      client
+        .makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, metadata, options)
+        .toArray(),
+    );
+  }
+
+  async #try<T>(
+    path: string,
+    signal: AbortSignal | undefined,
+    send: (client: Client, metadata: Metadata) => Promise<T>,
+  ): Promise<T> {
     const turn = this.#turn;
     const address = this.#addresses[turn % this.#addresses.length] ?? '';
     const [client, metadata] = [this.#clientOf(address), this.#identity()];
     try {
-      return await new Promise<Response>((resolve, reject) => {
-        // On the wire, a unary call is a stream of one message.
-        const stream: Writable & { cancel(): void } = client.makeClientStreamRequest(
-          method.path,
-          method.requestSerialize,
-          method.responseDeserialize,
-          metadata,
-          { deadline: Date.now() + timeoutMs },
-          (error, response) => (error === null ? resolve(response as Response) : reject(error)),
-        );
-        const cancel = (): void => stream.cancel();
-        signal?.addEventListener('abort', cancel);
-        stream.once('status', () => signal?.removeEventListener('abort', cancel));
-        Readable.from(messages, { highWaterMark: 1 }).pipe(stream);
-      });
+      return await send(client, metadata);
     } catch (thrown) {
       signal?.throwIfAborted();
-      const error = converted(thrown as ServiceError, method.path.split('/').at(-1) ?? '', address);
+      const error = converted(thrown as ServiceError, path.split('/').at(-1) ?? '', address);
       // Concurrent calls that fail on one daemon must move on by only one address.
       if (error.reason === 'DAEMON_UNREACHABLE' || error.reason === 'DRAINING')
         this.#turn = Math.max(this.#turn, turn + 1);

@@ -4,7 +4,13 @@ import type { Environment } from '../credentials.js';
 import { searchedStaging } from '../staging.js';
 import { cloudStoreOf, type StoreKeys } from './cloud-stores.js';
 import { chosenStaging, formatDestination, type Destination } from './destination.js';
-import { highestWritable, localRootOf, UnwritableError } from './local-root.js';
+import {
+  highestWritable,
+  localRootOf,
+  readersRootOf,
+  type LocalRoot,
+  UnwritableError,
+} from './local-root.js';
 
 /** The keys `stores` and `roots` of a configuration. */
 export interface DerivedKeys {
@@ -25,6 +31,8 @@ export interface DeriveOptions {
   readonly staging?: string | undefined;
   /** A job is about to write a table at the location. */
   readonly isWritten?: boolean | undefined;
+  /** The caller only lists files. It creates nothing, and needs no permission to write. */
+  readonly isReader?: boolean | undefined;
   /**
    * Makes the location itself the root, and creates it on a disk. A daemon needs this, because its callers may write
    * anywhere below its root. Otherwise the root is the whole bucket or directory tree, and the location need not exist.
@@ -43,7 +51,7 @@ export function deriveKeys(
   env: Environment,
   options: DeriveOptions = {},
 ): DerivedKeys {
-  const { endpoint, isExact = false, isWritten = false } = options;
+  const { endpoint, isExact = false, isWritten = false, isReader = false } = options;
   const chosen = chosenStaging(options.staging, env);
   if (location.scheme !== 'file') {
     const uri = formatDestination(isExact ? location : { ...location, key: '' });
@@ -63,10 +71,14 @@ export function deriveKeys(
     throw new ConfigError([
       `An endpoint was given for the local directory ${path}: remove the endpoint, or use a store URI as the destination.`,
     ]);
+  if (isReader) {
+    const root = { ...spelled(readersRootOf(path, env)), ...(chosen !== undefined && { staging: chosen }) };
+    return { stores: { main: { type: 'file' } }, roots: [{ ...root, store: 'main' }] };
+  }
   try {
     const root =
       chosen === undefined
-        ? foundRoot(path, env, isWritten)
+        ? spelled(localRootOf(path, env, isWritten))
         : { uri: fileUri(highestWritable(path)), staging: chosen };
     if (isExact) mkdirSync(path, { recursive: true });
     return {
@@ -84,8 +96,7 @@ function atEndpointOf({ bucket, ossHost = bucket }: Destination, staging: string
   return staging.replace(/^oss:\/\/[^/]+/, (start) => start + ossHost.slice(bucket.length));
 }
 
-function foundRoot(path: string, env: Environment, isWritten: boolean): Omit<DerivedRoot, 'store'> {
-  const { root, staging, former } = localRootOf(path, env, isWritten);
+function spelled({ root, staging, former }: LocalRoot): Omit<DerivedRoot, 'store'> {
   return { uri: fileUri(root), staging: fileUri(staging), formerStaging: former.map(fileUri) };
 }
 

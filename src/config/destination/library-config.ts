@@ -10,18 +10,19 @@ import type { Destination } from './destination.js';
 export interface LibraryOptions {
   readonly store?: StoreKeys | undefined;
   readonly staging?: string | undefined;
+  readonly isReader?: boolean;
 }
 
 /** The configuration for a job of the Node or Python library that has no shared daemon. @throws ConfigError */
 export function libraryConfig(
   destination: Destination,
-  { store = {}, staging }: LibraryOptions,
+  { store = {}, staging, isReader = false }: LibraryOptions,
   variables: Environment,
 ): { readonly config: Config; readonly derived: DerivedKeys } {
   // These variables configure daemons and commands. A program's jobs must not depend on them.
   const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith(envPrefix)));
   const endpoint = typeof store['endpoint'] === 'string' ? store['endpoint'] : undefined;
-  const derived = deriveKeys(destination, env, { endpoint, staging, isWritten: true });
+  const derived = deriveKeys(destination, env, { endpoint, staging, isWritten: !isReader, isReader });
   const value = JSON.stringify({ ...store, endpoint: undefined });
   const flags = [{ path: 'stores.main', value, origin: 'option store' }];
   return {

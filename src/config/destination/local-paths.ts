@@ -34,8 +34,16 @@ export function isDirectory(path: string): boolean {
 }
 
 export function mayWrite(directory: string): boolean {
+  return mayEnter(directory, constants.W_OK);
+}
+
+export function mayRead(directory: string): boolean {
+  return mayEnter(directory, constants.R_OK);
+}
+
+function mayEnter(directory: string, mode: number): boolean {
   try {
-    accessSync(directory, constants.W_OK | constants.X_OK);
+    accessSync(directory, mode | constants.X_OK);
     return true;
   } catch {
     return false;

@@ -7,6 +7,7 @@ import type { Environment } from '../credentials.js';
 import { ancestry, isDirectory, isSameMount, mayWrite, realPathOf } from './local-paths.js';
 import {
   createStagingIn,
+  hasReadableStaging,
   hasUsableStaging,
   isInTable,
   stagingIn,
@@ -36,8 +37,8 @@ export function localRootOf(destination: string, env: Environment, isWritten: bo
     const team = teamDirectoryOf(destination, directories.filter(mayWrite));
     if (team !== undefined) createStagingIn(team);
   }
-  const inHome = stagingInHome(top, env);
-  const hidden = join(top, `.commitbridge-${process.getuid?.() ?? 0}`);
+  const inHome = stagingInHome(top, env, { creates: true });
+  const hidden = hiddenIn(top);
   const own = inHome ?? join(hidden, 'jobs');
   const [nearest, ...higher] = directories.filter(hasUsableStaging);
   if (nearest !== undefined) {
@@ -50,6 +51,24 @@ export function localRootOf(destination: string, env: Environment, isWritten: bo
   }
   if (inHome === undefined) createHidden(hidden, isWritten && isInTable(top, destination));
   return { root: top, staging: own, former: [] };
+}
+
+/** Finds every staging root that writers of the directory may use and that this user can read. It creates none. */
+export function readersRootOf(directory: string, env: Environment): LocalRoot {
+  const directories = directoriesOnMount(directory);
+  const [root = directory] = directories;
+  const top = directories.findLast(mayWrite) ?? root;
+  const hidden = hiddenIn(top);
+  const [staging = stagingIn(root), ...former] = [
+    ...directories.filter(hasReadableStaging).map(stagingIn),
+    stagingInHome(top, env, { creates: false }),
+    isDirectory(hidden) && !isPlanted(hidden) ? join(hidden, 'jobs') : undefined,
+  ].filter((path) => path !== undefined);
+  return { root, staging, former };
+}
+
+function hiddenIn(directory: string): string {
+  return join(directory, `.commitbridge-${process.getuid?.() ?? 0}`);
 }
 
 /** The highest directory at or above the destination that is on its mount and that the user may write to. */
@@ -95,11 +114,17 @@ function isPlanted(hidden: string): boolean {
 }
 
 /** Returns `undefined` if the user has no usable home directory on the root's mount. */
-function stagingInHome(root: string, { XDG_STATE_HOME: home = '' }: Environment): string | undefined {
+function stagingInHome(
+  root: string,
+  { XDG_STATE_HOME: home = '' }: Environment,
+  { creates }: { readonly creates: boolean },
+): string | undefined {
   try {
     const state = realPathOf(join(home === '' ? join(homedir(), '.local/state') : home, 'commitbridge'));
-    mkdirSync(dirname(state), { recursive: true });
-    mkdirSync(state, { recursive: true, mode: 0o700 });
+    if (creates) {
+      mkdirSync(dirname(state), { recursive: true });
+      mkdirSync(state, { recursive: true, mode: 0o700 });
+    }
     if (!mayWrite(state) || !isSameMount(state, root)) return undefined;
     return join(state, createHash('sha256').update(root).digest('hex').slice(0, 16));
   } catch {

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { defaultStagingKey, probePrefix } from '../../core/staging-layout.js';
-import { ancestry, isDirectory, mayWrite } from './local-paths.js';
+import { ancestry, isDirectory, mayRead, mayWrite } from './local-paths.js';
 
 /** Staging roots on a disk that every writer below them can find (docs/decisions/0039). */
 
@@ -31,6 +31,13 @@ export function hasUsableStaging(directory: string): boolean {
   if (!isTeamDirectory(staging)) return isOwn;
   // In a directory such as /tmp, any user could have created it to plant job records.
   return (isOwn || !isPublic(directory)) && sharesWithGroup(staging);
+}
+
+/** In a directory such as /tmp, any user could plant records that add files to a list or hide them. */
+export function hasReadableStaging(directory: string): boolean {
+  const staging = stagingIn(directory);
+  const isOwn = (path: string): boolean => lstatSync(path).uid === process.getuid?.();
+  return mayRead(staging) && (!isPublic(directory) || [dirname(staging), staging].every(isOwn));
 }
 
 /**

@@ -1,0 +1,28 @@
+import { isoTime } from './text/iso-time.js';
+
+/** A file with a path that is relative to a listed directory. */
+export interface RelativeFile {
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly lastModifiedMs: number;
+}
+
+/** A file as `commitbridge ls --json` prints it. */
+export interface FileListEntry {
+  /** On a disk this is a plain path, because readers disagree on whether a `file:` URI is percent-encoded. */
+  readonly uri: string;
+  readonly size: number;
+  readonly modified: string;
+}
+
+/** Sorts the files by name, and spells them like their directory. */
+export function fileList(directory: string, files: Iterable<RelativeFile>): FileListEntry[] {
+  const prefix = directory.replace(/^file:\/\//, '');
+  return [...files]
+    .sort((a, b) => (a.path < b.path ? -1 : 1))
+    .map(({ path, sizeBytes, lastModifiedMs }) => ({
+      uri: `${prefix}/${path}`,
+      size: sizeBytes,
+      modified: isoTime(lastModifiedMs),
+    }));
+}
