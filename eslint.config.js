@@ -35,7 +35,7 @@ const appModules = [
 const zones = Object.entries(layers).map(([folder, allowed]) => ({
   target: `./src/${folder}`,
   from: './src',
-  except: [folder, ...allowed, 'package-root.ts'],
+  except: [folder, ...allowed],
   message: `src/${folder} may import ${allowed.length === 0 ? 'no other folder of src' : `only ${allowed.join(', ')}`}.`,
 }));
 
@@ -150,6 +150,7 @@ export default tseslint.config(
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     plugins: { 'import-x': importX },
     settings: {
+      'import-x/ignore': ['node_modules'],
       'import-x/parsers': { '@typescript-eslint/parser': ['.ts'] },
       'import-x/resolver-next': [
         createNodeResolver({ extensions: ['.ts', '.js'], extensionAlias: { '.js': ['.ts', '.js'] } }),
@@ -177,6 +178,7 @@ export default tseslint.config(
       // A method that implements a port must be async even if it awaits nothing.
       '@typescript-eslint/require-await': 'off',
       'max-lines': ['warn', { max: 400, skipBlankLines: true, skipComments: true }],
+      'import-x/no-cycle': 'error',
       eqeqeq: 'error',
     },
   },

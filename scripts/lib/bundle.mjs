@@ -81,7 +81,7 @@ export function bundle(options) {
       // The AWS SDK would warn about the Node version in every process. docs/compatibility.md lists the supported ones.
       'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
       __dirname: JSON.stringify(`${home}/build/src`),
-      'import.meta.url': JSON.stringify(`file://${home}/dist/main.js`),
+      'import.meta.url': JSON.stringify(`file://${home}/src/rpc/proto.js`),
     },
     external: ['proxy-agent'], // an optional dependency of urllib
     plugins: [protoFilesInside],

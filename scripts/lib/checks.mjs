@@ -1,10 +1,9 @@
-// Static checks: types, style, the wire contract, version numbers and the structure of src.
+// Static checks: types, style, the wire contract and version numbers.
 import { join } from 'node:path';
 import { noCounts, withFailure } from './counts.mjs';
 import { lintJava, requireLintFindsFaults } from './java-lint.mjs';
 import { run, say } from './run.mjs';
 import { bin, root } from './setup.mjs';
-import { checkStructure } from './structure.mjs';
 import { versionsAgree } from './versions.mjs';
 
 const caches = join(root, '.cache/checks');
@@ -14,7 +13,6 @@ const incremental = ['--incremental', '--tsBuildInfoFile', join(caches, 'tsc.tsb
 
 const checks = {
   'versions agree': async () => versionsAgree(root),
-  structure: async () => checkStructure(),
   types: () => run(tsc, ['-p', 'tsconfig.json', '--noEmit', ...incremental], { cwd: root }),
   eslint: () => run(bin('eslint'), ['.', ...cached('eslint')], { cwd: root }),
   prettier: () => run(bin('prettier'), ['--check', '.', ...cached('prettier')], { cwd: root }),

@@ -1,11 +1,13 @@
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import {
   type EnumTypeDefinition,
   loadSync,
   type PackageDefinition,
   type ServiceDefinition,
 } from '@grpc/proto-loader';
-import { packageRoot } from '../package-root.js';
+
+/** The bundled daemon embeds the files of this directory (see scripts/lib/bundle.mjs). */
+const protoDirectory = fileURLToPath(new URL('../../proto', import.meta.url));
 
 /**
  * These must match the options that `npm run gen` passes to proto-loader-gen-types, or the generated types are wrong.
@@ -27,7 +29,7 @@ export const packageDefinition: PackageDefinition = loadSync(
     'commitbridge/v1/admin_service.proto',
     'commitbridge/v1/errors.proto',
   ],
-  { ...loaderOptions, includeDirs: [join(packageRoot, 'proto')] },
+  { ...loaderOptions, includeDirs: [protoDirectory] },
 );
 
 /** The names of the `ErrorReason` enum without their prefix, as they appear in error details. */
