@@ -13,10 +13,11 @@ from conftest import files_in
 from servers import REPOSITORY
 
 import commitbridge
-from commitbridge._destination import is_plain_path
+from commitbridge._destination import is_plain_path, uri_for_shared_daemon
 from commitbridge._root import find_root
 
 LARGE = b"x" * 100_000
+CASES = json.loads((REPOSITORY / "test/clients/plain-paths.json").read_bytes())
 
 
 @pytest.fixture(autouse=True)
@@ -94,15 +95,19 @@ def test_storage_options_are_translated_into_the_daemons_store_configuration(
     assert {key: value for key, value in root.store.items() if value != {}} == store
 
 
+@pytest.mark.parametrize(("text", "uri"), CASES["uris"].items())
+def test_a_shared_daemon_gets_the_same_uri_as_from_node(text: str, uri: str) -> None:
+    assert uri_for_shared_daemon(text, {"account_name": "account"}) == uri
+
+
 def test_a_mistyped_uri_is_not_taken_for_a_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    cases = json.loads((REPOSITORY / "test/clients/plain-paths.json").read_bytes())
-    for text in cases["mistyped"]:
+    for text in CASES["mistyped"]:
         with pytest.raises(ValueError, match="looks like a URI"):
             commitbridge.job(text)
-    assert all(is_plain_path(text) for text in cases["accepted"])
+    assert all(is_plain_path(text) for text in CASES["accepted"])
 
 
 def test_a_job_needs_rights_on_one_prefix_only(stores: dict[str, Any]) -> None:

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { deriveKeys } from '../../../src/config/destination/derive.js';
-import { parseDestination } from '../../../src/config/destination/destination.js';
+import { parseDestination, spellDestination } from '../../../src/config/destination/destination.js';
 import { loadConfig } from '../../../src/config/load.js';
 import { formatUri } from '../../../src/core/uri.js';
 
@@ -11,9 +11,19 @@ function configOf(destination: string, env: Variables) {
   return loadConfig({ env, derive: () => deriveKeys(parseDestination(destination, env), env) }).config;
 }
 
+const { mistyped, accepted, uris } = JSON.parse(
+  readFileSync(new URL('../../clients/plain-paths.json', import.meta.url), 'utf8'),
+) as { mistyped: string[]; accepted: string[]; uris: Record<string, string> };
+
+it.each(Object.entries(uris))(
+  '%s is sent to a shared daemon as %s, as by the Python package',
+  (text, uri) => {
+    const parsed = parseDestination(text, { AZURE_STORAGE_ACCOUNT_NAME: 'account' }, false);
+    expect(spellDestination(parsed, text)).toBe(uri);
+  },
+);
+
 it('parseDestination tells paths from mistyped URIs as the Python package does', () => {
-  const text = readFileSync(new URL('../../clients/plain-paths.json', import.meta.url), 'utf8');
-  const { mistyped, accepted } = JSON.parse(text) as Record<'mistyped' | 'accepted', string[]>;
   for (const path of mistyped) expect(() => parseDestination(path, {}), path).toThrow(/mistyped URI/);
   for (const path of accepted) expect(parseDestination(path, {}).scheme, path).toBe('file');
 });
