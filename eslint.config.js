@@ -258,6 +258,22 @@ export default tseslint.config(
     },
   },
   {
+    files: ['scripts/**/*.{ts,mjs}'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: '/(test|bench)/',
+              message: 'Tests import scripts. A script starts test code as a program.',
+            },
+          ],
+        },
+      ],
+    },
+  },
+  {
     files: ['**/*.js', '**/*.mjs'],
     languageOptions: {
       globals: Object.fromEntries(

@@ -38,7 +38,7 @@ try {
   const demo = [
     '--import',
     'tsx',
-    'scripts/quickstart/main.ts',
+    'test/quickstart/main.ts',
     '--store',
     store,
     '--started',

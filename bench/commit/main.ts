@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
 import { repoRoot } from '../../test/support/servers/index.js';
 import { cpuProfile } from '../lib/cpu-profile.js';

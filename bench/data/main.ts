@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import { runTool } from '../../test/support/servers/run-tool.js';
 import { s3aConf } from '../../test/support/spark/index.js';
 import { cpuProfile } from '../lib/cpu-profile.js';

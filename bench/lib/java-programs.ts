@@ -1,5 +1,5 @@
 import { delimiter, join } from 'node:path';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../test/support/java/bundle-jar.js';
 import { compileJar, installMavenJars } from '../../test/support/java/index.js';
 import { repoRoot } from '../../test/support/servers/index.js';
 import { installSparkJars } from '../../test/support/spark/index.js';

@@ -1,4 +1,4 @@
-import { alignTable } from '../../scripts/lib/stack.js';
+import { alignTable } from '../../test/support/stack.js';
 import { machineSeconds } from './process-usage.js';
 
 const atStart = machineSeconds();

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import { mapLimit } from '../../src/app/support/map-limit.js';
 import { serviceDefinition } from '../../src/rpc/proto.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';

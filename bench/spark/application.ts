@@ -1,8 +1,8 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { bundleJar } from '../../test/support/java/bundle-jar.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import type { RequestCounts } from '../../test/support/observer/index.js';
 import { installHadoopCloudJar, SparkRun } from '../../test/support/spark/index.js';
 import { benchSpark } from '../lib/bench-spark.js';

@@ -1,4 +1,4 @@
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
 import { prepareJob } from '../lib/job.js';
 import { options } from '../lib/options.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../../test/support/daemon/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
 import type * as wire from '../../test/support/memory-daemon/wire.js';
 import { prepareJob } from '../lib/job.js';

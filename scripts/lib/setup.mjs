@@ -130,7 +130,7 @@ const fetched = {
 export async function fetchPrograms(names) {
   for (const name of names) {
     await step(fetched[name], () =>
-      run(process.execPath, ['--import', 'tsx', 'scripts/lib/fetch.ts', name], { cwd: root, env: quietSdk }),
+      run(process.execPath, ['--import', 'tsx', 'test/fetch.ts', name], { cwd: root, env: quietSdk }),
     );
   }
 }

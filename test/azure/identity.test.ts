@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { account, adapterAt, container } from '../support/azure/account.js';
 import { startAzurite } from '../support/azure/azurite.js';
 import { DaemonClient } from '../support/memory-daemon/client.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { account, accountKey, adapterAt, container, stagingKey } from '../support/azure/account.js';
 import { startAzurite, type Azurite } from '../support/azure/azurite.js';
 import { installAzureConnector } from '../support/spark/index.js';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DaemonProcess } from '../support/daemon/index.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { errorBody, Observer, StoreReader } from '../support/observer/index.js';
 import { patienceMs } from '../support/patience.js';
 import { freePort, repoRoot, startVersityGw } from '../support/servers/index.js';
@@ -33,7 +33,7 @@ await writeFile(join(dir, 'tokens'), `etl ${token}\n`, { mode: 0o600 });
 await writeFile(join(dir, 'token'), `${token}\n`, { mode: 0o600 });
 const address = `127.0.0.1:${await freePort()}`;
 const socket = `unix://${join(dir, 'daemon.sock')}`;
-const daemon = await DaemonProcess.start({
+const daemon = await Daemon.startOnTables({
   store: { ...store, endpoint: observer.endpoint },
   bucket,
   config: {

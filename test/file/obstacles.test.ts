@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient } from '../support/memory-daemon/client.js';
 import { newDirectory, removeDirectory } from './adapter-at.js';
 

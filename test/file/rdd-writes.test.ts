@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { isAll } from '../../scripts/lib/extent.mjs';
 import { runSpark, type SparkOptions } from '../support/spark/index.js';
 import { newDirectory, removeDirectory } from './adapter-at.js';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { bindings, stock, uploads } from '../e2e/spark-matrix/bindings.js';
 import { hiddenFiles } from '../e2e/spark-matrix/hidden-files.js';
 import type { SparkRun } from '../support/spark/index.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { GcsDouble } from '../support/gcs-double/gcs-double.js';
 import { installGcsConnector } from '../support/spark/index.js';
 import {

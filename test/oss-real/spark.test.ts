@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { runSpark } from '../support/spark/index.js';
 import { cleanUp, realBucket, type RealBucket } from './bucket.js';
 

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { countTable, Stack, withoutUpkeep, type StackStore } from '../../scripts/lib/stack.js';
+import { countTable, Stack, withoutUpkeep, type StackStore } from '../support/stack.js';
 import { DaemonClient, type wire } from '../support/memory-daemon/index.js';
 import type { RequestCounts } from '../support/observer/index.js';
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
-import { Stack } from '../../scripts/lib/stack.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
+import { Stack } from '../support/stack.js';
 import { SparkRun } from '../support/spark/index.js';
 import { stopSpark, succeed } from '../support/spark/table-on-a-store.js';
 

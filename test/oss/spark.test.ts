@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
-import { alignTable, Stack } from '../../scripts/lib/stack.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
+import { alignTable, Stack } from '../support/stack.js';
 import type { RequestCounts } from '../support/observer/index.js';
 import { SparkRun, type SparkFormat, type SparkStep, type StepResult } from '../support/spark/index.js';
 

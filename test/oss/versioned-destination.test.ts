@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { OssObjectStore } from '../../src/adapters/oss/oss-object-store.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
-import { DaemonProcess } from '../support/daemon/index.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient, type wire } from '../support/memory-daemon/index.js';
 import { OssDouble } from '../support/oss-double/index.js';
 
@@ -9,13 +9,13 @@ const destinations = 'tables';
 const states = 'state';
 
 let double: OssDouble;
-let daemon: DaemonProcess;
+let daemon: Daemon;
 let client: DaemonClient;
 beforeEach(async () => {
   double = await OssDouble.start({ buckets: [destinations, states] });
   const { endpoint, region, accessKey } = double;
   const { accessKeyId, accessKeySecret } = accessKey;
-  daemon = await DaemonProcess.start({
+  daemon = await Daemon.startOnTables({
     store: { endpoint, region, accessKey: accessKeyId, secretKey: accessKeySecret },
     bucket: destinations,
     config: {
@@ -31,7 +31,7 @@ beforeEach(async () => {
       roots: [{ uri: `oss://${destinations}/`, store: 'main', staging: `oss://${states}/jobs` }],
     },
   });
-  client = new DaemonClient(daemon.address);
+  client = new DaemonClient(daemon.endpoint);
 });
 afterEach(async () => {
   client.close();

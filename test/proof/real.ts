@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isBeingWritten } from '../../src/core/staging-layout.js';
-import { KillableDaemon } from '../e2e/spark/killable-daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient } from '../support/memory-daemon/client.js';
 import { RpcError } from '../support/memory-daemon/rpc-error.js';
 import type * as wire from '../support/memory-daemon/wire.js';
@@ -83,7 +83,7 @@ class RealRun {
   private constructor(
     private readonly name: ServerName,
     private readonly server: S3Server,
-    private readonly daemons: readonly KillableDaemon[],
+    private readonly daemons: readonly Daemon[],
     readonly reader: StoreReader,
     private readonly random: SeededRandom,
     private readonly print: (line: string) => void,
@@ -96,12 +96,12 @@ class RealRun {
     print: (line: string) => void,
   ): Promise<RealResult> {
     const server = await servers[name]();
-    const daemons: KillableDaemon[] = [];
+    const daemons: Daemon[] = [];
     const reader = new StoreReader(server, bucket);
     try {
       await reader.createBucket();
       const options = { store: server, root: `s3a://${bucket}/` };
-      for (let count = 0; count < 2; count++) daemons.push(await KillableDaemon.start(options));
+      for (let count = 0; count < 2; count++) daemons.push(await Daemon.startOnRoots(options));
       const run = new RealRun(name, server, daemons, reader, new SeededRandom(seed), print);
       return await run.all(kills);
     } finally {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { DaemonProcess } from '../support/daemon/index.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient, expectError, type wire } from '../support/memory-daemon/index.js';
 import { StoreReader } from '../support/observer/index.js';
 import { startS3Proxy, type S3Server } from '../support/servers/index.js';
@@ -11,7 +11,7 @@ const retry = { attempts: 2, baseDelay: '10ms', maxDelay: '50ms' };
 
 let server: S3Server;
 let reader: StoreReader;
-const started: { daemon: DaemonProcess; client: DaemonClient }[] = [];
+const started: { daemon: Daemon; client: DaemonClient }[] = [];
 beforeAll(async () => {
   server = await startS3Proxy();
   reader = new StoreReader(server, bucket);
@@ -36,8 +36,8 @@ async function start(store: Partial<S3Server> = {}, inBucket = bucket): Promise<
     secretKey: server.secretKey,
     ...store,
   };
-  const daemon = await DaemonProcess.start({ store: access, bucket: inBucket, config: { retry } });
-  const client = new DaemonClient(daemon.address);
+  const daemon = await Daemon.startOnTables({ store: access, bucket: inBucket, config: { retry } });
+  const client = new DaemonClient(daemon.endpoint);
   started.push({ daemon, client });
   return client;
 }

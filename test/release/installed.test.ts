@@ -2,7 +2,7 @@ import { chmod, copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Daemon } from '../../scripts/lib/daemon.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { version } from '../../src/wiring/version.js';
 import { StoreReader } from '../support/observer/index.js';
 import { ManagedChild, repoRoot, runTool, startS3Proxy, type S3Server } from '../support/servers/index.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
 import { mapLimit } from '../../src/app/support/map-limit.js';
-import { DaemonProcess } from '../support/daemon/index.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient } from '../support/memory-daemon/index.js';
 import { s3Client, startVersityGw, type S3Server } from '../support/servers/index.js';
 
@@ -33,12 +33,12 @@ async function runOn(server: S3Server, jobs: number): Promise<string | undefined
   const s3 = s3Client(server);
   await s3.send(new CreateBucketCommand({ Bucket: bucket }));
   s3.destroy();
-  const daemon = await DaemonProcess.start({
+  const daemon = await Daemon.startOnTables({
     store: server,
     bucket,
-    nodeOptions: ['--max-old-space-size=256'],
+    nodeArgs: ['--max-old-space-size=256'],
   });
-  const client = new DaemonClient(daemon.address);
+  const client = new DaemonClient(daemon.endpoint);
   const held: Held[] = [];
   try {
     for (let quarter = 0; quarter < 4; quarter++) {

@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest';
 import { MemoryObjectStore } from '../../src/adapters/memory/memory-object-store.js';
 import { sendPartByFetch } from '../conformance/put-by-fetch.js';
 import { runCli, type CliResult } from '../e2e/daemon/daemon.js';
-import { DaemonProcess } from '../support/daemon/index.js';
+import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient, TestJob } from '../support/memory-daemon/index.js';
 import { Observer, StoreReader } from '../support/observer/index.js';
 import type { S3Access } from '../support/servers/index.js';
@@ -15,7 +15,7 @@ const bucket = `jobs-${process.pid}`;
 /** The built daemon on a real server, with a proxy between them for faults. The AWS SDK reads the results. */
 export class Lab {
   private constructor(
-    readonly daemon: DaemonProcess,
+    readonly daemon: Daemon,
     readonly observer: Observer,
     readonly reader: StoreReader,
     private readonly directory: string,
@@ -33,7 +33,7 @@ export class Lab {
     };
     const { region, accessKey, secretKey } = server;
     const store = { endpoint: observer.endpoint, region, accessKey, secretKey };
-    const daemon = await DaemonProcess.start({ store, bucket, config: { roots: [root] } });
+    const daemon = await Daemon.startOnTables({ store, bucket, config: { roots: [root] } });
     return new Lab(daemon, observer, reader, directory);
   }
 
@@ -59,7 +59,7 @@ export class Lab {
     paths: readonly string[],
     mode: 'APPEND' | 'REPLACE' = 'APPEND',
   ): Promise<TestJob> {
-    const client = new DaemonClient(this.daemon.address);
+    const client = new DaemonClient(this.daemon.endpoint);
     onTestFinished(() => client.close());
     const unused = new MemoryObjectStore({ buckets: [] });
     const job = new TestJob(client, unused, { destination: this.uriOf(table), sendPart: sendPartByFetch });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { bundleJar } from '../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
 import type { ConformanceTarget, KnownGaps } from '../conformance/conformance-target.js';
 import { objectStoreSuite } from '../conformance/object-store.suite.js';
@@ -151,7 +151,7 @@ export function serverSuite({ name, launch, staging, conformance }: ServerSuite)
         master: 'local[2]',
         conf: {
           'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
-          'spark.hadoop.commitbridge.endpoints': lab.daemon.address,
+          'spark.hadoop.commitbridge.endpoints': lab.daemon.endpoint,
         },
       });
       onTestFinished(() => stopSpark(spark));

@@ -2,7 +2,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Daemon } from '../../../scripts/lib/daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { repoRoot } from '../../support/servers/index.js';
 
 it('the bundled daemon starts without node_modules', async () => {

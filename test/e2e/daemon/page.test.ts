@@ -5,7 +5,8 @@ import { Agent, get, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type Daemon, memoryConfig, runCli, Sandbox, whyNotStarted } from './daemon.js';
+import type { DaemonProcess } from '../../support/daemon/daemon-process.js';
+import { memoryConfig, runCli, Sandbox, whyNotStarted } from './daemon.js';
 
 let sandbox: Sandbox;
 beforeEach(async () => {
@@ -16,7 +17,7 @@ afterEach(() => sandbox.close());
 const tlsFile = (name: string): string => fileURLToPath(new URL(`tls/${name}`, import.meta.url));
 const tls = { cert: tlsFile('server.pem'), key: tlsFile('server.key') };
 
-async function urlOf(daemon: Daemon): Promise<string> {
+async function urlOf(daemon: DaemonProcess): Promise<string> {
   return String((await daemon.waitForLog('page listening'))['url']);
 }
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { routes, startFlippingLake, type FlippingLake } from '../../support/bit-flips/flipping-lake.js';
 import { Gateway } from '../../support/hadoop/index.js';
 

@@ -68,7 +68,7 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     const { output } = await stage.succeeds(new Program(child));
     const jobs = JSON.parse(await readFile(report, 'utf8')) as Run<Report>['jobs'];
     // The jobs that give the expected results must really bypass the daemon.
-    expect(stage.daemon.output).not.toContain(`${program}/stock/`);
+    expect(stage.daemon.log).not.toContain(`${program}/stock/`);
     expect(output).not.toMatch(/^WARN io\.commitbridge.*\/stock\//m);
     return { program, jobs, warnings: output.match(/^WARN io\.commitbridge.*$/gm) ?? [] };
   }

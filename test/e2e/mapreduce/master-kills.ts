@@ -76,7 +76,7 @@ export async function killMaster(
   await stage.cluster.untilGone(id);
   const logs = await stage.cluster.applicationMasterLogs(id);
   if (committer === 'ours' && exitCode !== 0) {
-    expect.fail(`${output.slice(-4_000)}\n${await stage.cluster.logs(id)}\n${stage.daemon.output}`);
+    expect.fail(`${output.slice(-4_000)}\n${await stage.cluster.logs(id)}\n${stage.daemon.log}`);
   }
   const { api, moment: what, recovery } = kill;
   const outcome = await outcomeOf(
@@ -90,7 +90,7 @@ export async function killMaster(
     masters: logs.length,
     decision: await firstDecision(stage, id),
     recovered: logs.reduce((sum, log) => sum + count(log, /Recovered output from task attempt/g), 0),
-    hookFound: stage.daemon.output.includes(
+    hookFound: stage.daemon.log.includes(
       `"message":"abort ignored because the job is already published","job":"${id}","job_attempt":2,"published":true`,
     )
       ? 'published'

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import type { AwsSettings } from '../../support/aws-rules/index.js';
 import { callsAt } from '../../support/daemon/call-counts.js';
-import { DaemonProcess } from '../../support/daemon/index.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import {
   Gateway,
   HadoopCluster,
@@ -45,7 +45,7 @@ export interface StageOptions {
 
 /** An additional daemon, with a way to count the calls that it has received. */
 export interface OtherDaemon {
-  readonly daemon: DaemonProcess;
+  readonly daemon: Daemon;
   calls(rpc: string): Promise<number>;
 }
 
@@ -56,7 +56,7 @@ export class Stage {
     readonly observer: Observer,
     /** An independent client that connects directly to the server and bypasses the observer. */
     readonly reader: StoreReader,
-    readonly daemon: DaemonProcess,
+    readonly daemon: Daemon,
     private readonly admin: string,
     private readonly access: S3Access,
     readonly gateway: Gateway,
@@ -77,7 +77,7 @@ export class Stage {
       const admin = `127.0.0.1:${await freePort()}`;
       const daemon = await startDaemon(access, admin);
       undo.push(() => daemon.stop());
-      const endpoints = { 'commitbridge.endpoints': daemon.address };
+      const endpoints = { 'commitbridge.endpoints': daemon.endpoint };
       const gateway = await Gateway.create({
         version,
         bundleJar,
@@ -158,7 +158,7 @@ export class Stage {
 
   async succeeds(program: Program): Promise<ProgramResult> {
     const result = await program.result;
-    const daemon = this.daemon.output.slice(-4_000);
+    const daemon = this.daemon.log.slice(-4_000);
     expect(result.exitCode, `${result.output.slice(-8_000)}\n--- daemon\n${daemon}`).toBe(0);
     return result;
   }
@@ -250,11 +250,11 @@ export class Stage {
   }
 }
 
-async function startDaemon(store: S3Access, admin: string): Promise<DaemonProcess> {
+async function startDaemon(store: S3Access, admin: string): Promise<Daemon> {
   const roots = [{ uri: `s3a://${bucket}/`, store: 'main' }];
   // Some tests hold a request until the next application master has started, which is slow on a busy machine.
   const timeouts = { request: '45s' };
-  return DaemonProcess.start({ store, bucket, config: { roots, timeouts, admin: { listen: admin } } });
+  return Daemon.startOnTables({ store, bucket, config: { roots, timeouts, admin: { listen: admin } } });
 }
 
 export function uri(destination: string): string {

@@ -108,7 +108,7 @@ export const yarnJobs: YarnJob[] = [
       const ofMaps = await stage.secondDaemon();
       const ofReducers = await stage.secondDaemon();
       try {
-        const port = ({ daemon }: Pick<OtherDaemon, 'daemon'>): string => daemon.address.split(':')[1] ?? '';
+        const port = ({ daemon }: Pick<OtherDaemon, 'daemon'>): string => daemon.endpoint.split(':')[1] ?? '';
         const directory = 'several-daemons';
         await stage.write('mapreduce', directory, {
           ...maps(2),

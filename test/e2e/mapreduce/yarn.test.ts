@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { alignTable } from '../../../scripts/lib/stack.js';
+import { alignTable } from '../../support/stack.js';
 import { defaultHadoop } from '../../support/hadoop/index.js';
 import { killMaster, moments, type Kill, type KillOutcome, type Moment } from './master-kills.js';
 import type { Outcome } from './outcome.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { DaemonProcess } from '../../support/daemon/index.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { StoreReader } from '../../support/observer/index.js';
 import {
   cacheDir,
@@ -17,7 +17,7 @@ const purpose = 'the Python client of the tests';
 const source = join(repoRoot, 'test/python');
 
 let server: S3Server;
-let daemon: DaemonProcess;
+let daemon: Daemon;
 let reader: StoreReader;
 let python: string;
 let generated: string;
@@ -41,7 +41,7 @@ beforeAll(async () => {
   server = await startS3Proxy();
   reader = new StoreReader(server, bucket);
   await reader.createBucket();
-  daemon = await DaemonProcess.start({ store: server, bucket });
+  daemon = await Daemon.startOnTables({ store: server, bucket });
 });
 
 afterAll(async () => {
@@ -51,7 +51,7 @@ afterAll(async () => {
 });
 
 function start(mode: string, token: string): Promise<ManagedChild> {
-  const args = [join(source, 'client.py'), mode, daemon.address, destinationOf(token), token];
+  const args = [join(source, 'client.py'), mode, daemon.endpoint, destinationOf(token), token];
   return ManagedChild.start(python, args, { env: { PYTHONPATH: generated, PYTHONDONTWRITEBYTECODE: '1' } });
 }
 
@@ -94,7 +94,7 @@ describe('a Python client generated from the protos', () => {
   it('the client of the first release commits two jobs to one table', async () => {
     const program = join(repoRoot, 'test/golden/examples/d212538/client.py');
     for (const token of ['released-1', 'released-2']) {
-      const args = [program, 'commit', daemon.address, destinationOf('released'), token];
+      const args = [program, 'commit', daemon.endpoint, destinationOf('released'), token];
       await runTool(python, args, { purpose, env: { PYTHONPATH: generated } });
       expect(await visible('released')).toHaveLength(11);
       await expectNothingLeft(token);

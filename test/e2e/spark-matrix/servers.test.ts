@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import {
   freePort,
@@ -11,7 +11,7 @@ import {
   type S3Server,
 } from '../../support/servers/index.js';
 import { PipSpark, s3aConf } from '../../support/spark/index.js';
-import { KillableDaemon } from '../spark/killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { pipVersions } from './versions.js';
 
 const bucket = 'people';
@@ -23,7 +23,7 @@ describe.each(pipVersions())('Spark %s installed with pip', (name, version) => {
   let server: S3Server;
   let observer: Observer;
   let reader: StoreReader;
-  let daemon: KillableDaemon;
+  let daemon: Daemon;
   let spark: PipSpark;
   /** A Spark with the jar in its jars folder, as docs/spark.md recommends for servers. */
   let serving: PipSpark;
@@ -34,7 +34,7 @@ describe.each(pipVersions())('Spark %s installed with pip', (name, version) => {
     reader = new StoreReader(server, bucket);
     await reader.createBucket();
     const access = { ...server, endpoint: observer.endpoint };
-    daemon = await KillableDaemon.start({ store: access, root: `s3a://${bucket}/` });
+    daemon = await Daemon.startOnRoots({ store: access, root: `s3a://${bucket}/` });
     const conf = {
       // PySpark 3 does not load session extensions automatically.
       ...(name.startsWith('3.')

@@ -1,6 +1,6 @@
 import { parquetReadObjects } from 'hyparquet';
 import { expect } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { serialDeletes } from '../../support/serial-deletes.js';
 import { startS3Proxy, type S3Access, type S3Server } from '../../support/servers/index.js';
@@ -11,7 +11,7 @@ import {
   type SparkVersion,
   type StepResult,
 } from '../../support/spark/index.js';
-import { KillableDaemon } from '../spark/killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { recommended } from './bindings.js';
 
 export const bucket = 'matrix';
@@ -46,7 +46,7 @@ export class Stage {
     readonly observer: Observer,
     /** Independent clients that connect directly to the server, one per bucket. */
     private readonly readers: Record<string, StoreReader>,
-    readonly daemon: KillableDaemon,
+    readonly daemon: Daemon,
     private readonly startSpark: () => Promise<SparkRun>,
     public spark: SparkRun,
   ) {}
@@ -74,7 +74,7 @@ export class Stage {
       const { region, accessKey, secretKey } = server;
       const access = { endpoint: observer.endpoint, region, accessKey, secretKey };
       const [root = '', ...moreRoots] = buckets.map((name) => `s3a://${name}/`);
-      const daemon = await KillableDaemon.start({ store: access, root, moreRoots });
+      const daemon = await Daemon.startOnRoots({ store: access, root, moreRoots });
       undo.push(() => daemon.stop());
       const application: SparkOptions = {
         steps: [],

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
-import { Daemon } from '../../../scripts/lib/daemon.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { newDirectory, removeDirectory } from '../../file/adapter-at.js';
 import { StoreReader } from '../../support/observer/index.js';
 import { startS3Proxy } from '../../support/servers/index.js';

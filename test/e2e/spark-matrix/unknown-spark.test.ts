@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Lab } from './differential/lab.js';
 import type { Statement } from './differential/program.js';
 import { newest, withHive } from './versions.js';

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { StoreReader } from '../../support/observer/index.js';
 import { startVersityGw } from '../../support/servers/index.js';
 import { SparkRun } from '../../support/spark/index.js';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 
 it('Spark writes report.csv with tags and a content type, and the AWS SDK sees them', async () => {
   // The other Spark tests use S3Proxy, which has no tags.
@@ -12,7 +12,7 @@ it('Spark writes report.csv with tags and a content type, and the AWS SDK sees t
   const reader = new StoreReader(server, 'lake');
   onTestFinished(() => reader.close());
   await reader.createBucket();
-  const daemon = await KillableDaemon.start({ store: server, root: 's3a://lake/' });
+  const daemon = await Daemon.startOnRoots({ store: server, root: 's3a://lake/' });
   onTestFinished(() => daemon.stop());
   const spark = await SparkRun.start({
     steps: [],

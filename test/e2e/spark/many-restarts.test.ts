@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SeededRandom } from '../../proof/seeded-random.js';
 import { startVersityGw } from '../../support/servers/index.js';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { root, Stage } from './stage.js';
 
 const jobs = 50;
@@ -22,7 +22,7 @@ const random = new SeededRandom(seed);
 const name = 'daemons.test';
 let home: string;
 let stage: Stage;
-let other: KillableDaemon | undefined;
+let other: Daemon | undefined;
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'commitbridge-names-'));
   const hosts = join(home, 'hosts');
@@ -38,7 +38,7 @@ beforeAll(async () => {
     startServer: startVersityGw,
   });
   const endpoint = stage.daemon.endpoint.replace('127.0.0.1', '127.0.0.2');
-  other = await KillableDaemon.start({ store: stage.access, root, endpoint });
+  other = await Daemon.startOnRoots({ store: stage.access, root, endpoint });
 });
 afterAll(async () => {
   await other?.stop();

@@ -2,11 +2,11 @@ import { readdir, readlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { startVersityGw } from '../../support/servers/index.js';
 import { SparkRun, type SaveStep } from '../../support/spark/index.js';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const scale = isAll
@@ -45,7 +45,7 @@ beforeAll(async () => {
   });
   const { region, accessKey, secretKey } = server;
   const store = { endpoint: slow.endpoint, region, accessKey, secretKey };
-  const daemon = await KillableDaemon.start({ store, root: 's3a://lake/' });
+  const daemon = await Daemon.startOnRoots({ store, root: 's3a://lake/' });
   cleanups.push(() => daemon.stop());
   spark = await SparkRun.start({
     steps: [],

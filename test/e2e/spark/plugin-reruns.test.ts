@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Disk } from '../../node/lakes.js';
 import { tableOnDisk, tableOnS3 } from '../../node/reruns/tables.js';
 import { repoRoot } from '../../support/servers/index.js';

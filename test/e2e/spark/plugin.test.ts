@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { startCommand } from '../../node/lakes.js';
 import { prefixPolicy, type AwsSettings } from '../../support/aws-rules/index.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';

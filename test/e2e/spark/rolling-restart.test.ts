@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { root, Stage } from './stage.js';
 
 const tables = ['a', 'b', 'c'];
@@ -9,10 +9,10 @@ const rowsPerWrite = 300;
 const before = process.env['COMMITBRIDGE_TEST_MAIN_BEFORE'];
 
 let stage: Stage;
-let daemons: readonly KillableDaemon[] = [];
+let daemons: readonly Daemon[] = [];
 beforeAll(async () => {
   stage = await Stage.start({ main: before });
-  daemons = [stage.daemon, await KillableDaemon.start({ store: stage.access, root, main: before })];
+  daemons = [stage.daemon, await Daemon.startOnRoots({ store: stage.access, root, main: before })];
 });
 afterAll(async () => {
   await daemons[1]?.stop();

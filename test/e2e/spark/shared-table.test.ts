@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
 import { SparkRun } from '../../support/spark/index.js';

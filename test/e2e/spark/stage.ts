@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { bundleJar } from '../../../scripts/lib/bundle-jar.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { startS3Proxy, type S3Access, type S3Server } from '../../support/servers/index.js';
 import { SparkRun, type SparkFormat, type StepResult, type WriteStep } from '../../support/spark/index.js';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 
 export const bucket = 'spark';
 /** The daemon's only root. Jobs may not write to the rest of the bucket. */
@@ -54,7 +54,7 @@ export class Stage {
     readonly reader: StoreReader,
     /** The store's address and credentials, for the daemon and Spark. */
     readonly access: S3Access,
-    readonly daemon: KillableDaemon,
+    readonly daemon: Daemon,
     readonly spark: SparkRun,
   ) {}
 
@@ -70,7 +70,7 @@ export class Stage {
       await reader.createBucket();
       const { region, accessKey, secretKey } = server;
       const access = { endpoint: observer.endpoint, region, accessKey, secretKey };
-      const daemon = await KillableDaemon.start({ store: access, root, main });
+      const daemon = await Daemon.startOnRoots({ store: access, root, main });
       undo.push(() => daemon.stop());
       const spark = await SparkRun.start({
         steps: [],

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/servers/index.js';
 import type { WriteStep } from '../../support/spark/index.js';
 import { Gate } from './gate.js';
-import { KillableDaemon } from './killable-daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { bucket, root, Stage } from './stage.js';
 
 const uuid = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}';
@@ -146,7 +146,7 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
     ],
   ])('the job fails with the daemon’s error message for %s', async (_name, inBucket, secretKey, message) => {
     const store = { ...stage.access, ...(secretKey === undefined ? {} : { secretKey }) };
-    const daemon = await KillableDaemon.start({ store, root: `s3a://${inBucket}/warehouse` });
+    const daemon = await Daemon.startOnRoots({ store, root: `s3a://${inBucket}/warehouse` });
     try {
       const path = `s3a://${inBucket}/warehouse/table`;
       const error = await refused({ ...write, path, conf: { 'commitbridge.endpoints': daemon.endpoint } });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Daemon } from '../../../scripts/lib/daemon.js';
+import { Daemon } from '../../support/daemon/daemon.js';
 import { DaemonClient } from '../../support/memory-daemon/client.js';
 import { RpcError } from '../../support/memory-daemon/rpc-error.js';
 

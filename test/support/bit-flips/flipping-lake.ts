@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { callsAt } from '../daemon/call-counts.js';
-import { DaemonProcess } from '../daemon/index.js';
+import { Daemon } from '../daemon/daemon.js';
 import { GcsDouble } from '../gcs-double/gcs-double.js';
 import { StoreReader } from '../observer/index.js';
 import { OssDouble } from '../oss-double/index.js';
@@ -118,12 +118,12 @@ export async function startFlippingLake(): Promise<FlippingLake> {
   ];
   const admin = { listen: `127.0.0.1:${await freePort()}` };
   const config = { stores, roots, admin, upload: { partSize: '5MiB' } };
-  const daemon = await DaemonProcess.start({ store: s3, bucket, config });
+  const daemon = await Daemon.startOnTables({ store: s3, bucket, config });
   const signings = (): Promise<number> => callsAt(admin.listen, 'SignParts');
   // The admin port opens shortly after the gRPC port.
-  while (daemon.isRunning && (await signings().catch(() => undefined)) === undefined) await sleep(20);
+  while (daemon.process.isRunning && (await signings().catch(() => undefined)) === undefined) await sleep(20);
   return {
-    daemon: (await proxyFor(`http://${daemon.address}`, toDaemon)).address,
+    daemon: (await proxyFor(`http://${daemon.endpoint}`, toDaemon)).address,
     s3,
     stores,
     wasFlipped: (word) => proxies.some(({ flipped }) => flipped.includes(word)),

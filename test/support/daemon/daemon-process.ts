@@ -1,104 +1,120 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stringify } from 'yaml';
-import { freePort, ManagedChild, repoRoot, type S3Access } from '../servers/index.js';
 import { patienceMs } from '../patience.js';
+import { ManagedChild, repoRoot } from '../servers/index.js';
 
-export interface DaemonProcessOptions {
-  readonly store: S3Access;
-  readonly bucket: string;
-  /** Configuration keys that override the defaults of this launcher. */
-  readonly config?: Readonly<Record<string, unknown>>;
-  /** Node options for the daemon's process, such as `--max-old-space-size=256`. */
-  readonly nodeOptions?: readonly string[];
+export type LogLine = Readonly<Record<string, unknown>>;
+
+export interface LaunchOptions {
+  /** Runs this installed `commitbridge` command with this PATH, instead of the build in dist. */
+  readonly installed?: { command: string; path: string };
+  /** Runs this `main.js` of an earlier release. */
+  readonly main?: string | undefined;
+  /** Options for Node, such as `--cpu-prof`. */
+  readonly nodeArgs?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
 }
 
-/** A process of the built `commitbridge serve` that a test can kill and restart. */
+/** One process of the built `commitbridge` command. It inherits no `COMMITBRIDGE_` variable. */
 export class DaemonProcess {
-  private constructor(
-    private readonly dir: string,
-    readonly configFile: string,
-    /** `host:port`, the same after a restart. */
-    readonly address: string,
-    private child: ManagedChild,
-    private readonly nodeOptions: readonly string[],
-  ) {}
+  stdout = '';
+  stderr = '';
+  readonly logs: LogLine[] = [];
+  /** Lines on stderr that are not JSON. */
+  readonly otherLines: string[] = [];
+  isRunning = true;
+  private readonly closed: Promise<number | null>;
 
-  static async start(options: DaemonProcessOptions): Promise<DaemonProcess> {
-    const dir = await mkdtemp(join(tmpdir(), 'commitbridge-daemon-'));
+  private constructor(readonly child: ManagedChild) {
+    const { stdout, stderr } = child.process;
+    stdout?.on('data', (text: string) => (this.stdout += text));
+    stderr?.on('data', (text: string) => (this.stderr += text));
+    createInterface(stderr!).on('line', (line) => {
+      try {
+        this.logs.push(JSON.parse(line) as LogLine);
+      } catch {
+        this.otherLines.push(line);
+      }
+    });
+    // The last output can arrive after the `exit` event, but not after `close`.
+    this.closed = once(child.process, 'close').then(([code]) => {
+      this.isRunning = false;
+      return code as number | null;
+    });
+  }
+
+  static async run(args: readonly string[], options: LaunchOptions = {}): Promise<DaemonProcess> {
+    const { installed, main = join(repoRoot, 'dist/main.js'), nodeArgs = [], cwd = repoRoot } = options;
+    const hidden = Object.keys(process.env).filter((name) => name.startsWith('COMMITBRIDGE_'));
+    const env = { ...Object.fromEntries(hidden.map((name) => [name, undefined])), ...options.env };
+    return new DaemonProcess(
+      await (installed === undefined
+        ? ManagedChild.start(process.execPath, [...nodeArgs, main, ...args], { cwd, env })
+        : ManagedChild.start(installed.command, [...args], { cwd, env: { ...env, PATH: installed.path } })),
+    );
+  }
+
+  /** Starts `serve` and waits until it listens. */
+  static async serve(configFile: string, options: LaunchOptions): Promise<DaemonProcess> {
+    const daemon = await DaemonProcess.run(['serve', '--config', configFile], options);
     try {
-      const address = `127.0.0.1:${await freePort()}`;
-      const configFile = join(dir, 'commitbridge.yaml');
-      // Only the owner may read the file, because it contains the secret key.
-      await writeFile(configFile, stringify(configOf(options, address)), { mode: 0o600 });
-      const { nodeOptions = [] } = options;
-      return new DaemonProcess(dir, configFile, address, await launch(configFile, nodeOptions), nodeOptions);
+      await daemon.waitForLog('listening');
+      return daemon;
     } catch (error) {
-      await rm(dir, { recursive: true, force: true });
+      await daemon.kill();
       throw error;
     }
   }
 
-  /** The tail of the daemon's log. */
-  get output(): string {
-    return this.child.output;
+  get addresses(): readonly string[] {
+    return (this.lineWith('listening')?.['addresses'] ?? []) as string[];
   }
 
-  get pid(): number {
-    return this.child.pid;
+  /** The daemon's first TCP address. */
+  get tcp(): string {
+    return this.addresses.find((address) => !address.startsWith('unix:')) ?? '';
   }
 
-  get isRunning(): boolean {
-    return this.child.running;
+  get adminUrl(): string {
+    return `http://${String(this.lineWith('admin listening')?.['address'])}`;
   }
 
-  /** Sends SIGKILL and waits for the process to exit. */
-  async kill(): Promise<void> {
-    this.child.kill();
-    await this.child.exited;
-  }
-
-  /** Starts the daemon again on the same address, after {@link kill}. */
-  async restart(): Promise<void> {
-    this.child = await launch(this.configFile, this.nodeOptions);
-  }
-
-  /** Stops the daemon with SIGTERM and deletes its configuration. */
-  async stop(): Promise<void> {
-    await this.child.stop();
-    await rm(this.dir, { recursive: true, force: true });
-  }
-}
-
-function configOf({ store, bucket, config }: DaemonProcessOptions, address: string): object {
-  return {
-    listen: [address],
-    stores: {
-      main: {
-        type: 's3',
-        endpoint: store.endpoint,
-        region: store.region,
-        credentials: { accessKeyId: store.accessKey, secretAccessKey: store.secretKey },
-      },
-    },
-    roots: [{ uri: `s3a://${bucket}/tables`, store: 'main' }],
-    drain: { notice: '0s', grace: '5s' },
-    ...config,
-  };
-}
-
-async function launch(configFile: string, nodeOptions: readonly string[]): Promise<ManagedChild> {
-  const args = [...nodeOptions, join(repoRoot, 'dist/main.js'), 'serve', '--config', configFile];
-  const child = await ManagedChild.start(process.execPath, args, { cwd: repoRoot });
-  const deadline = Date.now() + patienceMs;
-  while (!child.output.includes('"listening"')) {
-    if (!child.running || Date.now() > deadline) {
-      child.kill();
-      throw new Error(`the daemon ${child.running ? 'did not listen' : 'ended'}:\n${child.output}`);
+  async waitForLog(message: string): Promise<LogLine> {
+    const deadline = Date.now() + patienceMs;
+    for (;;) {
+      const line = this.lineWith(message);
+      if (line !== undefined) return line;
+      if (!this.isRunning || Date.now() > deadline) {
+        const what = this.isRunning ? 'timed out' : 'the daemon exited';
+        throw new Error(`${what} before the log line "${message}":\n${this.child.output}`);
+      }
+      await sleep(5);
     }
-    await sleep(20);
   }
-  return child;
+
+  signal(name: NodeJS.Signals): void {
+    this.child.signal(name);
+  }
+
+  /** Waits for the process to exit. The exit code is null if a signal killed it. */
+  exit(): Promise<number | null> {
+    return this.closed;
+  }
+
+  stop(): Promise<number | null> {
+    this.signal('SIGTERM');
+    return this.closed;
+  }
+
+  async kill(): Promise<void> {
+    this.signal('SIGKILL');
+    await this.closed;
+  }
+
+  private lineWith(message: string): LogLine | undefined {
+    return this.logs.find((line) => line['message'] === message);
+  }
 }

@@ -1,8 +1,8 @@
 import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleJar } from '../../../../scripts/lib/bundle-jar.js';
-import { Daemon } from '../../../../scripts/lib/daemon.js';
+import { bundleJar } from '../../../support/java/bundle-jar.js';
+import { Daemon } from '../../../support/daemon/daemon.js';
 import { StoreReader } from '../../../support/observer/index.js';
 import { serialDeletes } from '../../../support/serial-deletes.js';
 import { startS3Proxy } from '../../../support/servers/index.js';

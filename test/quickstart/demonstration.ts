@@ -5,11 +5,11 @@ import {
   type ObservedRequest,
   type RequestCounts,
   type TableReader,
-} from '../../test/support/observer/index.js';
-import { SparkRun, type StepResult } from '../../test/support/spark/index.js';
-import { alignTable, countTable, Stack, type StackStore } from '../lib/stack.js';
-import { bundleJar } from '../lib/bundle-jar.js';
-import { step } from '../lib/run.mjs';
+} from '../support/observer/index.js';
+import { SparkRun, type StepResult } from '../support/spark/index.js';
+import { alignTable, countTable, Stack, type StackStore } from '../support/stack.js';
+import { bundleJar } from '../support/java/bundle-jar.js';
+import { step } from '../../scripts/lib/run.mjs';
 
 const bucket = 'quickstart';
 const tablePrefix = 'warehouse/orders/';

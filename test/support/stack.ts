@@ -5,10 +5,10 @@ import {
   type ClassifiedRequest,
   type RequestCounts,
   type TableReader,
-} from '../../test/support/observer/index.js';
-import { OssDouble, OssReader } from '../../test/support/oss-double/index.js';
-import { startS3Proxy, type S3Access } from '../../test/support/servers/index.js';
-import { Daemon } from './daemon.js';
+} from './observer/index.js';
+import { OssDouble, OssReader } from './oss-double/index.js';
+import { startS3Proxy, type S3Access } from './servers/index.js';
+import { Daemon } from './daemon/daemon.js';
 
 /** The key prefix for job state; see `src/core/staging-layout.ts`. */
 export const stagingPrefix = '.commitbridge/jobs/';

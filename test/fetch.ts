@@ -1,27 +1,27 @@
 // Downloads or builds the programs that the quickstart and the tests need, and caches them in .cache.
-import { benchSpark } from '../../bench/lib/bench-spark.js';
-import { installOssClients } from '../../test/oss/clients/install.js';
-import { versions as hadoopVersions } from '../../test/e2e/mapreduce/versions.js';
-import { buildEngineJobs } from '../../test/e2e/engines/engine-jars.js';
-import { installPlatformTools } from '../../test/platform/tools.js';
-import { installAzurite } from '../../test/support/azure/azurite.js';
-import { buildFormatProgram, formatPrograms } from '../../test/support/hadoop/format-programs.js';
-import { buildHadoopJobs, installHadoopJars } from '../../test/support/hadoop/index.js';
-import { installJdk } from '../../test/support/java/index.js';
+import { benchSpark } from '../bench/lib/bench-spark.js';
+import { installOssClients } from './oss/clients/install.js';
+import { versions as hadoopVersions } from './e2e/mapreduce/versions.js';
+import { buildEngineJobs } from './e2e/engines/engine-jars.js';
+import { installPlatformTools } from './platform/tools.js';
+import { installAzurite } from './support/azure/azurite.js';
+import { buildFormatProgram, formatPrograms } from './support/hadoop/format-programs.js';
+import { buildHadoopJobs, installHadoopJars } from './support/hadoop/index.js';
+import { installJdk } from './support/java/index.js';
 import {
   installMinio,
   installPromtool,
   installS3Proxy,
   installVenv,
   installVersityGw,
-} from '../../test/support/servers/index.js';
-import { installCeph } from '../../test/support/servers/ceph.js';
-import { installGarage } from '../../test/support/servers/garage.js';
-import { installOzone } from '../../test/support/servers/ozone.js';
-import { installSeaweedFs } from '../../test/support/servers/seaweedfs.js';
-import { installSwift } from '../../test/support/servers/swift.js';
-import { installHive4 } from '../../test/e2e/spark-matrix/differential/metastore.js';
-import { setups } from '../../test/e2e/spark-matrix/differential/setups.js';
+} from './support/servers/index.js';
+import { installCeph } from './support/servers/ceph.js';
+import { installGarage } from './support/servers/garage.js';
+import { installOzone } from './support/servers/ozone.js';
+import { installSeaweedFs } from './support/servers/seaweedfs.js';
+import { installSwift } from './support/servers/swift.js';
+import { installHive4 } from './e2e/spark-matrix/differential/metastore.js';
+import { setups } from './e2e/spark-matrix/differential/setups.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
@@ -29,7 +29,7 @@ import {
   otherJdks,
   pipVersions,
   versions,
-} from '../../test/e2e/spark-matrix/versions.js';
+} from './e2e/spark-matrix/versions.js';
 import {
   archiveSparkClasses,
   buildSparkJobs,
@@ -42,10 +42,10 @@ import {
   installPipSpark,
   installSparkJars,
   installTableFormatJars,
-} from '../../test/support/spark/index.js';
-import { bundleJar } from './bundle-jar.js';
-import { installCheckstyle } from './checkstyle.js';
-import { isAll } from './extent.mjs';
+} from './support/spark/index.js';
+import { bundleJar } from './support/java/bundle-jar.js';
+import { installCheckstyle } from './support/java/checkstyle.js';
+import { isAll } from '../scripts/lib/extent.mjs';
 
 const fetchers: Record<string, () => Promise<unknown>> = {
   checkstyle: installCheckstyle,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { version } from '../../src/wiring/version.js';
-import { repoRoot } from '../../test/support/servers/index.js';
+import { version } from '../../../src/wiring/version.js';
+import { repoRoot } from '../servers/index.js';
 
 /** The path of Commitbridge's jar, which scripts/lib/setup.mjs builds. */
 export const bundleJar = join(repoRoot, `.cache/bundle/commitbridge-hadoop-${version}.jar`);

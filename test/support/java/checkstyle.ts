@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { installMavenJars } from '../../test/support/java/index.js';
-import { repoRoot } from '../../test/support/servers/index.js';
+import { installMavenJars } from './index.js';
+import { repoRoot } from '../servers/index.js';
 
 /** Fetches the jars that java-lint.mjs runs. */
 export function installCheckstyle(): Promise<string> {

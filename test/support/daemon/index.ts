@@ -1,1 +1,0 @@
-export { DaemonProcess, type DaemonProcessOptions } from './daemon-process.js';
