@@ -1,3 +1,4 @@
+import type { ProbeMemory } from '../adapters/probe/recent-probes.js';
 import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import type { AppContext } from '../app/context.js';
 import type { GcOptions, GcReport } from '../app/gc/collect-garbage.js';
@@ -46,6 +47,7 @@ export type BuildApp = (deps: {
   readonly isReadOnly?: boolean;
   /** The only process that will commit jobs through this engine. Once it has died, nothing retries its commits. */
   readonly driverPid?: number | undefined;
+  readonly probeMemory?: ProbeMemory | undefined;
 }) => Promise<App>;
 
 /** The operations behind the `jobs` command, across all roots. Each method throws a `CommitterError` on failure. */

@@ -56,6 +56,7 @@ export const buildApp: BuildApp = async ({
   tracer,
   isReadOnly,
   driverPid,
+  probeMemory,
 }): Promise<App> => {
   const clock = new SystemClock();
   const random = new SystemRandom();
@@ -69,12 +70,12 @@ export const buildApp: BuildApp = async ({
     if (isReadOnly === true) {
       stores.set(name, built);
     } else {
-      const probe = buildProbe(built, store, config, { random, logger });
+      const probe = buildProbe(built, store, config, { clock, random, logger, memory: probeMemory });
       probes.set(name, probe);
       stores.set(name, new ProbedStore(built, probe));
     }
   }
-  const outputProbe = new OutputProbe(random);
+  const outputProbe = new OutputProbe(random, probeMemory?.outputs);
   const attributeProbe = new AttributeProbe(random);
   const otherStagings = new OtherStagings(config.roots, stores);
   const committer = new CommitterApp({

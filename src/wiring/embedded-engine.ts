@@ -1,15 +1,22 @@
+import { RecentProbes, type ProbeMemory } from '../adapters/probe/recent-probes.js';
+import { SystemClock } from '../adapters/system/clock.js';
 import type { Connection } from '../client/connection.js';
 import { connectToEngine } from '../client/engine-connection.js';
 import { messageOf } from '../client/errors.js';
+import type { Config } from '../config/config.js';
 import type { Environment } from '../config/credentials.js';
 import { parseDestination } from '../config/destination/destination.js';
 import { libraryConfig, type LibraryOptions } from '../config/destination/library-config.js';
 import type { RelativeFile } from '../core/file-list.js';
+import { sha256Hex } from '../core/canonical-json.js';
 import type { LogFields, Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';
 import { readDirectly } from '../staging/read-directly.js';
 import { resolveStagings } from '../staging/resolve-stagings.js';
 import { buildApp } from './build-app.js';
+import { withSharedSettings } from './store-defaults.js';
+
+const recentProbes = new RecentProbes(new SystemClock());
 
 /** Starts the engine for a library job that has no daemon. @throws ConfigError */
 export async function startEngine(
@@ -20,7 +27,20 @@ export async function startEngine(
   const uri = parseDestination(destination, variables);
   const loaded = libraryConfig(uri, options, variables).config;
   const config = await resolveStagings(loaded, { buildApp, logger, destination: uri });
-  return connectToEngine(await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid }));
+  const probeMemory = uri.scheme === 'file' ? undefined : await memoryFor(config, options, variables);
+  return connectToEngine(
+    await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid, probeMemory }),
+  );
+}
+
+/** The options and the variables stand for the credentials, which the configuration hides or leaves to the SDK. */
+async function memoryFor(
+  { stores, roots }: Config,
+  options: LibraryOptions,
+  variables: Environment,
+): Promise<ProbeMemory> {
+  const settings = await Promise.all([...stores.values()].map(withSharedSettings));
+  return recentProbes.of(sha256Hex(JSON.stringify([settings, roots, options, variables])));
 }
 
 /** Lists the committed files for a program that has no daemon. @throws ConfigError, CommitterError */

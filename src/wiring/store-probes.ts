@@ -1,8 +1,11 @@
 import { StoreProbe, type StoreProbeOptions } from '../adapters/probe/store-probe.js';
+import { StoredFindings } from '../adapters/probe/stored-findings.js';
 import type { Config, StoreConfig } from '../config/config.js';
 import { stagingsOn } from '../config/staging.js';
-import type { StoreUri } from '../core/uri.js';
+import { formatUri, type StoreUri } from '../core/uri.js';
+import type { Clock } from '../ports/clock.js';
 import type { ObjectStore } from '../ports/object-store.js';
+import { version } from './version.js';
 
 /**
  * Not probed on a vendor's own service, which documents them. Probing part sizes would leave 10 MiB in a versioned
@@ -15,11 +18,13 @@ const documentedByGcs = ['partsNeedMd5', 'conditionalComplete'] as const;
 /** Decides where a store is probed, and for what. */
 export function buildProbe(
   store: ObjectStore,
-  { name, type, endpoint, capabilities }: StoreConfig,
+  config: StoreConfig,
   { roots }: Config,
-  deps: Pick<StoreProbeOptions, 'random' | 'logger'>,
+  { clock, ...deps }: Pick<StoreProbeOptions, 'random' | 'logger' | 'memory'> & { readonly clock: Clock },
 ): StoreProbe {
-  const stagings = oneOfEachBucket(stagingsOn(name, roots).map(({ staging }) => staging));
+  const { name, type, endpoint, capabilities } = config;
+  const allStagings = stagingsOn(name, roots).map(({ staging }) => staging);
+  const stagings = oneOfEachBucket(allStagings);
   const locations = oneOfEachBucket(
     roots.filter((root) => root.store === name).map(({ location }) => location),
   );
@@ -37,6 +42,9 @@ export function buildProbe(
     ...(isS3Compatible || type === 'oss' || type === 'gcs' ? [] : (['ranksUploadsByStart'] as const)),
   ];
   const testsStaging = isS3Compatible && stagings.length > 0;
+  // With several staging roots, the writers of one could change how the jobs of the others are committed.
+  const shared = new Set(allStagings.map(formatUri)).size === 1 ? stagings[0] : undefined;
+  const isRemote = type !== 'file' && type !== 'memory';
   return new StoreProbe(store, {
     name,
     places,
@@ -44,8 +52,27 @@ export function buildProbe(
     configured: capabilities,
     documented,
     testsStaging,
+    stored:
+      isRemote && shared !== undefined
+        ? new StoredFindings(store, clock, shared, settingsOf(config))
+        : undefined,
     ...deps,
   });
+}
+
+/** The settings that do not affect what is stored, so that writers which differ only in these share their findings. */
+const ofWriter: ReadonlySet<string> = new Set([
+  'name',
+  'credentials',
+  'role',
+  'maxConnections',
+  'caFile',
+  'caBundles',
+]);
+
+/** Includes the version, because another release may test a feature more strictly. */
+function settingsOf(config: StoreConfig): string {
+  return JSON.stringify([version, Object.entries(config).filter(([key]) => !ofWriter.has(key))]);
 }
 
 function oneOfEachBucket(uris: readonly StoreUri[]): StoreUri[] {

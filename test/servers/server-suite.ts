@@ -62,7 +62,9 @@ export function serverSuite({ name, launch, staging, conformance }: ServerSuite)
       const { code, stdout } = await lab.run('check');
       expect(code, stdout).toBe(0);
       expect(stdout).toMatch(/^ok .*: jobs: /m);
-      expect((await lab.reader.listObjects()).filter(({ key }) => !key.endsWith('/'))).toEqual([]);
+      // The daemon, which is running too, keeps the result of its probe.
+      const isLeft = (key: string): boolean => !key.endsWith('/') && !key.startsWith('.commitbridge/jobs/.commitbridge-result-');
+      expect((await lab.reader.listObjects()).filter(({ key }) => isLeft(key))).toEqual([]);
     });
 
     if (staging === 'disk') {

@@ -18,7 +18,11 @@ export const batchDeleteProbe: CapabilityProbe = async (store, { bucket, key }, 
       gone = await store.sendDeleteMany(batch, call);
     } catch (error) {
       if (!isStoreError(error, 'unsupported', 'invalid', 'precondition-failed', 'access-denied')) throw error;
-      return { value: false, seen: `rejects ${condition} (${error.message})` };
+      return {
+        value: false,
+        seen: `rejects ${condition} (${error.message})`,
+        wasDenied: error.kind === 'access-denied',
+      };
     }
     if (gone.has(changed.key) || (await store.head(changed, call)) === undefined)
       return { value: false, seen: `ignores ${condition}` };

@@ -256,7 +256,8 @@ function ifMatchProbe(condition: string, ofState: SendIfMatch, ofFile: SendIfMat
     if (!small.value.value) return small.value;
     if (multipart.status === 'fulfilled') return multipart.value;
     // If the store refuses uploads or signed URLs, SetupJob reports that. The result for small objects still holds.
-    if (isStoreError(multipart.reason, 'access-denied', 'invalid')) return small.value;
+    if (isStoreError(multipart.reason, 'access-denied', 'invalid'))
+      return { ...small.value, wasDenied: true };
     throw multipart.reason;
   };
 }

@@ -20,7 +20,11 @@ export class OutputProbe {
   /** Only successes are cached, because an operator may fix a key or a policy at any time. */
   readonly #passed = new Set<string>();
 
-  constructor(private readonly random: Pick<Random, 'bytes'>) {}
+  /** @param recent the tests that earlier engines with the same settings and credentials have passed. */
+  constructor(
+    private readonly random: Pick<Random, 'bytes'>,
+    private readonly recent = new Set<string>(),
+  ) {}
 
   /**
    * @param name identifies a scope with the same settings and policies, such as a root. Each scope needs to pass only
@@ -30,16 +34,27 @@ export class OutputProbe {
   async run(name: string, { store, destination, staging }: OutputPlace): Promise<void> {
     if (this.#passed.has(name)) return;
     const keyIn = ({ bucket, key }: ObjectRef): ObjectRef => ({ bucket, key: probeKey(key, this.random) });
-    await tryUpload(store, keyIn(destination));
-    if (staging?.bucket === destination.bucket) {
-      const file = keyIn(staging);
-      await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
-      await deleteBySignedUrl(store, file);
-      if (store.capabilities.presign) await tryCommitPuts(store, keyIn(staging), keyIn(staging));
-    } else if (store.capabilities.presign) {
-      await deleteAbsentBySignedUrl(store, keyIn(destination));
+    const scratch = staging?.bucket === destination.bucket ? staging : undefined;
+    await this.#unlessRecent(`${name} ${destination.key}`, async () => {
+      await tryUpload(store, keyIn(destination));
+      if (scratch === undefined && store.capabilities.presign)
+        await deleteAbsentBySignedUrl(store, keyIn(destination));
+    });
+    if (scratch !== undefined) {
+      await this.#unlessRecent(name, async () => {
+        const file = keyIn(scratch);
+        await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
+        await deleteBySignedUrl(store, file);
+        if (store.capabilities.presign) await tryCommitPuts(store, keyIn(scratch), keyIn(scratch));
+      });
     }
     this.#passed.add(name);
+  }
+
+  async #unlessRecent(name: string, test: () => Promise<void>): Promise<void> {
+    if (this.recent.has(name)) return;
+    await test();
+    this.recent.add(name);
   }
 }
 

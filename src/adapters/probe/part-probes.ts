@@ -60,7 +60,11 @@ export const verifiesPartCrc32: CapabilityProbe = async (store, object, call) =>
       return { value: true, seen: 'verifies the CRC-32 of a part' };
     } catch (error) {
       if (!isStoreError(error, 'invalid', 'invalid-parts', 'unsupported', 'access-denied')) throw error;
-      return { value: false, seen: `does not accept parts with a CRC-32 (${error.message})` };
+      return {
+        value: false,
+        seen: `does not accept parts with a CRC-32 (${error.message})`,
+        wasDenied: error.kind === 'access-denied',
+      };
     }
   });
 };

@@ -13,6 +13,8 @@ export interface Probed {
   readonly value: boolean;
   /** What the store did, such as "ignores If-Match on DELETE". Messages put "the store" before this text. */
   readonly seen: string;
+  /** The store denied a request of the test, so the result may not hold for other credentials. */
+  readonly wasDenied?: boolean;
 }
 
 /**

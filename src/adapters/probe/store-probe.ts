@@ -10,8 +10,11 @@ import {
   type StoreCapabilities,
 } from '../../ports/object-store.js';
 import { capabilityProbes, type Probed, type ProbedCapability } from './capability-probes.js';
+import { isFitForStaging, type Findings } from './findings.js';
 import { probeKey } from './probe-key.js';
+import type { ProbeMemory } from './recent-probes.js';
 import { stagingProbes, type StagingProperty } from './staging-probes.js';
+import type { StoredFindings } from './stored-findings.js';
 
 export interface StoreProbeOptions {
   /** Name of the store in the configuration. */
@@ -26,11 +29,12 @@ export interface StoreProbeOptions {
   readonly documented: readonly ProbedCapability[];
   /** Whether to test the places for each {@link StagingProperty}. Otherwise they are assumed to have them. */
   readonly testsStaging?: boolean;
+  /** The findings of other processes. It may be set only if there is a single place. */
+  readonly stored?: StoredFindings | undefined;
+  readonly memory?: ProbeMemory | undefined;
   readonly random: Pick<Random, 'bytes'>;
   readonly logger: Logger;
 }
-
-type Shown = Readonly<Partial<Record<ProbedCapability | StagingProperty, Probed>>>;
 
 /**
  * Defaults for capabilities without a probe result. They are safe on any store, but may be slower or report less. The
@@ -65,7 +69,7 @@ const stagingKeys = 16;
 /** Probes the capabilities of a store once, and remembers the result. */
 export class StoreProbe {
   capabilities: StoreCapabilities;
-  #shown: Shown | undefined;
+  #shown: Findings | undefined;
   #inFlight: Promise<void> | undefined;
   readonly #stop = new AbortController();
 
@@ -75,8 +79,8 @@ export class StoreProbe {
   ) {
     // Every probe request listens to this signal, and many are in flight at once.
     setMaxListeners(0, this.#stop.signal);
-    this.capabilities = this.#capabilitiesBy({});
-    if (options.places.length === 0) this.#shown = {};
+    this.#shown = options.places.length === 0 ? {} : options.memory?.stores.get(options.name);
+    this.capabilities = this.#capabilitiesBy(this.#shown ?? {});
   }
 
   get isDone(): boolean {
@@ -132,25 +136,41 @@ export class StoreProbe {
     this.#shown = { ...others, ...(isOrderKnown && seekableListing !== undefined && { seekableListing }) };
     this.capabilities = this.#capabilitiesBy(this.#shown);
     this.#report(this.#shown);
+    this.#remember(this.#shown);
+  }
+
+  /** After an inconclusive test, the next engine of this process probes again. */
+  #remember(shown: Findings): void {
+    const { name, documented, memory } = this.options;
+    const isComplete = names.every((each) => each in shown || documented.includes(each));
+    if (isComplete && isFitForStaging(shown)) memory?.stores.set(name, shown);
   }
 
   /**
    * Probes the conditional PUT first, which shows that the store is reachable. Later failures then affect only one
    * capability.
    */
-  async #probePlace(place: ObjectRef): Promise<Shown> {
+  async #probePlace(place: ObjectRef): Promise<Findings> {
+    const { stored, testsStaging = false } = this.options;
+    const call = { signal: this.#stop.signal };
     const conditionalPut = await this.#probeOne('conditionalPut', place);
-    const others = names.filter((name) => name !== 'conditionalPut');
+    // Only findings with a working conditional PUT are stored. Without it, the bucket has changed since.
+    const known = conditionalPut.value ? await stored?.read(call) : undefined;
+    const others = names.filter((name) => name !== 'conditionalPut' && known?.[name] === undefined);
     const capabilities = this.#probeEach(place, others);
-    const isTested = conditionalPut.value && this.options.testsStaging === true;
+    const isTested =
+      conditionalPut.value && testsStaging && stagingProperties.some((name) => known?.[name] === undefined);
     const staging = isTested ? this.#testStaging(place) : Promise.resolve({});
     // If one of the two tests fails, still wait for the other to remove its objects.
     await Promise.allSettled([capabilities, staging]);
-    return { conditionalPut, ...(await capabilities), ...(await staging) };
+    const shown = { ...known, conditionalPut, ...(await capabilities), ...(await staging) };
+    // Storing reused findings again would keep them from ever expiring.
+    if (known === undefined) await stored?.write(shown, call);
+    return shown;
   }
 
   /** A failed request fails the whole probe, because no safe value can be assumed for these properties. */
-  async #testStaging({ bucket, key }: ObjectRef): Promise<Shown> {
+  async #testStaging({ bucket, key }: ObjectRef): Promise<Findings> {
     const shown: Partial<Record<StagingProperty, Probed>> = {};
     for (const name of stagingProperties) {
       const object = { bucket, key: probeKey(key, this.options.random) };
@@ -162,7 +182,7 @@ export class StoreProbe {
   }
 
   /** Probes the given capabilities. A capability whose probe fails is logged and left out of the result. */
-  async #probeEach(place: ObjectRef, wanted: readonly ProbedCapability[]): Promise<Shown> {
+  async #probeEach(place: ObjectRef, wanted: readonly ProbedCapability[]): Promise<Findings> {
     const { documented, logger, name: store } = this.options;
     const entries = await Promise.all(
       wanted
@@ -190,7 +210,7 @@ export class StoreProbe {
     return capabilityProbes[name](this.store, object, { signal: this.#stop.signal });
   }
 
-  #capabilitiesBy(shown: Shown): StoreCapabilities {
+  #capabilitiesBy(shown: Findings): StoreCapabilities {
     const { configured, documented } = this.options;
     const { capabilities } = this.store;
     const valueOf = (name: ProbedCapability): boolean =>
@@ -200,7 +220,7 @@ export class StoreProbe {
     return { ...capabilities, ...Object.fromEntries(names.map((name) => [name, valueOf(name)])) };
   }
 
-  #report(shown: Shown): void {
+  #report(shown: Findings): void {
     const { name: store, configured, logger } = this.options;
     const values = names.map((name) => [name, this.capabilities[name]] as const);
     logger.info('store probed', { store, ...Object.fromEntries(values) });
@@ -218,8 +238,8 @@ export class StoreProbe {
 }
 
 /** Combines the results for several buckets. For each capability, the most restrictive result wins. */
-function leastOf(places: readonly Shown[]): Shown {
-  const least: Partial<Record<keyof Shown, Probed>> = {};
+function leastOf(places: readonly Findings[]): Findings {
+  const least: Partial<Record<keyof Findings, Probed>> = {};
   for (const name of [...names, ...stagingProperties]) {
     const probed = places.flatMap((shown) => shown[name] ?? []);
     const worse = name === 'equalParts' || name === 'ranksUploadsByStart' || name === 'partsNeedMd5';

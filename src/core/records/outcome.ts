@@ -44,6 +44,13 @@ export function encodeOutcome(outcome: Outcome): Uint8Array {
   return encodeJson({ format: outcome.keepsFiles === true ? keepingFormat : format, ...outcome });
 }
 
+const doneBytes = encodeOutcome({ outcome: 'done', at: '2000-01-01T00:00:00.000Z' }).byteLength;
+
+/** Lets a listing show that a job is done. All dates have the same length, and every other outcome is longer. */
+export function isSizeOfDone(sizeBytes: number): boolean {
+  return sizeBytes === doneBytes;
+}
+
 export function decodeOutcome(body: Uint8Array, where: string): Outcome {
   const { format: _, ...outcome } = decodeJson(schema, body, where);
   return outcome;

@@ -44,6 +44,7 @@ import {
   WinnerList,
   type Plan,
 } from '../../../src/core/records/plan.js';
+import { decodeProbeResult, encodeProbeResult } from '../../../src/core/records/probe-result.js';
 import { encodeSuccessMarker } from '../../../src/core/records/success-marker.js';
 import { decodeTicket, encodeTicket, queueEntryBody } from '../../../src/core/records/ticket.js';
 
@@ -269,6 +270,14 @@ const formats: Readonly<Record<string, Format>> = {
     },
     encodeTicket,
     decodeTicket,
+  ),
+  'probe-result.json': format(
+    {
+      conditionalDelete: { value: false, seen: 'ignores If-Match on DELETE' },
+      seekableListing: { value: true, seen: 'lists keys in byte order' },
+    },
+    encodeProbeResult,
+    decodeProbeResult as never,
   ),
   'queue-entry.json': { encode: () => queueEntryBody },
   'queue-keys.txt': {

@@ -1,0 +1,123 @@
+import { beforeEach, expect, it, vi } from 'vitest';
+import { MemoryObjectStore } from '../../../../src/adapters/memory/memory-object-store.js';
+import { RecentProbes } from '../../../../src/adapters/probe/recent-probes.js';
+import { StoreProbe, type StoreProbeOptions } from '../../../../src/adapters/probe/store-probe.js';
+import { StoredFindings } from '../../../../src/adapters/probe/stored-findings.js';
+import { SystemRandom } from '../../../../src/adapters/system/random.js';
+import { probeResultPrefix } from '../../../../src/core/staging-layout.js';
+import { StoreError } from '../../../../src/ports/object-store.js';
+import { FaultyStore } from '../../../support/memory-daemon/index.js';
+import { silent } from '../../../support/silent.js';
+
+const staging = { bucket: 'a', key: 'jobs' };
+const minute = 60_000;
+let aheadMs: number;
+const clock = { nowMs: (): number => Date.now() + aheadMs };
+let memory: MemoryObjectStore;
+let faults: FaultyStore;
+
+beforeEach(() => {
+  aheadMs = 0;
+  memory = new MemoryObjectStore({ buckets: ['a'], capabilities: { minPartBytes: 16 } });
+  faults = new FaultyStore(memory);
+  faults.watch();
+});
+
+async function probe(options: Partial<StoreProbeOptions> = {}): Promise<StoreProbe> {
+  const made = new StoreProbe(faults.store, {
+    name: 'main',
+    places: [staging],
+    outputs: [],
+    configured: {},
+    documented: [],
+    testsStaging: true,
+    stored: new StoredFindings(faults.store, clock, staging, 'settings'),
+    random: new SystemRandom(),
+    logger: silent,
+    ...options,
+  });
+  await made.run(undefined);
+  return made;
+}
+
+async function requestsOfProbe(options?: Partial<StoreProbeOptions>): Promise<number> {
+  faults.watch();
+  await probe(options);
+  return faults.calls.length;
+}
+
+it('a second process finds the same capabilities with few requests, and does not renew the stored findings', async () => {
+  const { capabilities } = await probe();
+  aheadMs = 50 * minute;
+  faults.watch();
+  expect((await probe()).capabilities).toEqual(capabilities);
+  expect(faults.calls.length).toBeLessThanOrEqual(15);
+  expect(faults.calls.filter(({ key }) => key.includes(probeResultPrefix)).map(({ op }) => op)).toEqual([
+    'get',
+  ]);
+});
+
+it.each([70, -70])('stored findings with an age of %d minutes are not used', async (minutes) => {
+  const full = await requestsOfProbe();
+  aheadMs = minutes * minute;
+  expect(await requestsOfProbe()).toBe(full);
+});
+
+it('the stored findings for other settings are not used', async () => {
+  const full = await requestsOfProbe();
+  expect(await requestsOfProbe({ stored: new StoredFindings(faults.store, clock, staging, 'other') })).toBe(full);
+});
+
+it.each(['', '{"format":"commitbridge/probe-result/2","features":{}}'])(
+  'the unreadable findings %j are replaced',
+  async (text) => {
+    const full = await requestsOfProbe();
+    await memory.put({ bucket: 'a', key: memory.objects('a')[0]!.key }, Buffer.from(text), {});
+    expect(await requestsOfProbe()).toBe(full);
+    expect(await requestsOfProbe()).toBeLessThanOrEqual(15);
+  },
+);
+
+it.each(['before', 'after'] as const)(
+  'the probe succeeds if the requests for its findings fail %s their effect',
+  async (fail) => {
+    const { capabilities } = await probe({ stored: undefined });
+    faults.watch(({ key }) => (key.includes(probeResultPrefix) ? { fail } : undefined));
+    expect((await probe()).capabilities).toEqual(capabilities);
+    expect(memory.objects('a')).toHaveLength(fail === 'after' ? 1 : 0);
+  },
+);
+
+it('a bucket that has begun to ignore conditions is noticed despite stored findings', async () => {
+  await probe();
+  const put = memory.put.bind(memory);
+  vi.spyOn(memory, 'put').mockImplementation((object, body) => put(object, body, {}));
+  expect((await probe()).capabilities).toMatchObject({ conditionalPut: false, conditionalOverwrite: false });
+});
+
+it('nothing is kept about a store that is unfit for job state', async () => {
+  const recent = new RecentProbes(clock).of('settings');
+  vi.spyOn(memory, 'list').mockResolvedValue({ objects: [], prefixes: [] });
+  expect((await probe({ memory: recent })).lacks('currentListing')).toContain('does not list');
+  expect([memory.objects('a'), recent.stores.size]).toEqual([[], 0]);
+});
+
+it('a test that the first writer was not allowed to finish is repeated by the next writer', async () => {
+  const denied = new StoreError('access-denied', 'denied');
+  const sendDelete = vi.spyOn(memory, 'sendDelete').mockRejectedValue(denied);
+  vi.spyOn(memory, 'listUploads').mockRejectedValueOnce(denied);
+  expect((await probe()).capabilities).toMatchObject({ conditionalDelete: true, listUploadsByPrefix: false });
+  sendDelete.mockResolvedValue('deleted');
+  expect((await probe()).capabilities).toMatchObject({ conditionalDelete: false, listUploadsByPrefix: true });
+});
+
+it('a process remembers a conclusive probe for five minutes', async () => {
+  const recent = new RecentProbes(clock);
+  const requests = (): Promise<number> => requestsOfProbe({ memory: recent.of('settings') });
+  vi.spyOn(memory, 'listUploads').mockRejectedValueOnce(new StoreError('unavailable', 'down'));
+  await requests();
+  expect(await requests()).toBeGreaterThan(0);
+  expect(await requests()).toBe(0);
+  aheadMs = 5 * minute;
+  expect(await requests()).toBeGreaterThan(0);
+});
