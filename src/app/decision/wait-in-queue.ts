@@ -44,7 +44,7 @@ export async function waitInQueue<T>(
   if (neighbours === undefined) return undefined;
   const rivals = neighbours.others.filter(({ intents }) => mayConflict(queue.intents, intents));
   const tickets = await mapLimit(rivals, ctx.options.recordConcurrency, (rival) =>
-    readTicket(job.root, rival),
+    readTicket(ctx, job.root, rival),
   );
   const mustWait = overdueSiblings(ctx, neighbours, queue.storeNowMs).length > 0;
   const number = Math.max(nextNumber(tickets), mustWait ? 1 : 0);

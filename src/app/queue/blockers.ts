@@ -39,7 +39,7 @@ export class Blockers {
       this.#tickets?.has(idOf(job)) ?? mayConflict(own.intents, job.intents);
     const rivals = await mapLimit(others.filter(isRival), ctx.options.recordConcurrency, async (job) => ({
       ...job,
-      ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(root, job)),
+      ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(ctx, root, job)),
     }));
     const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTickets);
     const tickets = new Map(ahead.map((rival) => [idOf(rival), rival.ticket]));
@@ -63,7 +63,7 @@ export async function findBlocker(
   jobs: readonly QueuedJob[],
 ): Promise<QueueName | undefined> {
   const own = jobs.find((job) => idOf(job) === idOf(name));
-  const ticket = own === undefined ? undefined : await readTicket(root, own);
+  const ticket = own === undefined ? undefined : await readTicket(ctx, root, own);
   if (own === undefined || ticket === undefined || ticket.number === 0) return undefined;
   const others = jobs.filter((job) => job !== own);
   try {

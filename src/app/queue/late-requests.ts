@@ -57,7 +57,7 @@ async function outwait(ctx: AppContext, deciding: JobAttempt): Promise<void> {
   for (let job = first, pollMs = firstPollMs; ; job = await listEntries(root, name), pollMs *= 2) {
     // Without a ticket, either another call has finished the rollback, or the job was decided by a release that has no
     // queue and whose calls are therefore unknown.
-    if (job?.hasTicket === true) endMs = Math.min(endMs, landsUntilMs(ctx, root, job) - clockOffsetMs);
+    if (job?.ticketEtag !== undefined) endMs = Math.min(endMs, landsUntilMs(ctx, root, job) - clockOffsetMs);
     else if ((await deciding.readOutcome())?.value.outcome === 'rolled-back') return;
     const remainingMs = endMs - clock.monotonicMs();
     if (remainingMs <= 0) return;

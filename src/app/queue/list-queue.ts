@@ -13,9 +13,10 @@ import {
 import { intentSpeller, respelledScope } from '../../core/queue/spellings.js';
 import { decodeTicket, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import type { RecoveryOptions } from '../context.js';
+import type { AppContext, RecoveryOptions } from '../context.js';
+import { sameEtag } from '../records/record-set.js';
 import { RecordStore } from '../records/record-store.js';
-import type { Root } from '../records/roots.js';
+import { stagingName, type Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 
 /** The entries of one call or repair. */
@@ -29,7 +30,8 @@ export interface QueuedCall extends Caller {
 export interface QueuedJob extends QueueName {
   readonly intents: readonly Intent[];
   readonly calls: readonly QueuedCall[];
-  readonly hasTicket: boolean;
+  /** It is `undefined` if the job has no ticket, and empty if the store lists no ETag. */
+  readonly ticketEtag: string | undefined;
   /** When a daemon last announced that it is about to write the job's success marker. */
   readonly closingMs: number | undefined;
   /** When a call of the job's driver or of an operator last wrote an entry. */
@@ -48,7 +50,7 @@ export interface Queue {
 interface Gathered extends QueueName {
   readonly intents: Intent[];
   calls: QueuedCall[];
-  hasTicket: boolean;
+  ticketEtag: string | undefined;
   closingMs: number | undefined;
   renewedMs: number;
   repairMs: number | undefined;
@@ -70,7 +72,7 @@ async function listBelow({ uri, store, staging }: Root, prefix: string, call?: C
   const spell = intentSpeller(uri);
   const gcLeases: GcLease[] = [];
   const objects = listAll(store, staging.bucket, prefix, { etagsOptional: true }, call);
-  for await (const { key, lastModifiedMs } of objects) {
+  for await (const { key, etag, lastModifiedMs } of objects) {
     const lease = parseGcLeaseKey(staging.key, key);
     if (lease !== undefined) gcLeases.push(lease);
     const entry = parseQueueKey(staging.key, key);
@@ -83,7 +85,7 @@ async function listBelow({ uri, store, staging }: Root, prefix: string, call?: C
       job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
     else job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
     if (entry.kind === 'intent') pushAll(job.intents, spell(entry));
-    else if (entry.kind === 'ticket') job.hasTicket = true;
+    else if (entry.kind === 'ticket') job.ticketEtag = etag;
     else job.closingMs = Math.max(job.closingMs ?? 0, lastModifiedMs);
   }
   return { jobs: [...jobs.values()], gcLeases };
@@ -113,7 +115,7 @@ function emptyJob({ token, jobAttempt }: QueueName): Gathered {
     jobAttempt,
     intents: [],
     calls: [],
-    hasTicket: false,
+    ticketEtag: undefined,
     closingMs: undefined,
     renewedMs: 0,
     repairMs: undefined,
@@ -130,10 +132,20 @@ export function idOf({ token, jobAttempt }: QueueName): string {
   return `${token}/${jobAttempt}`;
 }
 
-/** Returns `undefined` if the job had no ticket when it was listed, or has left the queue since. */
-export async function readTicket({ uri, store, staging }: Root, job: QueuedJob): Promise<Ticket | undefined> {
-  if (!job.hasTicket) return undefined;
-  const records = new RecordStore(store, staging.bucket);
-  const ticket = (await records.read(ticketKey(staging.key, job), decodeTicket))?.value;
-  return ticket && { ...ticket, scope: respelledScope(uri, ticket.scope) };
+/** Identifies a job as it was listed. The entries have random names, so a later job with the same token differs. */
+export function listedName(root: Root, { entries }: QueuedJob): string {
+  return [root.storeName, stagingName(root), ...entries.keys()].join(' ');
+}
+
+/** Returns `undefined` if the job had no ticket when it was listed, and perhaps if it has left the queue since. */
+export async function readTicket(ctx: AppContext, root: Root, job: QueuedJob): Promise<Ticket | undefined> {
+  const { uri, store, staging } = root;
+  const { ticketEtag } = job;
+  if (ticketEtag === undefined) return undefined;
+  const found = await ctx.commits.tickets.read(
+    `${listedName(root, job)} ${ticketEtag}`,
+    () => new RecordStore(store, staging.bucket).read(ticketKey(staging.key, job), decodeTicket),
+    (stored) => ticketEtag !== '' && sameEtag(stored?.etag, ticketEtag),
+  );
+  return found && { ...found.value, scope: respelledScope(uri, found.value.scope) };
 }

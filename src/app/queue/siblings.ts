@@ -5,7 +5,7 @@ import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { sendingCalls } from './late-requests.js';
-import { idOf, type QueuedJob } from './list-queue.js';
+import { idOf, listedName, type QueuedJob } from './list-queue.js';
 import { livenessOf } from './liveness.js';
 import type { Neighbours, CommitQueue } from './commit-queue.js';
 import { Poller } from './poller.js';
@@ -78,6 +78,15 @@ export async function outwaitClosingSiblings(ctx: AppContext, queue: CommitQueue
   ctx.onWait?.(undefined);
 }
 
+async function isDecided(attempt: JobAttempt): Promise<boolean> {
+  return (await attempt.readDecision()) !== undefined;
+}
+
+async function isPublished(attempt: JobAttempt): Promise<boolean> {
+  const outcome = (await attempt.readOutcome())?.value.outcome;
+  return outcome === 'published' || outcome === 'done';
+}
+
 /** How many siblings are checked at once. The first one that is unfinished ends the search. */
 const siblingsAhead = 8;
 
@@ -88,12 +97,17 @@ export async function hasUnfinishedSibling(ctx: AppContext, queue: CommitQueue):
   const { own } = neighbours;
   const mayPublish = async (sibling: QueuedJob): Promise<boolean> => {
     const attempt = new JobAttempt(root, sibling.token, sibling.jobAttempt);
+    const has = (milestone: string, read: () => Promise<boolean>): Promise<boolean> =>
+      ctx.commits.milestones.read(
+        `${listedName(root, sibling)} ${milestone}`,
+        read,
+        (isReached) => isReached,
+      );
     if (sibling.closingMs !== undefined) {
       // `closing` is announced concurrently with the outcome, so a rollback may still have won.
-      const stored = await attempt.readOutcome();
-      if (stored?.value.outcome === 'published' || stored?.value.outcome === 'done') return false;
+      if (await has('published', () => isPublished(attempt))) return false;
     }
-    if ((await attempt.readDecision()) === undefined) return false;
+    if (!(await has('decided', () => isDecided(attempt)))) return false;
     return (await readPresence(ctx, root, sibling, queue.storeNowMs)) === 'active';
   };
   const isUnfinished = async (sibling: QueuedJob): Promise<boolean> => {

@@ -171,7 +171,7 @@ export class Predecessors implements DestinationGate {
   async #hasFilesHere(job: QueuedJob): Promise<boolean> {
     const { root, destination } = this.newcomer;
     try {
-      const ticket = await readTicket(root, job);
+      const ticket = await readTicket(this.ctx, root, job);
       if (ticket?.scope.overlaps(new Scope([{ uri: destination, isShallow: false }])) === false) return false;
       return isOpenCommit(await new JobAttempt(root, job.token, job.jobAttempt).readState());
     } catch (error) {

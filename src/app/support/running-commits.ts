@@ -1,18 +1,26 @@
 import type { JobToken } from '../../core/ids.js';
 import type { Wait } from '../../core/queue/wait.js';
+import type { Ticket } from '../../core/records/ticket.js';
 import type { Clock } from '../../ports/clock.js';
 import { Callers } from './callers.js';
+import { SharedReads } from './shared-reads.js';
 
 /**
- * Tracks the jobs that this daemon is committing, for status displays. The job's records do not show this.
+ * Tracks the jobs that this daemon is committing. The job's records do not show this.
  */
 export class RunningCommits {
   readonly #running = new Set<{ readonly token: JobToken; readonly sinceMs: number }>();
   /** What each waiting job waits for, by root and token. */
   readonly waits = new Map<string, Wait>();
   readonly callers = new Callers();
+  /** Each commit asks the same about every other job in its table, so the commits share these reads. */
+  readonly tickets: SharedReads<{ readonly value: Ticket; readonly etag: string } | undefined>;
+  readonly milestones: SharedReads<boolean>;
 
-  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {
+    this.tickets = new SharedReads(clock);
+    this.milestones = new SharedReads(clock);
+  }
 
   async during<T>(token: JobToken, work: () => Promise<T>): Promise<T> {
     const commit = { token, sinceMs: this.clock.monotonicMs() };
