@@ -1,5 +1,6 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import type { FileRef } from '../app/requests/file-ref.js';
+import { eachLimit } from '../app/support/map-limit.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
 import type { FileOptions, Receipt } from './api.js';
 import type { FileRequest, TaskRef, Upload } from './connection.js';
@@ -126,6 +127,8 @@ export async function finishFiles(session: Session, attempts: readonly Attempt[]
   session.signal.throwIfAborted();
 }
 
+const attemptsAtOnce = 8;
+
 /** Stops all files, and aborts their uploads once no request can open or extend one any more. */
 export async function discardFiles(
   session: Session,
@@ -135,5 +138,5 @@ export async function discardFiles(
   session.fail(error);
   for (const attempt of attempts) attempt.destroyFiles(error);
   await session.idle();
-  for (const attempt of attempts) await attempt.abort();
+  await eachLimit(attempts, attemptsAtOnce, (attempt) => attempt.abort());
 }

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
+import { eachLimit } from '../app/support/map-limit.js';
 import { isDataObject } from '../core/data-objects.js';
 import { failure } from './errors.js';
 import type { Session } from './session.js';
 
 /** Each new file costs a request, and another job may have published very many. */
 const checkedFiles = 100;
+const checksAtOnce = 16;
 
 /**
  * Guards a `replace` job against a common mistake: the program writes into the destination with another library, and the
@@ -16,18 +18,19 @@ export async function watchForOtherWriters(session: Session): Promise<() => Prom
   const before = new Set<number>();
   for await (const { version } of dataFiles(session)) before.add(version);
   return async () => {
-    let checked = 0;
+    const changed: string[] = [];
     for await (const { path, version } of dataFiles(session)) {
-      if (before.has(version)) continue;
-      if (++checked > checkedFiles) return;
+      if (!before.has(version) && changed.push(path) === checkedFiles) break;
+    }
+    await eachLimit(changed, checksAtOnce, async (path) => {
       const query = { path, recursive: false, pageSize: 1, pageToken: '' };
       const { files } = await session.call((connection) => connection.listFiles(session.job, query));
-      if (files[0]?.foreign !== true) continue;
+      if (files[0]?.foreign !== true) return;
       throw failure(
         'DESTINATION_EXISTS',
         `the commit would delete ${session.job.destination}/${path}, which was written during the job by another writer: write the file through the job, or set ignoreOtherWriters to delete such files`,
       );
-    }
+    });
   };
 }
 

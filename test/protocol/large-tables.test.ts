@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
 import {
   bucket,
@@ -7,27 +6,20 @@ import {
   TestJob,
   type wire,
 } from '../support/memory-daemon/index.js';
+import { countRounds, type Cost } from '../support/memory-daemon/rounds.js';
 
 afterEach(closeAllDaemons);
-
-interface Cost {
-  readonly requests: number;
-  /** Sequential round trips to the store. */
-  readonly rounds: number;
-  /** The data files in the table afterwards. */
-  readonly files: number;
-}
 
 const times = (count: number, name: (number: string) => string): string[] =>
   Array.from({ length: count }, (_, index) => name(String(index).padStart(5, '0')));
 
-/** Commits a job on a store that responds to all waiting requests at once, as soon as the daemon sends no more. */
+/** Commits a job, and also counts the data files in the table afterwards. */
 async function costOf(
   old: readonly string[],
   written: readonly string[],
   options: wire.JobOptions,
   pageSize = 1_000,
-): Promise<Cost> {
+): Promise<Cost & { files: number }> {
   const daemon = await startMemoryDaemon({ completeConcurrency: 256 });
   const { memory, faults } = daemon;
   const list = memory.list.bind(memory);
@@ -40,22 +32,8 @@ async function costOf(
     await Promise.all(written.slice(start, start + 50).map((name) => attempt.write(name, 'new')));
   await job.client.commitTask(attempt.header, attempt.files);
 
-  const waiting: (() => void)[] = [];
-  faults.watch(() => ({ hold: 'before', until: new Promise<void>((resolve) => waiting.push(resolve)) }));
-  const commit = { hasEnded: false };
-  const done = job.commit().finally(() => (commit.hasEnded = true));
-  let rounds = 0;
-  while (!commit.hasEnded || waiting.length > 0) {
-    const sent = waiting.length;
-    for (let turn = 0; turn < 20; turn++) await setImmediate();
-    if (sent === 0 || waiting.length > sent) continue;
-    rounds++;
-    for (const respond of waiting.splice(0)) respond();
-  }
-  await done;
-  const requests = faults.calls.length;
-  faults.watch();
-  return { requests, rounds, files: Object.keys(job.visible()).length };
+  const cost = await countRounds(faults, () => job.commit());
+  return { ...cost, files: Object.keys(job.visible()).length };
 }
 
 it.each([100, 1_000])('an overwrite of %d partitions takes at most 40 rounds', async (count) => {

@@ -2,6 +2,7 @@ import { changeLifeMs } from '../../core/change-layout.js';
 import type { Ending } from '../../core/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
+import { probeLifeMs } from '../../core/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { ListedObject } from '../../ports/object-store.js';
@@ -158,8 +159,9 @@ class StagingRun {
     const renewals = queued.filter(({ token }) => token === staged.token).map(({ renewedMs }) => renewedMs);
     const isOld = Math.max(staged.newestMs, ...renewals) <= this.nowMs - options.olderThanMs;
     const isExpired = staged.newestMs <= this.nowMs - options.ttlMs;
-    // The job is running, or it ended recently and left no records. Skip it without a request.
-    if (!isOld && !isExpired && !staged.hasRecords) return undefined;
+    const isDone = staged.hasDoneAttempt === true && staged.jobAttempts.length === 1;
+    // The job is running, or it has ended and left no records. Skip it without a request.
+    if ((!isOld || isDone) && !isExpired && !staged.hasRecords) return undefined;
     const { token, jobAttempts } = staged;
     const base = { token, jobAttempts, staging: stagingName(root) };
     let destination = '';
@@ -261,13 +263,12 @@ class StagingRun {
   async removeProbes(probes: readonly ListedObject[]): Promise<void> {
     if (this.options.dryRun) return;
     const { store, staging } = this.root;
-    for (const { key, lastModifiedMs } of probes) {
-      if (lastModifiedMs <= this.nowMs - probeLifeMs) await store.delete({ bucket: staging.bucket, key }, {});
-    }
+    const old = probes.filter(({ lastModifiedMs }) => lastModifiedMs <= this.nowMs - probeLifeMs);
+    await eachLimit(old, this.ctx.options.recordConcurrency, ({ key }) =>
+      store.delete({ bucket: staging.bucket, key }, {}),
+    );
   }
 }
-
-const probeLifeMs = 3_600_000;
 
 function isUnder(prefix: StoreUri, destination: string): boolean {
   return destination !== '' && isWithin(prefix, parseUri(destination, 'destination'));

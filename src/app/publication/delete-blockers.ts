@@ -5,6 +5,7 @@ import type { AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { sameEtag } from '../records/record-set.js';
 import { signDelete, signCheckSend } from '../support/fenced-requests.js';
+import { eachLimit } from '../support/map-limit.js';
 
 /**
  * Deletes the replaced files that have the name of a directory that the job needs on a disk. Safe to repeat: once the
@@ -12,8 +13,8 @@ import { signDelete, signCheckSend } from '../support/fenced-requests.js';
  */
 export async function deleteBlockers(ctx: AppContext, deciding: JobAttempt, plan: Plan): Promise<void> {
   if (plan.overwrites.length === 0) return;
-  for (const file of plan.deletions) {
-    if (!plan.overwrittenEtags.has(uriOf(file))) continue;
+  await eachLimit(plan.deletions, ctx.options.recordConcurrency, async (file) => {
+    if (!plan.overwrittenEtags.has(uriOf(file))) return;
     const store = ctx.roots.storeOf(file);
     await signCheckSend(
       () => signDelete(store, file, { keepDirectory: parentKey(file.key) }),
@@ -23,5 +24,5 @@ export async function deleteBlockers(ctx: AppContext, deciding: JobAttempt, plan
         sameEtag((await store.head(file))?.etag, file.etag),
       (send) => send(),
     );
-  }
+  });
 }

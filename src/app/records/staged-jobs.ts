@@ -1,4 +1,5 @@
 import { isToken, type JobToken } from '../../core/ids.js';
+import { isSizeOfDone } from '../../core/records/outcome.js';
 import {
   checkPrefix,
   isRecordName,
@@ -32,6 +33,8 @@ export interface StagedJob {
    * `0/decision.json`.
    */
   readonly facts: ReadonlyMap<string, string>;
+  /** Set if the listing shows that one of the job attempts is done. */
+  readonly hasDoneAttempt?: true;
 }
 
 const stateFileNames: ReadonlySet<string | undefined> = new Set([
@@ -72,11 +75,17 @@ export async function* stagedJobs(
     current.oldestMs = Math.min(current.oldestMs, object.lastModifiedMs);
     current.hasRecords ||= rest.length > 1;
     if (rest.length > 1 && (rest[0] === 'tasks' || rest[0] === 'claims')) current.taskRecords++;
+    if (rest.length === 1 && showsDone(object)) current.hasDoneAttempt = true;
     current.taskRecords += recordsInGroup(object.key);
     if (rest.length === 1 && stateFileNames.has(rest[0]))
       current.facts.set(`${number}/${rest[0]}`, object.etag);
   }
   if (current !== undefined) yield stagedJob(current);
+}
+
+/** Whether the object is the outcome of a job attempt that is done. */
+export function showsDone({ key, sizeBytes }: ListedObject): boolean {
+  return key.endsWith('/outcome.json') && isSizeOfDone(sizeBytes);
 }
 
 /** Lists all objects of one job, across all of its job attempts. */
@@ -115,6 +124,7 @@ interface Gathered extends Omit<StagedJob, 'jobAttempts'> {
   oldestMs: number;
   hasRecords: boolean;
   taskRecords: number;
+  hasDoneAttempt?: true;
   readonly facts: Map<string, string>;
 }
 

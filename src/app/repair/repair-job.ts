@@ -13,6 +13,7 @@ import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
+import { eachLimit } from '../support/map-limit.js';
 import { mapLimit } from '../support/map-limit.js';
 import { repairCommand } from '../support/repair-command.js';
 import { toError } from '../support/store-errors.js';
@@ -92,14 +93,14 @@ export async function removeLeftoverEntries(
   jobs: readonly QueuedJob[],
   nowMs: number,
 ): Promise<void> {
-  for (const job of jobs) {
+  await eachLimit(jobs, ctx.options.recordConcurrency, async (job) => {
     try {
       if ((await readPresence(ctx, root, job, nowMs)) === 'over') await removeEntries(ctx, root, job);
     } catch (error) {
       // gc reports the unreadable record with its job.
       if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
     }
-  }
+  });
 }
 
 export async function removeEntries(

@@ -13,6 +13,10 @@ import { loadRecords } from '../records/load-records.js';
 import { listState, type StagedState } from '../records/staged-objects.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
+import { eachLimit, mapAhead } from '../support/map-limit.js';
+
+/** This is low, because each job reads many of its records at once. */
+const jobsAtOnce = 4;
 
 /** The job whose record or ledger segment lists an upload. */
 export interface UploadOwner {
@@ -38,11 +42,12 @@ export async function findOwners(
   const unreadable: JobToken[] = [];
   if (wanted.size === 0) return { byName, unreadable };
   for (const root of stagingRoots([...ctx.roots.all, ...teamRoots])) {
-    for await (const { token, jobAttempts, hasRecords } of stagedJobs(root, () => undefined)) {
-      if (!hasRecords) continue;
+    const jobs = stagedJobs(root, () => undefined);
+    await eachLimit(jobs, jobsAtOnce, async ({ token, jobAttempts, hasRecords }) => {
+      if (!hasRecords) return;
       const attempts = jobAttempts.map((number) => new JobAttempt(root, token, number));
       const [job] = attempts;
-      if (job === undefined) continue;
+      if (job === undefined) return;
       try {
         const states = await readStates(attempts);
         for (const staged of await listState(job)) {
@@ -62,9 +67,9 @@ export async function findOwners(
         });
         unreadable.push(token);
       }
-    }
+    });
   }
-  return { byName, unreadable };
+  return { byName, unreadable: unreadable.sort() };
 }
 
 async function* namedUploads(
@@ -73,7 +78,10 @@ async function* namedUploads(
   staged: StagedState,
 ): AsyncGenerator<UploadIdentity> {
   for (const { record } of await loadRecords(ctx, job, staged.records)) yield* uploadsIn(record);
-  for (const key of staged.ledgerSegments) yield* await job.readLedgerSegment(key);
+  const segments = mapAhead(staged.ledgerSegments, ctx.options.recordConcurrency, (key) =>
+    job.readLedgerSegment(key),
+  );
+  for await (const uploads of segments) yield* uploads;
   for (const { file } of await readClosedFiles(ctx, job, staged.closedFiles)) yield file;
   yield* filesOf((await readClaims(ctx, job, staged.claims)).sets);
 }

@@ -1,6 +1,8 @@
 import { type Folders, ListedStore } from '../../adapters/decorators/listed-store.js';
 import { Roots } from '../../app/records/roots.js';
+import { showsDone } from '../../app/records/staged-jobs.js';
 import { stagingRoots } from '../../app/records/staging-roots.js';
+import { parentKey } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { JobsQuery } from '../app.js';
 
@@ -10,7 +12,7 @@ const clockDifferenceMs = 3_600_000;
 /**
  * Lists each staging root once and returns roots that use this listing to answer requests. One page of a listing covers
  * hundreds of jobs, whereas the engine would send several requests per job, many for objects that do not exist. Jobs
- * that the query excludes by date are omitted.
+ * that the query excludes by date, or because they are done, are omitted.
  */
 export async function listedRoots(all: Roots['all'], query: JobsQuery): Promise<Roots> {
   const roots = stagingRoots(all).map(async (root) => {
@@ -23,11 +25,19 @@ export async function listedRoots(all: Roots['all'], query: JobsQuery): Promise<
   return new Roots(await Promise.all(roots));
 }
 
-function chosen(jobs: Folders, { sinceMs = -Infinity, newest = Infinity }: JobsQuery): Folders {
-  const dated = [...jobs].map(([token, objects]) => ({ token, objects, setUpMs: setUpMs(objects) }));
+function chosen(jobs: Folders, { open, sinceMs = -Infinity, newest = Infinity }: JobsQuery): Folders {
+  const dated = [...jobs]
+    .filter(([, objects]) => !(open && isDone(objects)))
+    .map(([token, objects]) => ({ token, objects, setUpMs: setUpMs(objects) }));
   const young = dated.filter((job) => job.setUpMs >= sinceMs - clockDifferenceMs);
   const first = young.length <= newest ? young : young.sort((a, b) => b.setUpMs - a.setUpMs).slice(0, newest);
   return new Map(first.map(({ token, objects }) => [token, objects]));
+}
+
+/** A job with several attempts is always read, because a later attempt may be running. */
+function isDone(objects: readonly ListedObject[]): boolean {
+  const outcome = objects.find(showsDone);
+  return outcome !== undefined && objects.every(({ key }) => key.startsWith(`${parentKey(outcome.key)}/`));
 }
 
 /**
