@@ -10,7 +10,7 @@ from typing import Any, BinaryIO, cast
 
 from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError, DestinationExistsError
-from commitbridge._overwrite import OverwriteWatch
+from commitbridge._overwrite import OverwriteWatch, Snapshot
 from commitbridge._paths import split_uri
 from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_FAIL,
@@ -72,9 +72,9 @@ class ExistingFiles:
         deletions.directories.update(answer.directories)
         return deletions
 
-    @property
-    def may_remove(self) -> bool:
-        return False
+    def prepare_removal(self, directory: str) -> Snapshot | None:
+        """Lists a directory for `remove`. Returns None if this process cannot remove files."""
+        return None
 
     def lookup(self, path: str) -> ListedFile | None:
         """Returns the file or directory, unless it is absent or will be deleted."""
@@ -119,7 +119,7 @@ class ExistingFiles:
             )
         return cast(BinaryIO, reader)
 
-    def remove(self, entry: ListedFile) -> None:
+    def remove(self, entry: ListedFile, snapshot: Snapshot | None = None) -> None:
         raise CommitbridgeError(
             f"a task cannot remove {self._destination}/{entry.path}, because it may run twice or"
             " fail: remove it through job.filesystem before calling job.task, or begin the job with"
@@ -143,12 +143,15 @@ class RemovableFiles(ExistingFiles):
         self._has_unsent = False
         self._lock = threading.Lock()
 
-    @property
-    def may_remove(self) -> bool:
-        return self.deletions.mode != CONFLICT_MODE_FAIL
+    def prepare_removal(self, directory: str) -> Snapshot | None:
+        if self.deletions.mode == CONFLICT_MODE_FAIL:
+            return None
+        if directory in self.deletions:
+            return Snapshot(is_file=False, versions=set())
+        return self.watch.snapshot(directory)
 
-    def remove(self, entry: ListedFile) -> None:
-        if not self.may_remove:
+    def remove(self, entry: ListedFile, snapshot: Snapshot | None = None) -> None:
+        if self.deletions.mode == CONFLICT_MODE_FAIL:
             raise DestinationExistsError(
                 f'cannot remove {self._destination}/{entry.path} with conflict_mode="fail": use'
                 ' "append"',
@@ -157,7 +160,7 @@ class RemovableFiles(ExistingFiles):
         with self._lock:
             self._has_unsent = True
             if entry.path.endswith("/"):
-                self.watch.add_directory(entry.path[:-1])
+                self.watch.add_directory(entry.path[:-1], snapshot)
                 self.deletions.directories.add(entry.path[:-1])
             else:
                 self.watch.add_file(entry)

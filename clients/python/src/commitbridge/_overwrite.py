@@ -2,14 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import islice
+from collections.abc import Callable, Collection
+from concurrent.futures import ThreadPoolExecutor
+from itertools import chain, compress, islice
+from typing import NamedTuple, TypeVar
 
 from commitbridge._client import JobClient
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 _CHECKED_FILES = 100
 """Limits the check: each new file costs a request, and another job may have published many."""
+_LISTINGS_AT_ONCE = 32
+
+_Result = TypeVar("_Result")
+
+
+class Snapshot(NamedTuple):
+    """What one listing found at a path."""
+
+    is_file: bool
+    versions: set[int]
 
 
 class OverwriteWatch:
@@ -24,34 +36,59 @@ class OverwriteWatch:
         self._directories: dict[str, set[int]] = {}
         self._etags: dict[str, str] = {}
 
-    def add_directory(self, path: str) -> None:
-        self._directories[path] = {_version(file) for file in self._data_files(path)}
+    def snapshot(self, path: str) -> Snapshot:
+        is_file, versions = False, set()
+        for file in self._client.list_files(path, recursive=True):
+            is_file = is_file or file.path == path
+            if _is_data_in(path, file):
+                versions.add(_version(file))
+        return Snapshot(is_file, versions)
+
+    def add_directory(self, path: str, snapshot: Snapshot | None = None) -> None:
+        self._directories[path] = (snapshot or self.snapshot(path)).versions
 
     def add_file(self, file: ListedFile) -> None:
         self._etags[file.path] = file.etag.strip('"')
 
     def find_foreign_file(self) -> str | None:
         """Returns a file that is new or changed since it was recorded, and that no job wrote."""
-        for path in islice(self._changed_files(), _CHECKED_FILES):
-            found = next(self._client.list_files(path, page_size=1), None)
-            if found is not None and found.foreign:
-                return path
-        return None
+        parents = {path.rpartition("/")[0] for path in self._etags}
+        changed = chain(
+            *_map_concurrently(self._new_files_below, self._directories),
+            *_map_concurrently(self._changed_files_in, parents),
+        )
+        paths = list(islice(changed, _CHECKED_FILES))
+        return next(compress(paths, _map_concurrently(self._is_foreign, paths)), None)
 
-    def _changed_files(self) -> Iterator[str]:
-        for directory, versions in self._directories.items():
-            for file in self._data_files(directory):
-                if _version(file) not in versions:
-                    yield file.path
-        for directory in {path.rpartition("/")[0] for path in self._etags}:
-            for file in self._client.list_files(directory):
-                if self._etags.get(file.path) not in (None, file.etag.strip('"')):
-                    yield file.path
+    def _new_files_below(self, directory: str) -> list[str]:
+        known = self._directories[directory]
+        files = self._client.list_files(directory, recursive=True)
+        new = (f.path for f in files if _is_data_in(directory, f) and _version(f) not in known)
+        return list(islice(new, _CHECKED_FILES))
 
-    def _data_files(self, directory: str) -> Iterator[ListedFile]:
-        for file in self._client.list_files(directory, recursive=True):
-            if all(map(is_data, file.path[len(directory) :].lstrip("/").split("/"))):
-                yield file
+    def _changed_files_in(self, directory: str) -> list[str]:
+        files = self._client.list_files(directory)
+        return [f.path for f in files if self._etags.get(f.path) not in (None, f.etag.strip('"'))]
+
+    def _is_foreign(self, path: str) -> bool:
+        found = next(self._client.list_files(path, page_size=1), None)
+        return found is not None and found.foreign
+
+
+def _map_concurrently(work: Callable[[str], _Result], paths: Collection[str]) -> list[_Result]:
+    threads = ThreadPoolExecutor(_LISTINGS_AT_ONCE, "commitbridge-list")
+    try:
+        try:
+            results = threads.map(work, paths) if len(paths) > 1 else map(work, paths)
+        except RuntimeError:  # An executor accepts no work once the main thread has ended.
+            results = map(work, paths)
+        return list(results)
+    finally:
+        threads.shutdown(wait=False, cancel_futures=True)
+
+
+def _is_data_in(directory: str, file: ListedFile) -> bool:
+    return all(map(is_data, file.path[len(directory) :].lstrip("/").split("/")))
 
 
 def is_data(name: str) -> bool:

@@ -123,11 +123,15 @@ class View:
 
     def empty_directory(self, path: str) -> bool:
         """Deletes whatever the directory holds at the commit. Returns false if it cannot."""
-        entry = self.lookup(path)
-        if not self._existing.may_remove or (entry is not None and not entry.is_directory):
+        snapshot = self._existing.prepare_removal(path)
+        if snapshot is None:
+            return False
+        own = self._own_entry(path)
+        is_kept_file = snapshot.is_file and self._is_kept(Entry(path, False))
+        if is_kept_file if own is None else not own.is_directory:
             return False
         if path not in self._existing.deletions:
-            self._existing.remove(ListedFile(path=f"{path}/"))
+            self._existing.remove(ListedFile(path=f"{path}/"), snapshot)
         self._remove_own(path)
         self.add_directory(path)
         return True
