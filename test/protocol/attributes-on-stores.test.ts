@@ -6,6 +6,7 @@ import { headers, serveRoot, tags } from '../support/attribute-job.js';
 import { GcsDouble } from '../support/gcs-double/gcs-double.js';
 import { bucket, expectError } from '../support/memory-daemon/index.js';
 import { OssDouble } from '../support/oss-double/oss-double.js';
+import { withoutProbeResults } from '../support/probe-results.js';
 import type { S3DoubleOptions } from '../support/s3-double/index.js';
 import { S3Scene, startDouble, storeSettings } from './s3-scene.js';
 
@@ -54,7 +55,10 @@ describe('on S3', () => {
   it('job setup fails and leaves nothing behind if the server silently drops tags', async () => {
     const { double, commit } = await start({ quirks: ['drops-tags-of-uploads'] });
     await expectError(commit({ tags }), 'UNSUPPORTED', /did not keep them/);
-    expect([double.memory.objects(bucket), double.memory.uploads(bucket)]).toEqual([[], []]);
+    expect([withoutProbeResults(double.memory.objects(bucket)), double.memory.uploads(bucket)]).toEqual([
+      [],
+      [],
+    ]);
   });
 
   it('job setup fails without the permission to tag objects, and succeeds once it is granted', async () => {

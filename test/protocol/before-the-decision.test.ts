@@ -10,6 +10,7 @@ import {
   TestJob,
   type TestAttempt,
 } from '../support/memory-daemon/index.js';
+import { withoutProbeResults } from '../support/probe-results.js';
 import { S3Double } from '../support/s3-double/index.js';
 
 /** A failure after the commit's decision can leave a table half overwritten. These causes are known earlier. */
@@ -118,7 +119,7 @@ describe('a bucket whose policy denies signed URLs', () => {
       'STORE_ACCESS_DENIED',
       /needs signed URLs.*capabilities\.presign to false$/,
     );
-    expect([job.memory.objects(bucket), job.memory.uploads()]).toEqual([[], []]);
+    expect([withoutProbeResults(job.memory.objects(bucket)), job.memory.uploads()]).toEqual([[], []]);
   });
 
   it('a job works with capabilities.presign=false if the bucket policy denies presigned URLs', async () => {

@@ -5,6 +5,7 @@ import type { ConformanceTarget, KnownGaps } from '../conformance/conformance-ta
 import { objectStoreSuite } from '../conformance/object-store.suite.js';
 import { s3Target } from '../conformance/s3-target.js';
 import type { TestJob } from '../support/memory-daemon/index.js';
+import { withoutProbeResults } from '../support/probe-results.js';
 import type { S3Server } from '../support/servers/index.js';
 import { SparkRun } from '../support/spark/index.js';
 import { stopSpark, succeed } from '../support/spark/table-on-a-store.js';
@@ -62,9 +63,8 @@ export function serverSuite({ name, launch, staging, conformance }: ServerSuite)
       const { code, stdout } = await lab.run('check');
       expect(code, stdout).toBe(0);
       expect(stdout).toMatch(/^ok .*: jobs: /m);
-      // The daemon, which is running too, keeps the result of its probe.
-      const isLeft = (key: string): boolean => !key.endsWith('/') && !key.startsWith('.commitbridge/jobs/.commitbridge-result-');
-      expect((await lab.reader.listObjects()).filter(({ key }) => isLeft(key))).toEqual([]);
+      const left = withoutProbeResults(await lab.reader.listObjects());
+      expect(left.filter(({ key }) => !key.endsWith('/'))).toEqual([]);
     });
 
     if (staging === 'disk') {

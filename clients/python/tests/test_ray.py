@@ -9,6 +9,7 @@ import numpy as np
 import pyarrow as pa
 import pytest
 from conftest import Lake
+from faults import FaultyStore
 from ray.data.datasource import WriteResult
 from servers import DaemonProcess
 
@@ -64,13 +65,16 @@ def test_an_empty_dataset_commits_only_the_success_marker(lake: Lake, destinatio
 
 def test_the_sink_works_on_a_store_that_requires_equal_parts(lake: Lake, destination: str) -> None:
     """In Ray issue 55666, each write of the Parquet writer became a part of a different size."""
-    lake.faults.answer = lake.faults.want_equal_parts
-    daemon = DaemonProcess(lake.store, lake.faults.address, {"upload": {"partSize": "1MiB"}})
+    # With an endpoint of its own, the daemon does not reuse the probe of the shared daemon.
+    strict = FaultyStore(lake.store.address)
+    strict.answer = strict.want_equal_parts
+    daemon = DaemonProcess(lake.store, strict.address, {"upload": {"partSize": "1MiB"}})
     sink = ParquetDatasink(destination, daemon=daemon.endpoint)
     sink.on_write_start()
     noise = np.random.default_rng(0).integers(2**62, size=2_500_000)
     receipt = sink.write([pa.table({"noise": noise})], SimpleNamespace(task_idx=0))
-    assert len(list(lake.faults.parts.values())[-1]) > 2
+    assert len(list(strict.parts.values())[-1]) > 2
     sink.on_write_complete(WriteResult(num_rows=1, size_bytes=0, write_returns=[receipt]))
     daemon.remove()
+    strict.close()
     assert lake.query(destination, "SELECT count(*) FROM rows") == [(len(noise),)]
