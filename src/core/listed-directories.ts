@@ -55,6 +55,7 @@ function prefixOf(directory: StoreUri): string {
   return formatUri(directory).replace(/\/?$/, '/');
 }
 
+/** The area and those above it. An area has four characters per level. */
 function startsOf(area: string): string[] {
-  return Array.from({ length: area.length + 1 }, (_, length) => area.slice(0, length));
+  return Array.from({ length: area.length / 4 + 1 }, (_, depth) => area.slice(0, 4 * depth));
 }

@@ -83,6 +83,10 @@ describe('ListCommittedFiles', () => {
     ).toEqual(['0 b 3', '2 _p=1/b 3', '2 a 3', '4 c 3', '5 _p=1/b 3', '5 a 3']);
     await expect(listed('gs://other/t')).rejects.toMatchObject({ reason: 'OUTSIDE_ROOTS' });
     await expect(reader.client.listCommittedFiles({})).rejects.toMatchObject({ reason: 'INVALID_FIELD' });
+    const tooMany = { directories: Array<string>(100_001).fill(uri) };
+    await expect(reader.client.listCommittedFiles(tooMany)).rejects.toMatchObject({
+      reason: 'LIMIT_EXCEEDED',
+    });
   });
 
   it('streams a large table in several messages', async () => {
@@ -127,6 +131,19 @@ describe('ListCommittedFiles', () => {
     await expect(listed()).rejects.toThrow(/job stuck overwrites files of the same name/);
     expect(reader.faults.calls.filter(({ key }) => key === 't/')).toEqual([]);
     expect(await listed(`${uri}/p=2`)).toEqual(['c']);
+  });
+
+  it('stops if its caller disconnects', async () => {
+    await put(...Array.from({ length: 1_001 }, (_, index) => `t/${index}`));
+    reader.faults.watch(({ key }) => {
+      if (key !== 't/') return undefined;
+      reader.client.cancelCalls();
+      const codes = (): unknown[] => reader.logs.map(({ fields }) => fields['code']);
+      return { hold: 'after', until: expect.poll(codes).toContain('CANCELLED') };
+    });
+    await expect(listed()).rejects.toThrow(/Cancelled/);
+    await reader.drain();
+    expect(reader.faults.calls.filter(({ key }) => key === 't/')).toHaveLength(1);
   });
 
   it('fails if any of its requests fails', async () => {

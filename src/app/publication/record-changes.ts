@@ -6,7 +6,7 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import type { Plan } from '../../core/records/plan.js';
 import { formatUri, isWithin, parseUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import { patiently, type AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import { idOf, type QueuedJob } from '../queue/list-queue.js';
 import { listChanges } from '../records/change-records.js';
@@ -46,6 +46,7 @@ export async function recordChanges(
     encodeChanges(sets.added, removed),
     same,
     same,
+    patiently(ctx),
   );
   const [, expired] = await allDone(written, findExpired(ctx, queue));
   return expired;
@@ -57,8 +58,8 @@ async function findExpired(ctx: AppContext, queue: CommitQueue): Promise<string[
   const nowMs = ctx.clock.monotonicMs();
   if (!ctx.options.cleanup || nowMs < (ctx.nextExpiryMs.get(name) ?? nowMs)) return [];
   ctx.nextExpiryMs.set(name, nowMs + expiryIntervalMs);
-  const { own, others } = await queue.neighbours();
   try {
+    const { own, others } = await queue.neighbours();
     return await expiredChanges(root, [own, ...others], own.renewedMs - changeLifeMs);
   } catch (error) {
     if (!isStoreError(error)) throw error;

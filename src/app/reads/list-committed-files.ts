@@ -24,6 +24,8 @@ export interface CommittedFiles {
   readonly unservedDirectories: number[];
 }
 
+const maxDirectories = 100_000;
+
 /** A disturbed listing starts again until it has used up both of these. */
 const patience = { ms: 60_000, tries: 3 };
 
@@ -36,6 +38,11 @@ export async function listCommittedFiles(
 ): Promise<CommittedFiles> {
   if (input.directories.length === 0)
     throw new CommitterError('INVALID_FIELD', 'directories must name at least one URI');
+  if (input.directories.length > maxDirectories)
+    throw new CommitterError(
+      'LIMIT_EXCEEDED',
+      `one call lists at most ${maxDirectories} directories: name their parent, or read fewer partitions`,
+    );
   const served = new Map<number, StoreUri>();
   const unservedDirectories: number[] = [];
   for (const [index, text] of input.directories.entries()) {

@@ -70,19 +70,20 @@ export class RecordStore {
     value: T,
     encode: (value: T) => Uint8Array,
     decode: (body: Uint8Array, where: string) => T,
+    call?: CallOptions,
   ): Promise<Creation<T>> {
     const body = encode(value);
     const object = { bucket: this.bucket, key };
     for (let tries = 1; ; tries++) {
       try {
-        const { etag } = await this.store.put(object, body, writeOnceOptions);
+        const { etag } = await this.store.put(object, body, writeOnceOptions, call);
         return { status: 'created', value, etag };
       } catch (error) {
         if (!isStoreError(error, 'precondition-failed', 'conflict') || tries === maxTries) throw error;
       }
       // An earlier try may have succeeded and lost its response. Identical bytes therefore count as this
       // call's write.
-      const found = await this.store.get(object);
+      const found = await this.store.get(object, call);
       // Either the 409 came from a concurrent write that then failed, or `gc` has just deleted the record.
       // Try again.
       if (found === undefined) continue;

@@ -101,6 +101,21 @@ it('the daemon exports a trace span for each RPC of a job, with its store reques
   expect(requestsOf(4)).toContain('store complete tables/t/part-0');
 });
 
+it('a call with a streamed response gets a span with its status', async () => {
+  sandbox.env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.grpcEndpoint, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' };
+  const daemon = await sandbox.serve();
+  const client = new DaemonClient(daemon.tcp);
+  await client.listCommittedFiles({ directories: ['gs://other/t'], skipUnserved: true });
+  await expect(client.listCommittedFiles({})).rejects.toMatchObject({ reason: 'INVALID_FIELD' });
+  client.close();
+  expect(await daemon.stop()).toBe(0);
+  const calls = collector.spans.filter(({ name }) => name.endsWith('/ListCommittedFiles'));
+  expect(calls.map(({ attributes }) => attributes['rpc.response.status_code'])).toEqual([
+    'OK',
+    'INVALID_ARGUMENT',
+  ]);
+});
+
 it('the daemon exports spans over OTLP/gRPC', async () => {
   sandbox.env = {
     OTEL_EXPORTER_OTLP_ENDPOINT: collector.grpcEndpoint,

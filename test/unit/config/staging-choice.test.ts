@@ -55,6 +55,7 @@ it.each([
   ['s3', { uri: 's3://b/t', formerStaging: ['s3://b'] }, /not a whole bucket/],
   ['s3', { uri: 's3://b/t', formerStaging: ['file:///state'] }, /must have the scheme s3/],
   ['s3', { uri: 's3://b/t', formerStaging: ['s3://b/t'] }, /must not contain the root/],
+  ['s3', { uri: 's3://b/t', readers: ['analyst'] }, /every caller may write there/],
 ])('a store of type %s rejects the root %j', (type, root, message) => {
   expect(() => stagingsOf(type, root)).toThrow(message);
 });
