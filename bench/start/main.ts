@@ -12,7 +12,7 @@ import { median, report, rounded, say } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
 
 const bucket = 'bench';
-/** Longer than a daemon needs to free the memory that is left over from its start. */
+/** How long a daemon rests before its memory is measured. */
 const idleMs = 20_000;
 const {
   json,
