@@ -29,6 +29,7 @@ const appModules = [
   'cleanup',
   'uploads',
   'requests',
+  'task-records',
   'records',
   'support',
 ];

@@ -2,6 +2,7 @@ import type { Clock, Random } from '../ports/clock.js';
 import type { Host } from '../ports/host.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
+import { sweepGroups, sweepLedger } from './cleanup/late-writes.js';
 import { Background } from './support/background.js';
 import {
   batchLimits,
@@ -10,8 +11,6 @@ import {
   type TryAttributes,
   type TryOutput,
 } from './context.js';
-import { abortUploadsOfEndedJob } from './cleanup/ended-job-uploads.js';
-import { clearLateGroups } from './cleanup/late-groups.js';
 import { JobAdmin } from './operator/job-admin.js';
 import { filesOf } from './records/files-of.js';
 import { DestinationGates } from './records/destination-gates.js';
@@ -20,13 +19,13 @@ import type { Job } from './records/job.js';
 import { DeferredEndChecks } from './records/deferred-end-checks.js';
 import { MemoryBudget } from './support/memory-budget.js';
 import { PartBuffers } from './support/part-buffers.js';
-import { CommitThrottle } from './support/commit-throttle.js';
+import { CommitThrottle } from './publication/commit-throttle.js';
 import { RunningCommits } from './support/running-commits.js';
 import { SingleFlight } from './support/single-flight.js';
 import { Ledger } from './records/ledger.js';
-import { RecordGroups, type WrittenGroup } from './records/record-groups.js';
 import { Roots, type Root } from './records/roots.js';
 import { WrittenRecords } from './records/written-records.js';
+import { RecordGroups, type WrittenGroup } from './task-records/record-groups.js';
 import { settleAnswered } from './task/settle-record.js';
 
 export interface AppDependencies {
@@ -61,7 +60,7 @@ export class CommitterApp {
       clock,
       background,
       { delayMs: 2 * options.ledgerIntervalMs, maxDelayMs: 20 * options.ledgerIntervalMs },
-      (...answered) => clearLateGroups(this.context, ...answered),
+      (...answered) => sweepGroups(this.context, ...answered),
     );
     this.context = {
       roots,
@@ -77,7 +76,7 @@ export class CommitterApp {
         random,
         logger,
         options.ledgerIntervalMs,
-        (...job) => abortUploadsOfEndedJob(this.context, ...job),
+        (...job) => sweepLedger(this.context, ...job),
         (...segment) => written.addSegment(...segment),
       ),
       written,

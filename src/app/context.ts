@@ -10,12 +10,11 @@ import type { Host } from '../ports/host.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { CallOptions } from '../ports/object-store.js';
-import type { RecordGroups } from './records/record-groups.js';
 import type { Background } from './support/background.js';
 import type { JobDirectory } from './records/job-directory.js';
 import type { MemoryBudget } from './support/memory-budget.js';
 import type { PartBuffers } from './support/part-buffers.js';
-import type { CommitThrottle } from './support/commit-throttle.js';
+import type { CommitThrottle } from './publication/commit-throttle.js';
 import type { RunningCommits } from './support/running-commits.js';
 import type { SingleFlight } from './support/single-flight.js';
 import type { DeferredEndChecks } from './records/deferred-end-checks.js';
@@ -23,6 +22,7 @@ import type { DestinationGates } from './records/destination-gates.js';
 import type { Ledger } from './records/ledger.js';
 import type { Root, Roots } from './records/roots.js';
 import type { WrittenRecords } from './records/written-records.js';
+import type { RecordGroups } from './task-records/record-groups.js';
 
 /** The services and options that all operations share. */
 export interface AppContext {
@@ -41,7 +41,7 @@ export interface AppContext {
   readonly groups: RecordGroups;
   readonly deferredEndChecks: DeferredEndChecks<PendingSet>;
   readonly background: Background;
-  /** Throttles operations that send many store requests, such as job commits. */
+  /** Paces the requests of all publications. */
   readonly throttle: CommitThrottle;
   /** Limits the memory used by parts that are streamed through the daemon. */
   readonly partMemory: MemoryBudget;

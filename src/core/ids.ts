@@ -78,3 +78,7 @@ function parseNumber(value: number, field: string, max: number): number {
 function malformed(field: string, pattern: string, text: string): CommitterError {
   return new CommitterError('INVALID_FIELD', `${field} must match ${pattern}; got ${quote(text)}`);
 }
+
+export function nameOfAttempt({ task, number, id }: TaskAttempt): string {
+  return `${task}/${number} ${id}`;
+}

@@ -16,13 +16,13 @@ import { recoverTask } from '../app/task/recover-task.js';
 import { setupJob } from '../app/job/setup-job.js';
 import { setupTask } from '../app/task/setup-task.js';
 import { encodeAlgorithm } from './checksums.js';
-import * as decode from './decode.js';
-import * as encode from './encode.js';
 import type { CommitJobWithPendingsetsRequest__Output } from './generated/commitbridge/v1/CommitJobWithPendingsetsRequest.js';
 import type { CommitTaskRequest__Output } from './generated/commitbridge/v1/CommitTaskRequest.js';
 import type { JobServiceHandlers } from './generated/commitbridge/v1/JobService.js';
 import { cancellationOf, clientStream, serverStream, unary } from './handler.js';
 import type { CallContext } from './server/call-context.js';
+import * as decode from './decode.js';
+import * as encode from './encode.js';
 
 export function jobService(ctx: AppContext): JobServiceHandlers {
   return {
@@ -203,7 +203,7 @@ async function receivePendingsets(
           'every CommitJobWithPendingsets message after the header must contain a batch',
         );
       }
-      await commit.add(batch.pendingsets);
+      commit.add(batch.pendingsets);
     }
   }
   if (commit === undefined)

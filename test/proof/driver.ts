@@ -169,7 +169,7 @@ export class Driver {
       await this.call(async (ctx) => {
         const input = { job: this.ref, pendingsetCount: pendingsets.length };
         const commit = await CommitWithPendingsets.begin(ctx, input, principal);
-        await commit.add(pendingsets);
+        commit.add(pendingsets);
         return commit.commit();
       });
       this.told = 'committed';

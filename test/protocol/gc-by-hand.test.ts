@@ -61,8 +61,7 @@ describe('jobs abort --force', () => {
     await expectError(late.setup(), 'JOB_ABORTED');
     expect(await force(job.token)).toEqual({ published: false, keys: [], unreadable: [] });
     scene.later(8 * day);
-    // The count includes the unused plan that was written speculatively for an empty destination.
-    expect((await scene.gc()).jobs).toMatchObject([{ state: 'rolled-back', collected: 5 }]);
+    expect((await scene.gc()).jobs).toMatchObject([{ state: 'rolled-back', collected: 4 }]);
   });
 
   it('`jobs abort --force` ends a job in which another writer replaced a file, and deletes nothing', async () => {

@@ -38,23 +38,6 @@ function count(matches: Matcher): number {
 
 const files = { 'part-a': 'a', 'part-b': 'b' };
 
-it('CommitJob lists the task records concurrently with its read of job.json, once each', async () => {
-  await job.setup();
-  await job.runTask(0, files);
-  holdUntil(isJobRead, isRecordListing);
-  await job.commit();
-  expect(job.visible()).toEqual(files);
-  expect([count(isJobRead), count(isRecordListing)]).toEqual([1, 1]);
-});
-
-it('a CommitJob retry succeeds even if the early listing of task records fails', async () => {
-  await job.setup();
-  await job.runTask(0, files);
-  const first = await job.commit();
-  daemon.faults.watch((call) => (isRecordListing(call) ? { fail: 'before' } : undefined));
-  expect(await job.commit()).toEqual(first);
-});
-
 it('`jobs commit` lists the task records after reading job.json, because tasks may still be committing', async () => {
   await job.setup();
   await job.runTask(0, files);
@@ -65,16 +48,7 @@ it('`jobs commit` lists the task records after reading job.json, because tasks m
   expect(job.visible()).toEqual(files);
 });
 
-it('CommitJob writes the plan concurrently with its listing of the destination, once each', async () => {
-  await job.setup();
-  await job.runTask(0, files);
-  holdUntil(isOwnKeyListing, isPlan);
-  await job.commit();
-  expect(job.visible()).toEqual(files);
-  expect([count(isOwnKeyListing), count(isPlan)]).toEqual([1, 1]);
-});
-
-it('CommitJob writes a second plan if one of the job’s keys already exists', async () => {
+it('CommitJob writes one plan, even if one of the job’s keys already exists', async () => {
   const before = new TestJob(daemon.client, daemon.memory, { destination: job.destination });
   await before.setup();
   await before.runTask(0, { 'part-a': 'before' });
@@ -84,13 +58,13 @@ it('CommitJob writes a second plan if one of the job’s keys already exists', a
   daemon.faults.watch();
   await job.commit();
   const plans = daemon.faults.calls.filter(isPlan).map(({ key }) => key.split('/plan-')[1]);
-  expect(plans).toHaveLength(2);
-  expect(job.fact('decision.json')).toMatchObject({ plan: plans[1], overwrites: 1 });
+  expect(plans).toHaveLength(1);
+  expect(job.fact('decision.json')).toMatchObject({ plan: plans[0], overwrites: 1 });
   expect(job.visible()).toEqual(files);
 });
 
 it.each(['before', 'after'] as const)(
-  'CommitJob writes no commit decision if the early PUT of its plan fails %s taking effect',
+  'CommitJob writes no commit decision if the PUT of its plan fails %s taking effect',
   async (fail) => {
     await job.setup();
     await job.runTask(0, files);

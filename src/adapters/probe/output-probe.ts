@@ -1,5 +1,11 @@
 import type { Random } from '../../ports/clock.js';
-import { isStoreError, StoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
+import {
+  isStoreError,
+  StoreError,
+  type DeleteOptions,
+  type ObjectRef,
+  type ObjectStore,
+} from '../../ports/object-store.js';
 import { tryUpload, writeParts } from './capability-probes.js';
 import { likeOutput, putBySignedUrl, removingAfterwards, signedSeconds, text } from './probe-basics.js';
 import { probeKey } from './probe-key.js';
@@ -37,14 +43,17 @@ export class OutputProbe {
     const scratch = staging?.bucket === destination.bucket ? staging : undefined;
     await this.#unlessRecent(`${name} ${destination.key}`, async () => {
       await tryUpload(store, keyIn(destination));
-      if (scratch === undefined && store.capabilities.presign)
-        await deleteAbsentBySignedUrl(store, keyIn(destination));
+      if (scratch !== undefined || !store.capabilities.presign) return;
+      // Readers could see a test file here. Stores check permissions before they look for the key, so an absent key will
+      // do. The condition keeps a versioned bucket from creating a delete marker.
+      const condition = store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {};
+      await deleteBySignedUrl(store, keyIn(destination), condition);
     });
     if (scratch !== undefined) {
       await this.#unlessRecent(name, async () => {
         const file = keyIn(scratch);
         await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
-        await deleteBySignedUrl(store, file);
+        await deleteBySignedUrl(store, file, {});
         if (store.capabilities.presign) await tryCommitPuts(store, keyIn(scratch), keyIn(scratch));
       });
     }
@@ -79,38 +88,26 @@ async function tryCommitPuts(store: ObjectStore, file: ObjectRef, marker: Object
  * A commit sends its PUTs and DELETEs by signed URLs, after its decision. If the store rejects a signed DELETE and accepts
  * the same DELETE unsigned, the commit would fail halfway.
  */
-async function deleteBySignedUrl(store: ObjectStore, file: ObjectRef): Promise<void> {
+async function deleteBySignedUrl(store: ObjectStore, file: ObjectRef, options: DeleteOptions): Promise<void> {
+  const isAllowed = (error: unknown): boolean => isStoreError(error, 'precondition-failed', 'not-found');
   let failure: unknown;
+  let isSigned = false;
   try {
     if (store.capabilities.presign) {
-      await store.sendDelete(await store.prepareDelete(file, {}, signedSeconds));
+      const prepared = await store.prepareDelete(file, options, signedSeconds);
+      isSigned = true;
+      await store.sendDelete(prepared);
       return;
     }
   } catch (error) {
+    if (isAllowed(error)) return;
     failure = error;
   }
-  const result = await store.delete(file, {}).catch(() => undefined);
-  if (result !== undefined) refuseUnsigned(failure);
+  const isAllowedUnsigned = await store.delete(file, options).then(() => true, isAllowed);
+  if (isAllowedUnsigned || !isSigned) refuseUnsigned(failure);
 }
 
-/**
- * The same test for a bucket without a staging root, where readers could see a test file. Stores check permissions
- * before they look for the key. The condition keeps a versioned bucket from creating a delete marker.
- */
-async function deleteAbsentBySignedUrl(store: ObjectStore, absent: ObjectRef): Promise<void> {
-  const options = store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {};
-  const prepared = await store.prepareDelete(absent, options, signedSeconds).catch(refuseUnsigned);
-  if (prepared === undefined) return;
-  const failure = await store.sendDelete(prepared).catch((error: unknown) => error);
-  if (!isStoreError(failure, 'access-denied')) return;
-  const isAllowedUnsigned = await store.delete(absent, options).then(
-    () => true,
-    (error: unknown) => isStoreError(error, 'precondition-failed', 'not-found'),
-  );
-  if (isAllowedUnsigned) refuseUnsigned(failure);
-}
-
-function refuseUnsigned(cause: unknown): undefined {
+function refuseUnsigned(cause: unknown): void {
   if (!isStoreError(cause, 'access-denied')) return;
   throw new StoreError(
     'access-denied',

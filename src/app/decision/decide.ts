@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job-state.js';
-import { DeletionList, type Plan } from '../../core/records/plan.js';
+import type { Plan } from '../../core/records/plan.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
 import { findOldMarker } from '../publication/old-markers.js';
@@ -10,9 +10,10 @@ import type { CommitQueue } from '../queue/commit-queue.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { allDone } from '../support/map-limit.js';
+import type { NamedWinners } from '../task-records/task-records.js';
 import { scopeOf } from './commit-scope.js';
 import { judgeConflicts } from './conflicts.js';
-import { findWinners, type NamedWinners, type Winners } from './find-winners.js';
+import { findWinners, type Winners } from './find-winners.js';
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
 import { passGates } from './pass-gates.js';
@@ -38,17 +39,9 @@ export async function decide(
     return decidedByOthers(job, error);
   }
   const { list, files, bytes, sets, keys, records } = winners;
-  const planOf = (affected: Affected): Plan => ({
-    token: job.token,
-    jobAttempt: job.number,
-    winners: list,
-    ...affected,
-  });
-  // Write the most likely plan early. This is safe, because a plan has no effect until a decision refers to it.
-  const likely = isLikelyConflictFree(job, winners) ? job.writePlan(planOf(nothingAffected())) : undefined;
   let affected: Affected | undefined;
   try {
-    [affected] = await allDone(queueAndJudge(ctx, job, queue, winners, named), likely);
+    affected = await queueAndJudge(ctx, job, queue, winners, named);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
     if (!isCommitterError(error, 'DUPLICATE_KEY', 'DESTINATION_EXISTS', 'TOO_MANY_FILES', 'JOB_ABORTED'))
@@ -56,12 +49,11 @@ export async function decide(
     return refuse(ctx, job, error);
   }
   if (affected === undefined) return { state: await job.readState(), decidedHere: false };
-  const plan = planOf(affected);
+  const plan: Plan = { token: job.token, jobAttempt: job.number, winners: list, ...affected };
   // Free the keys first, because writing the plan is a large job's peak in memory use.
   keys.clear();
   if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
-  const isLikely = likely !== undefined && plan.deletions.length + plan.overwrites.length === 0;
-  const hash = await (isLikely ? likely : job.writePlan(plan));
+  const hash = await job.writePlan(plan);
   ctx.commits.callers.requireOne(job.token);
   const creating = job.createDecision({
     decision: 'commit',
@@ -100,18 +92,6 @@ async function decidedByOthers(job: Job, error: CommitterError): Promise<Decided
 
 /** The existing objects that the commit deletes or overwrites. */
 type Affected = Pick<Plan, 'deletions' | 'overwrites' | 'overwrittenEtags'>;
-
-function nothingAffected(): Affected {
-  return { deletions: new DeletionList(), overwrites: [], overwrittenEtags: new Map() };
-}
-
-/** Above this many winners, a speculative plan uses too much memory and is too expensive to upload for nothing. */
-const maxEarlyWinners = 10_000;
-
-/** True if the commit probably deletes and overwrites nothing, so its plan can be written before that is checked. */
-function isLikelyConflictFree({ record }: Job, { list }: Winners): boolean {
-  return record.options.conflictMode !== 'replace' && list.length <= maxEarlyWinners;
-}
 
 /** Returns `undefined` if another call decided the job while this call was waiting. */
 async function queueAndJudge(

@@ -4,7 +4,7 @@ import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { listStagedJob } from '../records/staged-jobs.js';
-import { removeUnchanged } from './remove-unchanged.js';
+import { removeUnchanged } from '../records/remove-unchanged.js';
 
 /**
  * Deletes a job's state files if all its attempts have ended, it has no task records, and none of its objects is newer
@@ -33,9 +33,9 @@ export async function purgeJob(job: JobAttempt, notAfterMs: number, dryRun: bool
   const ascending = [...byAttempt.keys()].sort((a, b) => a - b);
   let removed = 0;
   for (const jobAttempt of [...ascending.filter(isPointer), ...ascending.filter((n) => !isPointer(n))]) {
-    for (const stateFile of byAttempt.get(jobAttempt) ?? []) {
+    for (const { key, etag } of byAttempt.get(jobAttempt) ?? []) {
       // The file has changed, so a new job has reused the token. The remaining files belong to that job.
-      if (!(await removeUnchanged(job, stateFile))) return removed;
+      if (!(await removeUnchanged(job.root.store, { bucket: job.bucket, key }, etag))) return removed;
       removed++;
     }
   }

@@ -7,10 +7,9 @@ import { PackedList } from '../../core/collections/packed-list.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { CallSignal } from '../../ports/call-signal.js';
-import { abortLeftovers } from '../cleanup/abort-losers.js';
+import { abortLeftovers } from '../cleanup/sweep.js';
 import type { AppContext } from '../context.js';
 import { decide } from '../decision/decide.js';
-import { listRecordsEarly, type NamedWinners } from '../decision/find-winners.js';
 import { Publication } from '../publication/publication.js';
 import { CommitQueue } from '../queue/commit-queue.js';
 import { reportingWaits } from '../queue/waits.js';
@@ -18,6 +17,8 @@ import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { reportResult } from '../support/report-result.js';
+import { taskRecordsOf } from '../task-records/modes.js';
+import type { NamedWinners } from '../task-records/task-records.js';
 import { refuseOtherWinners } from './refuse-other-winners.js';
 import { withAdvice } from './stuck-commit.js';
 
@@ -104,16 +105,12 @@ interface Published {
  */
 async function publishInQueue(ctx: AppContext, found: Job, named: NamedWinners): Promise<Published> {
   const result = await CommitQueue.during(ctx, found, async (queue) => {
-    const listing = listRecordsEarly(found, named);
     const { job, state: seen } = await rereadJob(found);
-    // The intent and the listing were made from a cached job.json. Removals, or a reuse of the token, outdate both.
+    // The intent was made from a cached job.json. Removals, or a reuse of the token, outdate it.
     const isCurrent =
       job.record.hmacKey === found.record.hmacKey && isExclusive(job.record) === isExclusive(found.record);
     if (!isCurrent) return job;
-    const { publication, state, isOwnPlan } = await beginPublication(ctx, job, queue, seen, {
-      ...named,
-      listing,
-    });
+    const { publication, state, isOwnPlan } = await beginPublication(ctx, job, queue, seen, named);
     return { job, decision: await publication.run(state), isOwnPlan };
   });
   return result instanceof Job ? publishInQueue(ctx, result, named) : result;
@@ -134,8 +131,8 @@ async function beginPublication(
   const decided = mayDecide ? await decide(ctx, job, queue, named) : undefined;
   const state = decided?.state ?? seen;
 
-  // Another call may have ended the job and listed its claims before this call stored its own. Clean up again.
-  const isLate = job.record.options.taskRecords === 'driver' && decided !== undefined;
+  // Another call may have ended the job and listed its records before this call stored its own. Clean up again.
+  const isLate = taskRecordsOf(ctx, job).writesAtJobCommit && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
   const isOwnPlan = decided?.planned !== undefined;
   return { publication: new Publication(ctx, job, queue, decided), state, isOwnPlan };

@@ -1,14 +1,13 @@
 import { CommitterError } from '../../core/errors.js';
 import { sha256Hex } from '../../core/canonical-json.js';
-import { openDriverRecord } from '../../core/handle.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
-import { decodeAttemptRecord } from '../../core/records/attempt-record.js';
-import { decodeClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { refuseTwoOfOneTask } from '../../core/winners.js';
 import type { CallSignal } from '../../ports/call-signal.js';
+import type { DriverPendingset } from '../task-records/claims.js';
+import { openSubmitted } from '../task-records/driver-records.js';
+import { checkSubmission } from '../task-records/modes.js';
 import { commitSetUpJob, type CommitJobResult } from './commit-job.js';
 import type { AppContext } from '../context.js';
-import type { DriverPendingset } from '../records/claims.js';
 import { heldBytesOf } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
@@ -46,51 +45,25 @@ export class CommitWithPendingsets {
       );
     }
     const job = await ctx.jobs.find(input.job, principal);
-    if (job.record.options.taskRecords !== 'driver') {
-      throw new CommitterError(
-        'UNSUPPORTED',
-        `job ${job.token} does not use TASK_RECORDS_DRIVER, so its task records are in the store: call CommitJob instead`,
-      );
-    }
+    checkSubmission(job);
     return new CommitWithPendingsets(ctx, job, count);
   }
 
   /** @throws CommitterError FORGED_HANDLE */
-  async add(pendingsets: readonly Uint8Array[]): Promise<void> {
+  add(pendingsets: readonly Uint8Array[]): void {
     for (const sealed of pendingsets) {
-      const opened = await this.ctx.throttle.run(() => this.#open(sealed));
-      const { attempt } = opened;
+      const opened = openSubmitted(this.job, sealed);
+      const { attempt, set } = opened;
       // Reject duplicates immediately, so that a client cannot fill the memory by resending one pendingset.
       const earlier = this.#byTask.get(attempt.task);
       if (earlier !== undefined) refuseTwoOfOneTask([earlier, attempt], 'the driver submitted');
       this.#byTask.set(attempt.task, attempt);
-      this.#submitted.push(opened);
-    }
-    if (this.#submitted.length > this.count) this.#refuseCount();
-  }
-
-  #open(sealed: Uint8Array): DriverPendingset {
-    const { token, number, hmacKey } = this.job;
-    const record = openDriverRecord(hmacKey, 'pendingset', sealed);
-    if (record !== undefined) {
-      const set = decodeAttemptRecord(record, 'of a driver');
-      if (set.kind !== 'pendingset' || set.token !== token)
-        throw new CommitterError('FORGED_HANDLE', `a pendingset does not belong to job ${token}`);
-      this.#heldBytes += heldBytesOf(set);
-      const isHeld = this.#heldBytes <= this.ctx.options.heldBytes;
-      return { attempt: set.attempt, record, set: isHeld ? set : undefined };
-    }
-    const name = openDriverRecord(hmacKey, 'claimed-pendingset', sealed);
-    if (name === undefined) {
-      throw new CommitterError(
-        'FORGED_HANDLE',
-        `a pendingset of ${sealed.length} bytes was not created by CommitTask of job ${token}, job attempt ${number}. Submit the bytes that CommitTask returned, unchanged`,
+      if (set !== undefined) this.#heldBytes += heldBytesOf(set);
+      this.#submitted.push(
+        this.#heldBytes <= this.ctx.options.heldBytes ? opened : { ...opened, set: undefined },
       );
     }
-    const claimed = decodeClaimedPendingset(name, 'of a driver');
-    if (claimed.token !== token)
-      throw new CommitterError('FORGED_HANDLE', `a pendingset does not belong to job ${token}`);
-    return { attempt: claimed.attempt, record: name, claimed };
+    if (this.#submitted.length > this.count) this.#refuseCount();
   }
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {

@@ -2,6 +2,7 @@ import type { AppContext } from '../context.js';
 import { fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import { loadRecord } from '../records/load-records.js';
+import { eachLimit } from '../support/map-limit.js';
 
 /** The result is used in an error message, so a few tasks are enough. */
 const maxTasks = 10;
@@ -15,11 +16,10 @@ export async function findOmittedTasks(
   const job = await ctx.jobs.find(input.job, principal);
   const known = new Set(input.knownTasks);
   const omitted = new Set<string>();
-  for await (const listed of job.listRecords()) {
-    if (known.has(listed.task) || omitted.has(listed.task)) continue;
-    const record = (await loadRecord(ctx, job, listed))?.record;
+  await eachLimit(job.listRecords(), ctx.options.recordConcurrency, async (listed) => {
+    if (known.has(listed.task) || omitted.size >= maxTasks) return;
+    const record = (await loadRecord(job, listed))?.value;
     if (record?.kind === 'pendingset' && fileCount(record) > 0) omitted.add(listed.task);
-    if (omitted.size === maxTasks) break;
-  }
-  return [...omitted];
+  });
+  return [...omitted].sort().slice(0, maxTasks);
 }

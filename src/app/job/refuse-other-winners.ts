@@ -1,12 +1,11 @@
 import { CommitterError } from '../../core/errors.js';
-import type { TaskAttempt } from '../../core/ids.js';
-import { pendingSetDigest } from '../../core/records/attempt-record.js';
+import { nameOfAttempt, type TaskAttempt } from '../../core/ids.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { Plan } from '../../core/records/plan.js';
-import type { NamedWinners } from '../decision/find-winners.js';
-import { submittedSet } from '../records/claims.js';
 import type { Job } from '../records/job.js';
 import { refuseOperatorsDecision } from '../records/operator-decision.js';
+import { submittedDigest } from '../task-records/claims.js';
+import type { NamedWinners } from '../task-records/task-records.js';
 
 /**
  * Checks that a decision made by another call publishes what this driver asked for.
@@ -33,15 +32,14 @@ export async function refuseOtherWinners(
 }
 
 function differenceFrom({ winners }: Plan, { exact = [], submitted }: NamedWinners): string | undefined {
-  const nameOf = ({ task, number, id }: TaskAttempt): string => `${task}/${number}/${id}`;
   // A driver may hold several pendingsets of one attempt, so pendingsets are compared by content.
   const asked = new Map(
-    submitted?.map((each) => [each.claimed?.digest ?? pendingSetDigest(submittedSet(each)), each.attempt]) ??
-      Array.from(exact, (attempt) => [nameOf(attempt), attempt]),
+    submitted?.map((each) => [submittedDigest(each), each.attempt]) ??
+      Array.from(exact, (attempt) => [nameOfAttempt(attempt), attempt]),
   );
   let extra: TaskAttempt | undefined;
   for (const { attempt, digest } of winners)
-    if (!asked.delete(submitted === undefined ? nameOf(attempt) : digest)) extra = attempt;
+    if (!asked.delete(submitted === undefined ? nameOfAttempt(attempt) : digest)) extra = attempt;
   const [missing] = asked.values();
   if (missing !== undefined) return `without task attempt ${missing.id}`;
   return extra === undefined ? undefined : `with task attempt ${extra.id}, which this call does not name`;

@@ -9,21 +9,21 @@ import {
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { setupWarnings } from '../../core/setup-warnings.js';
 import { stagingOptions } from '../../core/staging-layout.js';
-import { formatUri, isWithin, parseUri, quote, schemeOf } from '../../core/uri.js';
-import { isStoreError, type ObjectHead } from '../../ports/object-store.js';
+import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
 import { inTime, isoNow, protocolVersion, type AppContext } from '../context.js';
 import { markerOf } from '../publication/success-marker.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts, refuseOthersJob, type JobAddress, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
+import { removeUnchanged } from '../records/remove-unchanged.js';
 import type { Root, Roots } from '../records/roots.js';
 import { Predecessors } from '../repair/repair-first.js';
 import { allDone } from '../support/map-limit.js';
-import { checkThenDelete } from '../support/fenced-requests.js';
 import { repairCommand } from '../support/repair-command.js';
 import { headFile } from '../requests/head-file.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
+import { chooseRecordMode } from '../task-records/modes.js';
 import { refuseEarlyAbort } from './early-abort.js';
 import { refuseUnwritable } from './refuse-unwritable.js';
 import { endPredecessors } from './repair-destination.js';
@@ -49,7 +49,8 @@ export async function setupJob(
 ): Promise<{ token: string; replacesHidden: boolean; warnings: string[] }> {
   const address = ctx.jobs.address(input.job, principal);
   const setupId = parseSetupId(input.setupId);
-  refuseUnsupported(address, input);
+  refuseUnsupported(input);
+  const options = chooseRecordMode(input.options, address.jobAttempt, input.mayGroupRecords);
   checkReplaceHidden(input.options);
   checkConflictPaths(ctx.roots, address, input.options, principal);
   const [token] = address.tokens;
@@ -58,25 +59,20 @@ export async function setupJob(
   }
   const { root, jobAttempt } = address;
   const attempt = new JobAttempt(root, token, jobAttempt);
-  // Only an append checks for a file at the destination. At commit, `replace` deletes such a file and `fail` rejects
-  // it.
-  const isAppended = input.options.conflictMode === 'append';
   const newcomer = { root, token, destination: address.destination, isCancelled: input.isCancelled };
-  const [[known, file], predecessors] = await allDone(
-    allDone(listAttempts(attempt), isAppended ? headFile(root.store, address.destination) : undefined),
+  const [[known, isOntoFile], predecessors] = await allDone(
+    allDone(listAttempts(attempt), appendsToFile(root, address.destination, input.options)),
     Predecessors.find(ctx, newcomer),
   );
   refuseUnfitStaging(root);
-  refuseUnsafeManifest(root, input.options);
+  // Check the destination only on a job's first SetupJob. The commit handles anything that appears later.
+  const isFirst = known.length === 0;
+  refuseUnfitDestination(root, address.destination, input.options, isFirst && isOntoFile);
   const destination = formatUri(address.destination);
   await refuseOthersJob(attempt, { principal, destination }, known);
   if (known.includes(jobAttempt)) refuseUsedToken(token, await attempt.readState());
 
-  // Check the destination only on a job's first SetupJob. The commit handles anything that appears later.
-  if (known.length === 0) {
-    if (file !== undefined) throw fileAt(destination);
-    await refuseUnwritable(ctx, root, address.destination, input.options.conflictMode);
-  }
+  if (isFirst) await refuseUnwritable(ctx, root, address.destination, input.options.conflictMode);
   if (!known.includes(jobAttempt))
     await requireAttributes(ctx, root, address.destination, input.options.attributes);
 
@@ -94,7 +90,7 @@ export async function setupJob(
     setupId,
     fingerprint: setupFingerprint(destination, input.options, input.description),
     principal,
-    options: optionsOf(input, jobAttempt),
+    options,
     hmacKey: Buffer.from(ctx.random.bytes(32)).toString('base64'),
     adopts,
     manifestScheme: input.options.publishManifest && schemeOf(input.job.destination),
@@ -109,7 +105,8 @@ export async function setupJob(
   }
   await refuseEarlyAbort(ctx, attempt, principal);
   const job = new Job(root, created.value);
-  if (oldMarker !== undefined && job.record.adopts === undefined) await deleteMarker(ctx, job, oldMarker);
+  if (oldMarker !== undefined && job.record.adopts === undefined)
+    await removeUnchanged(root.store, markerOf(record), oldMarker.etag, inTime(ctx));
 
   ctx.gates.set(job, predecessors);
   ctx.jobs.remember(address, job);
@@ -132,26 +129,26 @@ export async function previewSetup(
 ): Promise<void> {
   const uri = parseUri(destination, 'destination');
   const root = ctx.roots.resolve(uri, principal);
-  const file = options.conflictMode === 'append' ? await headFile(root.store, uri) : undefined;
+  refuseUnfitDestination(root, uri, options, await appendsToFile(root, uri, options));
+}
+
+/** Only an append checks for a file at the destination. At commit, `replace` deletes such a file and `fail` rejects it. */
+async function appendsToFile({ store }: Root, uri: StoreUri, { conflictMode }: JobOptions): Promise<boolean> {
+  return conflictMode === 'append' && (await headFile(store, uri)) !== undefined;
+}
+
+function refuseUnfitDestination(root: Root, uri: StoreUri, options: JobOptions, isOntoFile: boolean): void {
   refuseUnsafeManifest(root, options);
-  if (file !== undefined) throw fileAt(formatUri(uri));
+  if (isOntoFile) {
+    throw new CommitterError(
+      'DESTINATION_EXISTS',
+      `cannot append to ${formatUri(uri)}, because it is a file and would hide the job's files from readers. Delete it, or choose another destination`,
+    );
+  }
   if (options.attributes !== undefined) refuseUnfitAttributes(root, uri, options.attributes);
 }
 
-/** A job with record groups is also stored as `taskRecords: 'driver'`, so that older daemons can still serve it. */
-function optionsOf({ options, mayGroupRecords }: SetupJobInput, jobAttempt: number): JobOptions {
-  const isGrouped = mayGroupRecords === true && options.taskRecords === undefined && jobAttempt === 0;
-  return isGrouped ? { ...options, taskRecords: 'driver', recordGroups: true } : options;
-}
-
-function fileAt(destination: string): CommitterError {
-  return new CommitterError(
-    'DESTINATION_EXISTS',
-    `cannot append to ${destination}, because it is a file and would hide the job's files from readers. Delete it, or choose another destination`,
-  );
-}
-
-function refuseUnsupported({ jobAttempt }: JobAddress, input: SetupJobInput): void {
+function refuseUnsupported(input: SetupJobInput): void {
   if (input.protocolVersion < protocolVersion.min || input.protocolVersion > protocolVersion.max) {
     throw new CommitterError(
       'UNSUPPORTED',
@@ -162,12 +159,6 @@ function refuseUnsupported({ jobAttempt }: JobAddress, input: SetupJobInput): vo
     throw new CommitterError(
       'INVALID_FIELD',
       'options.object_attributes and options.single_file require protocol_version 2, so that an older daemon rejects the job instead of ignoring these options',
-    );
-  }
-  if (input.options.taskRecords === 'driver' && jobAttempt > 0) {
-    throw new CommitterError(
-      'UNSUPPORTED',
-      `job attempt ${jobAttempt} cannot use TASK_RECORDS_DRIVER (options.task_records; in Hadoop commitbridge.task-records=driver). In that mode the task records are lost with the driver, so a restarted driver cannot recover them. Use TASK_RECORDS_CLIENT (client)`,
     );
   }
 }
@@ -244,22 +235,4 @@ function refuseOtherDriver(ctx: AppContext, existing: JobRecord, asked: JobRecor
     'JOB_EXISTS',
     `job ${asked.token}, job attempt ${asked.jobAttempt}, was already set up ${why} at ${existing.createdAt} for ${existing.destination}. Use another token (job.tokens; in Hadoop commitbridge.job.token), or, if that driver is dead, end its job with ${repairCommand(ctx, existing)}`,
   );
-}
-
-async function deleteMarker(
-  ctx: AppContext,
-  { root: { store }, record }: Job,
-  marker: ObjectHead,
-): Promise<void> {
-  const object = markerOf(record);
-  if (!store.capabilities.conditionalDelete) {
-    await checkThenDelete(store, object, async () => (await store.head(object))?.etag === marker.etag);
-    return;
-  }
-  try {
-    await store.delete(object, { ifMatch: marker.etag }, inTime(ctx));
-  } catch (error) {
-    // Another writer replaced or deleted the marker after it was read. Keep that writer's marker.
-    if (!isStoreError(error, 'precondition-failed', 'not-found', 'conflict')) throw error;
-  }
 }

@@ -1,7 +1,7 @@
 import type { Wish } from '../../core/dead-job.js';
 import { isCommitterError, type CommitterError } from '../../core/errors.js';
 import { uriOf } from '../../core/records/attempt-record.js';
-import { abortLosers } from '../cleanup/abort-losers.js';
+import { abortLosers } from '../cleanup/sweep.js';
 import { isoNow, leaveOutUnreadable, type AppContext } from '../context.js';
 import { abortUpTo } from '../job/abort-job.js';
 import type { KeyFate } from '../publication/rollback.js';

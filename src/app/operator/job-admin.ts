@@ -2,7 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { parseToken, type JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import { parseTokens, recordsInGroup } from '../../core/staging-layout.js';
+import { parseTokens } from '../../core/staging-layout.js';
 import type { AppContext } from '../context.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
 import { findBlocker } from '../queue/blockers.js';
@@ -12,11 +12,11 @@ import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { holdsOwnRecord } from '../records/staged-jobs.js';
-import { listState, type StagedState } from '../records/staged-objects.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { refuseStaleCommit } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
+import { countRecords, type RecordCounts } from '../task-records/scan.js';
 import { endByHand, onBehalfOf, type ManualEnd } from './end-by-hand.js';
 import {
   isOver,
@@ -28,17 +28,11 @@ import {
   summaryOf,
 } from './job-summary.js';
 
-export interface JobDetails extends JobSummary {
+export interface JobDetails extends JobSummary, Readonly<RecordCounts> {
   readonly jobAttempts: readonly number[];
   readonly principal: string;
   /** What the commit does with existing data. `replace` deletes it. */
   readonly conflictMode?: JobRecord['options']['conflictMode'];
-  readonly records: number;
-  readonly ledgerSegments: number;
-  /** The number of per-file records, with `TASK_RECORDS_STORE`. */
-  readonly closedFiles: number;
-  /** The number of claims, with `TASK_RECORDS_DRIVER`. A claim can hold many task attempts. */
-  readonly claims: number;
 }
 
 /** The operator commands for jobs of any principal. They need only the store, so they work without the driver. */
@@ -66,31 +60,16 @@ export class JobAdmin {
     const attempts = await this.#find(tokenText);
     const { attempt, record } = await lastSetUp(attempts);
     const state = await stateOf(attempt, record);
-    let records = 0;
-    const staged = await listState(attempt, () => {
-      records++;
-    });
-    const isGrouped = record?.options.recordGroups === true;
-    for (const each of staged) {
-      // Before the commit, each claim of a job with record groups holds one large attempt, so count it as a record.
-      records += each.records.length + (isGrouped && state.state === 'undecided' ? each.claims.length : 0);
-      for (const key of each.ledgerSegments) records += recordsInGroup(key);
-    }
     const name = { token: attempt.token, jobAttempt: attempt.number };
     const queued = state.state === 'undecided' ? (await listQueue(attempt.root)).jobs : [];
     const blocker = await findBlocker(this.ctx, attempt.root, name, queued);
-    const count = (names: (each: StagedState) => readonly string[]): number =>
-      staged.reduce((sum, each) => sum + names(each).length, 0);
     return {
       ...summaryOf(attempt, record, state),
       ...(blocker && { waitsFor: blocker.token }),
       jobAttempts: attempts.map(({ number }) => number),
       principal: record?.principal ?? '',
       ...(record === undefined ? {} : { conflictMode: record.options.conflictMode }),
-      records,
-      ledgerSegments: count(({ ledgerSegments }) => ledgerSegments),
-      closedFiles: count(({ closedFiles }) => closedFiles),
-      claims: count(({ claims }) => claims),
+      ...(await countRecords(attempt, record, state)),
     };
   }
 

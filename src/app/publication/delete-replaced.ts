@@ -145,7 +145,7 @@ async function deleteEach(
         } else throw isRefusal(error) ? undeletable(deciding, deletion, error) : error;
       }
     };
-    await eachLimit(signed, completeConcurrency, remove, ctx.throttle);
+    await eachLimit(ctx.throttle.paced(signed), completeConcurrency, remove);
     todo = left;
   }
   return true;

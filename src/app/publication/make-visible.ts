@@ -1,11 +1,6 @@
 import { isCommitterError } from '../../core/errors.js';
 import type { ObjectAttributes } from '../../core/records/object-attributes.js';
-import {
-  uriOf,
-  type OutputFile,
-  type PendingFile,
-  type PendingSet,
-} from '../../core/records/attempt-record.js';
+import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
 import type { Plan } from '../../core/records/plan.js';
 import type { AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -148,32 +143,17 @@ async function completeAll(
   complete: Complete,
 ): Promise<FailedUpload | undefined> {
   let first: FailedUpload | undefined;
-  const files = filesWhere(sets.withUploads(), isMeant, () => first !== undefined);
-  const run = async (file: PendingFile): Promise<void> => {
-    const failed = await complete(file);
-    first ??= failed;
-  };
-  await eachLimit(files, ctx.options.completeConcurrency, run, ctx.throttle);
-  return first;
-}
-
-/** Filters the files of the pendingsets. The result is synchronous if the pendingsets are already in memory. */
-function filesWhere(
-  sets: Iterable<PendingSet> | AsyncIterable<PendingSet>,
-  isMeant: (file: PendingFile) => boolean,
-  isOver: () => boolean,
-): Iterable<PendingFile> | AsyncIterable<PendingFile> {
-  function* meant({ files }: PendingSet): Generator<PendingFile> {
-    for (const file of files) if (!isOver() && isMeant(file)) yield file;
-  }
-  function* ofHeld(held: Iterable<PendingSet>): Generator<PendingFile> {
-    for (const set of held) yield* meant(set);
-  }
-  async function* ofRead(read: AsyncIterable<PendingSet>): AsyncGenerator<PendingFile> {
-    for await (const set of read) {
-      if (isOver()) return;
-      yield* meant(set);
+  async function* meantFiles(): AsyncGenerator<PendingFile> {
+    for await (const { files } of sets.withUploads()) {
+      for (const file of files) {
+        if (first !== undefined) return;
+        if (isMeant(file)) yield file;
+      }
     }
   }
-  return Symbol.asyncIterator in sets ? ofRead(sets) : ofHeld(sets);
+  await eachLimit(ctx.throttle.paced(meantFiles()), ctx.options.completeConcurrency, async (file) => {
+    const failed = await complete(file);
+    first ??= failed;
+  });
+  return first;
 }

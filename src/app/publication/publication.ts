@@ -7,8 +7,8 @@ import { forbidsOverwrites, type JobRecord } from '../../core/records/job-record
 import type { Outcome } from '../../core/records/outcome.js';
 import type { Plan } from '../../core/records/plan.js';
 import { parentKey } from '../../core/uri.js';
-import { abortLosers } from '../cleanup/abort-losers.js';
-import { removeProcessed, type Processed } from '../cleanup/processed-records.js';
+import { removeProcessed } from '../cleanup/processed-records.js';
+import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
 import { hasEnded } from '../queue/liveness.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
@@ -18,7 +18,6 @@ import type { RecordSet } from '../records/record-set.js';
 import type { Stored } from '../records/record-store.js';
 import { WinnerSets } from '../records/winner-sets.js';
 import { allDone } from '../support/map-limit.js';
-import type { SendPut } from '../support/fenced-requests.js';
 import { createDestination } from './create-destination.js';
 import { deleteBlockers } from './delete-blockers.js';
 import { deleteReplaced, type KeptDirectory } from './delete-replaced.js';
@@ -27,7 +26,7 @@ import { switchManifests } from './manifests.js';
 import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
 import { recordChanges } from './record-changes.js';
 import { beginRollback, finishRollback, removeOutputs } from './rollback.js';
-import { prepareMarker, writeMarker, type PreparedMarker } from './success-marker.js';
+import { writeMarker } from './success-marker.js';
 
 /** The plan and the pendingsets that a commit decision publishes. */
 export interface Planned {
@@ -45,13 +44,25 @@ export interface Known {
   readonly oldMarker?: OldMarker | undefined;
 }
 
+/** What the steps of a publication work with. */
+interface Commit extends Planned, Omit<Known, 'planned'> {
+  readonly decision: CommitDecision;
+  /** job.json of the attempt that decided. Its options apply, even if a later attempt adopted the commit. */
+  readonly record: JobRecord | undefined;
+}
+
+/** What steps 1 and 2 pass on if the same call finishes the job. */
+interface OwnOutcome {
+  readonly expiredChanges: readonly string[];
+}
+
 /**
  * Takes a job from its commit decision to `done`:
  *
  * 1. Write the change record, remove the old success marker and make every file visible.
  * 2. Write the outcome `published`. From here on the job cannot be rolled back.
  * 3. Update the manifests, if the job has any, then delete the replaced objects.
- * 4. Write the success marker and abort the losers' uploads. The aborts may start right after step 1.
+ * 4. Write the success marker and abort the losers' uploads.
  * 5. Write the outcome `done` and delete the task records in the background.
  *
  * Every step is idempotent. Any daemon can resume a job from the state in the store.
@@ -60,16 +71,6 @@ export class Publication {
   /** The job attempt that holds the decision and the outcome. It is an earlier attempt if the commit was adopted. */
   readonly #deciding: JobAttempt;
   #known: Known;
-  /** The pendingsets for which this call has sent Completes. Some of those requests may still be in flight. */
-  #sent: WinnerSets | undefined;
-  /**
-   * Set if this call has just written the outcome. The marker was signed before that write, so it can be sent without
-   * reading the outcome again.
-   */
-  #outcome: { readonly stored: Stored<Outcome>; readonly sendMarker: SendPut | undefined } | undefined;
-  #expiredChanges: readonly string[] = [];
-  #losers: Promise<Processed> | undefined;
-  #decidingRecord: Promise<JobRecord | undefined> | undefined;
 
   constructor(
     private readonly ctx: AppContext,
@@ -84,103 +85,84 @@ export class Publication {
 
   /** @throws CommitterError if the job was aborted, rolled back or superseded, or cannot be published. */
   async run(from: JobState): Promise<CommitDecision> {
-    try {
-      for (let state = from; ;) {
-        const now = jobStep('commitJob', state);
-        switch (now.step) {
-          case 'publish':
-            state = await this.#publish(now.decision);
-            break;
-          case 'finish':
-            state = await this.#finish(now.decision);
-            break;
-          case 'return the result':
-            this.queue.markJobDone();
-            if (now.unfinished === undefined) return now.decision;
-            throw new CommitterError('FOREIGN_OBJECT', `job ${this.job.token} was ended: ${now.unfinished}`);
-          case 'finish the rollback, then reject':
-            // Free the plan and the pendingsets, because the rollback reads them again.
-            this.#known = { decidedHere: false };
-            this.#sent = undefined;
-            await this.queue.fallQuiet();
-            await finishRollback(this.ctx, this.#deciding, now.decision);
-            throw jobRefusal(this.job.token, now);
-          case 'JOB_ABORTED':
-            if (isUndone(state)) await this.#removeLate();
-            throw jobRefusal(this.job.token, now);
-          case 'JOB_SUPERSEDED':
-            throw jobRefusal(this.job.token, now);
-          case 'decide':
-            // The caller saw a decision, and a decision is never deleted while its job is unfinished.
-            throw unreadable(this.#deciding.layout.decision, 'it no longer exists');
-        }
+    for (let state = from; ;) {
+      const now = jobStep('commitJob', state);
+      switch (now.step) {
+        case 'publish':
+        case 'finish':
+          state = await this.#advance(now.decision, now.state);
+          break;
+        case 'return the result':
+          this.queue.markJobDone();
+          if (now.unfinished === undefined) return now.decision;
+          throw new CommitterError('FOREIGN_OBJECT', `job ${this.job.token} was ended: ${now.unfinished}`);
+        case 'finish the rollback, then reject':
+          await this.queue.fallQuiet();
+          await finishRollback(this.ctx, this.#deciding, now.decision);
+          throw jobRefusal(this.job.token, now);
+        case 'JOB_ABORTED':
+        case 'JOB_SUPERSEDED':
+          throw jobRefusal(this.job.token, now);
+        case 'decide':
+          // The caller saw a decision, and a decision is never deleted while its job is unfinished.
+          throw unreadable(this.#deciding.layout.decision, 'it no longer exists');
       }
-    } finally {
-      // Wait for the aborts of losers, so that no request is still in flight after this call returns.
-      await this.#losers?.catch(() => undefined);
     }
   }
 
-  /** Runs steps 1 and 2, and returns the resulting state. */
-  async #publish(decision: CommitDecision): Promise<JobState> {
+  /** Runs the remaining steps until the job is done or another call changes its state. Returns the new state. */
+  async #advance(decision: CommitDecision, from: 'publishing' | 'published'): Promise<JobState> {
+    await this.queue.hold();
+    const commit = await this.#load(decision).catch((error: unknown) =>
+      this.#throwUnlessOvertaken(error, from),
+    );
+    if (commit === undefined) return this.#deciding.readState();
+    if (from === 'published') return this.#finish(commit);
+    const own = await this.#publish(commit);
+    if (own !== undefined) return this.#finish(commit, own);
+    const state = await this.#deciding.readState();
+    if (isUndone(state)) await this.#removeLate(commit.sets);
+    return state;
+  }
+
+  /** Runs steps 1 and 2. Returns `undefined` if the job is being rolled back, or another call has published it. */
+  async #publish(commit: Commit): Promise<OwnOutcome | undefined> {
     const { ctx, queue } = this;
-    await queue.hold();
+    const options = commit.record?.options;
     let rollsBack = false;
     try {
-      const planned = await this.#read(decision, 'publishing');
-      if (planned === undefined) return await this.#deciding.readState();
-      const isRepeated = this.#sent !== undefined || !this.#known.decidedHere;
-      this.#sent = planned.sets;
-      const options = (await this.#readJob())?.options;
-      const mustFindNothing = options !== undefined && forbidsOverwrites(options);
-      const isAppend = options?.conflictMode === 'append';
-      const circumstances = { mustFindNothing, isAppend, isRepeated, attributes: options?.attributes };
       const [oldMarker, expiredChanges] = await allDone(
-        this.#known.oldMarker ?? findOldMarker(ctx, queue),
-        recordChanges(ctx, queue, decision, planned),
+        commit.oldMarker ?? findOldMarker(ctx, queue),
+        recordChanges(ctx, queue, commit.decision, commit),
       );
-      this.#expiredChanges = expiredChanges;
-      await removeOldMarkers(ctx, this.#deciding, planned.plan, oldMarker);
-      await deleteBlockers(ctx, this.#deciding, planned.plan);
-      const made = await makeVisible(ctx, this.#deciding, planned, circumstances);
+      await removeOldMarkers(ctx, this.#deciding, commit.plan, oldMarker);
+      await deleteBlockers(ctx, this.#deciding, commit.plan);
+      const made = await makeVisible(ctx, this.#deciding, commit, {
+        mustFindNothing: options !== undefined && forbidsOverwrites(options),
+        isAppend: options?.conflictMode === 'append',
+        isRepeated: !commit.decidedHere,
+        attributes: options?.attributes,
+      });
       rollsBack = made.result === 'failed';
-      if (made.result === 'failed')
-        return await this.#rollBack(decision, made, () => restoreOldMarker(ctx, queue, planned, oldMarker));
-      if (made.result === 'stopped') return await this.#deciding.readState();
-      if (this.#isOrphaned(decision)) {
+      if (made.result === 'failed') await this.#rollBack(commit, made, oldMarker);
+      if (made.result !== 'visible') return undefined;
+      if (this.#isOrphaned(commit)) {
         await beginRollback(ctx, this.#deciding, 'its driver died during the commit');
-        return await this.#deciding.readState();
+        return undefined;
       }
-
-      const marker = this.#endsSoon(planned) ? await this.#prepareEnd(decision, planned) : undefined;
       const outcome = { outcome: 'published', at: isoNow(ctx.clock) } as const;
-      const [stored] = await allDone(this.#deciding.createOutcome(outcome), marker?.announced);
-      if (stored.status === 'exists') return await this.#deciding.readState();
-      this.#outcome = { stored, sendMarker: marker?.send };
-      return { state: 'published', decision };
+      const { status } = await this.#deciding.createOutcome(outcome);
+      return status === 'created' ? { expiredChanges } : undefined;
     } catch (error) {
       if (rollsBack && isCommitterError(error, 'FOREIGN_OBJECT')) throw error;
-      // These errors also occur if a concurrent rollback has aborted the uploads, or if a faster call has finished the
-      // job and deleted its records. The job's current state shows whether that happened.
-      const mayHaveMovedOn = isCommitterError(
-        error,
-        ...(['FOREIGN_OBJECT', 'STORE_ACCESS_DENIED', 'RECORD_UNREADABLE'] as const),
-      );
-      const state = mayHaveMovedOn ? await this.#deciding.readState() : undefined;
-      if (state === undefined || state.state === 'publishing') throw error;
-      return state;
+      return this.#throwUnlessOvertaken(error, 'publishing');
     }
   }
 
   /** Runs steps 3 to 5, and returns the resulting state. */
-  async #finish(decision: CommitDecision): Promise<JobState> {
+  async #finish(commit: Commit, own?: OwnOutcome): Promise<JobState> {
     const { ctx, job, queue } = this;
-    await queue.hold();
-    const planned = await this.#read(decision, 'published');
-    if (planned === undefined) return this.#deciding.readState();
-    const { plan, sets } = planned;
-    const { decidedHere } = this.#known;
-    const record = await this.#readJob();
+    const { decision, plan, sets, record, decidedHere } = commit;
     if (record?.options.publishManifest === true && !(await switchManifests(ctx, job, plan)))
       return this.#deciding.readState();
     // With replaceHidden the plan lists every directory to remove, so a disk removes none on its own.
@@ -193,24 +175,21 @@ export class Publication {
 
     const [seen, processed] = await allDone(
       record?.options.successMarker === true
-        ? writeMarker(ctx, queue, record, { decision, sets }, this.#outcome)
-        : Promise.resolve(this.#outcome?.stored),
-      this.#losers ?? this.#abortLosers(planned),
+        ? writeMarker(ctx, queue, record, commit, own === undefined)
+        : this.#deciding.readOutcome(),
+      abortLosers(leniently(ctx), job, sets.uploads, commit.records),
     );
-    // Use the cached outcome and losers only once. Another daemon may change the job before this step runs again.
-    this.#outcome = undefined;
-    this.#losers = undefined;
     const isDone = await this.#writeDone(seen);
     // One batch deletes the queue entries together with the first records.
     const entries = isDone && ctx.options.cleanup ? await queue.vacate() : [];
-    removeProcessed(ctx, processed, [...entries, ...this.#expiredChanges]);
+    removeProcessed(ctx, processed, [...entries, ...(own?.expiredChanges ?? [])]);
     return isDone ? { state: 'done', decision } : this.#deciding.readState();
   }
 
-  /** Replaces the outcome `published` with `done`. Passing `seen` saves a read if the outcome has not changed. */
+  /** Replaces the outcome `published` with `done`. */
   async #writeDone(seen: Stored<Outcome> | undefined): Promise<boolean> {
     const { ctx } = this;
-    for (let stored = seen ?? (await this.#deciding.readOutcome()); ;) {
+    for (let stored = seen; ;) {
       // If the outcome is `done` or missing, another call has finished the job, and gc may have deleted its state.
       if (stored?.value.outcome !== 'published') return false;
       const done = { outcome: 'done', at: isoNow(ctx.clock) } as const;
@@ -219,59 +198,18 @@ export class Publication {
     }
   }
 
-  /**
-   * True if no slow step (manifests, deletes or reading records) comes between the outcome and the marker, so step 4
-   * can start early. A job attempt that adopted a commit aborts its losers last, because nothing else cleans up the
-   * uploads of its rerun tasks.
-   */
-  #endsSoon({ plan, records }: Planned): boolean {
-    if (this.job.record.options.publishManifest === true) return false;
-    return plan.deletions.length === 0 && this.#isOwn && records !== undefined;
-  }
-
-  /** Starts the parts of step 4 that can run concurrently with step 2. */
-  #prepareEnd(decision: CommitDecision, planned: Planned): Promise<PreparedMarker> | undefined {
-    const { job, queue } = this;
-    this.#losers = this.#abortLosers(planned);
-    this.#losers.catch(() => undefined);
-    return job.record.options.successMarker
-      ? prepareMarker(queue, job.record, { decision, sets: planned.sets }, {})
-      : undefined;
-  }
-
-  async #abortLosers({ sets, records }: Planned): Promise<Processed> {
-    return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);
-  }
-
   /** A private daemon outlives its driver. The job counts as failed and will be rerun, so it must not add its rows. */
-  #isOrphaned({ overwrites, deletions }: CommitDecision): boolean {
-    return (
-      this.#known.decidedHere && overwrites + deletions === 0 && hasEnded(this.ctx, this.ctx.host?.driver)
-    );
+  #isOrphaned({ decidedHere, decision: { overwrites, deletions } }: Commit): boolean {
+    return decidedHere && overwrites + deletions === 0 && hasEnded(this.ctx, this.ctx.host?.driver);
   }
 
-  /** True unless this job attempt adopted the commit of an earlier one. */
-  get #isOwn(): boolean {
-    return this.#deciding.number === this.job.number;
-  }
-
-  /** Returns job.json of the attempt that decided. Its options apply, even if a later attempt adopted the commit. */
-  #readJob(): Promise<JobRecord | undefined> {
-    return (this.#decidingRecord ??= this.#isOwn
-      ? Promise.resolve(this.job.record)
-      : this.#deciding.readJob());
-  }
-
-  async #rollBack(
-    decision: CommitDecision,
-    { reason, problem, rejection }: Failure,
-    restoreMarker: () => Promise<void>,
-  ): Promise<JobState> {
-    if (!(await beginRollback(this.ctx, this.#deciding, problem))) return this.#deciding.readState();
+  /** Throws the failure after the rollback. Returns only if another call has published the job first. */
+  async #rollBack(commit: Commit, { reason, problem, rejection }: Failure, marker: OldMarker): Promise<void> {
+    if (!(await beginRollback(this.ctx, this.#deciding, problem))) return;
     // The usual cause is an earlier commit, whose table is complete again without this job's files.
-    if (rejection === 'outranked') await restoreMarker();
+    if (rejection === 'outranked') await restoreOldMarker(this.ctx, this.queue, commit, marker);
     await this.queue.fallQuiet();
-    await finishRollback(this.ctx, this.#deciding, decision);
+    await finishRollback(this.ctx, this.#deciding, commit.decision);
     throw new CommitterError(reason, `job ${this.job.token} was rolled back: ${problem}`);
   }
 
@@ -279,9 +217,7 @@ export class Publication {
    * Deletes the files that this call completed after another call rolled the job back. A large Complete can outlast
    * that call's delayed check (`scheduleRollbackRecheck`), and only this call knows when its requests have ended.
    */
-  async #removeLate(): Promise<void> {
-    const sets = this.#sent;
-    if (sets === undefined) return;
+  async #removeLate(sets: WinnerSets): Promise<void> {
     try {
       await removeOutputs(this.ctx, async (visit) => {
         for await (const set of sets.withUploads()) await visit(set);
@@ -292,16 +228,30 @@ export class Publication {
     }
   }
 
-  /** Loads the plan and its pendingsets. Returns `undefined` if they are gone because the job has left state `seen`. */
-  async #read(decision: CommitDecision, seen: JobState['state']): Promise<Planned | undefined> {
-    if (this.#known.planned !== undefined) return this.#known.planned;
+  async #load(decision: CommitDecision): Promise<Commit> {
+    const { planned = await this.#readPlanned(decision), ...known } = this.#known;
+    // A second pass means that another call works on the job too, so that pass reads everything from the store.
+    this.#known = { decidedHere: false };
+    const record = this.#deciding === this.job ? this.job.record : await this.#deciding.readJob();
+    return { ...known, ...planned, decision, record };
+  }
+
+  async #readPlanned(decision: CommitDecision): Promise<Planned> {
     const plan = await this.#deciding.readPlan(decision.plan);
     const sets = plan === undefined ? undefined : await WinnerSets.load(this.ctx, this.job, plan.winners);
     if (plan !== undefined && sets !== undefined) return { plan, sets };
-    if ((await this.#deciding.readState()).state !== seen) return undefined;
     throw unreadable(
       this.#deciding.layout.plan(decision.plan),
       'this commit plan, or a record that it lists, is gone',
     );
+  }
+
+  /**
+   * Some errors also occur if a concurrent rollback has aborted the uploads, or if a faster call has finished the job
+   * and deleted its records. The job has then left the state `from`.
+   */
+  async #throwUnlessOvertaken(error: unknown, from: JobState['state']): Promise<undefined> {
+    if (!isCommitterError(error, 'FOREIGN_OBJECT', 'STORE_ACCESS_DENIED', 'RECORD_UNREADABLE')) throw error;
+    if ((await this.#deciding.readState()).state === from) throw error;
   }
 }

@@ -126,7 +126,7 @@ class InlineBatch {
         if (left === 'foreign') foreign = entry.file;
         return left === 'foreign' ? entry : left;
       };
-      pending = await mapLimit(todo, ctx.options.completeConcurrency, send, ctx.throttle);
+      pending = await mapLimit(ctx.throttle.paced(todo), ctx.options.completeConcurrency, send);
       if (foreign !== undefined) return { result: 'foreign', file: foreign };
       if (round > 0) await ctx.clock.sleep(100 * 2 ** round * ctx.random.fraction());
     }

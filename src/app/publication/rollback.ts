@@ -4,6 +4,7 @@ import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError, type ObjectHead, type ObjectStore } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
+import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, type AppContext } from '../context.js';
 import { outwaitRequests } from '../queue/late-requests.js';
 import { outputsOf } from '../records/files-of.js';
@@ -13,7 +14,6 @@ import { checkThenDelete } from '../support/fenced-requests.js';
 import { Limit } from '../support/limit.js';
 import { eachWinner } from '../records/load-records.js';
 import { eachLimit } from '../support/map-limit.js';
-import { abortLosers } from '../cleanup/abort-losers.js';
 import { scheduleSecondCleanup, removeProcessed, type Processed } from '../cleanup/processed-records.js';
 
 /** Writes the outcome `rollback`. Returns false if the job was published first. */
@@ -154,7 +154,7 @@ function visitOutputs(
   });
 }
 
-export async function deleteOwnObject(store: ObjectStore, file: OutputFile): Promise<KeyFate> {
+async function deleteOwnObject(store: ObjectStore, file: OutputFile): Promise<KeyFate> {
   if (!store.capabilities.conditionalDelete) return checkThenDeleteOwn(store, file);
   for (let tries = 1; ; tries++) {
     const found = await store.head(file);

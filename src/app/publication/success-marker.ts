@@ -11,17 +11,9 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import type { Stored } from '../records/record-store.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { allDone } from '../support/map-limit.js';
-import { isTooLate, signPut, type SendPut } from '../support/fenced-requests.js';
+import { isTooLate, signPut } from '../support/fenced-requests.js';
 
 const maxTries = 6;
-
-type Condition = Pick<PutOptions, 'ifNoneMatch'>;
-
-export interface PreparedMarker {
-  readonly send: SendPut;
-  /** Wait for this promise before sending the marker. */
-  readonly announced: Promise<void> | undefined;
-}
 
 /** What the marker describes. */
 interface Output {
@@ -43,22 +35,6 @@ function markerBody(job: JobRecord, { decision, sets }: Output): Uint8Array {
   });
 }
 
-/** Signs the marker's PUT and announces it to the job's siblings. They wait at most until the signature expires. */
-export async function prepareMarker(
-  queue: CommitQueue,
-  job: JobRecord,
-  output: Output,
-  condition: Condition,
-): Promise<PreparedMarker> {
-  const contentType =
-    job.options.emptySuccessMarker === true ? 'application/octet-stream' : 'application/json';
-  const send = await signPut(queue.job.root.store, markerOf(job), markerBody(job, output), {
-    ...condition,
-    contentType,
-  });
-  return { send, announced: excludesSiblings(job) ? undefined : queue.announceClosing() };
-}
-
 /** True if every other job with this destination waits for this job. The marker then needs no announcement. */
 export function excludesSiblings({ options }: JobRecord): boolean {
   return options.conflictMode !== 'append' && options.conflictScope === 'destination';
@@ -68,7 +44,7 @@ export function excludesSiblings({ options }: JobRecord): boolean {
  * Writes the marker, unless a sibling is still publishing and will write it. The outcome is read between signing and
  * sending, so a daemon that stalls there cannot write the marker of a job that is long done.
  *
- * @param published set if this call has just written the outcome, perhaps after it prepared the marker.
+ * @param isResumed true unless this call has just written the outcome.
  * @returns the outcome as it was before the marker was sent.
  */
 export async function writeMarker(
@@ -76,21 +52,19 @@ export async function writeMarker(
   queue: CommitQueue,
   job: JobRecord,
   output: Output,
-  published: { readonly stored: Stored<Outcome>; readonly sendMarker: SendPut | undefined } | undefined,
+  isResumed: boolean,
 ): Promise<Stored<Outcome> | undefined> {
-  const deciding = queue.job.decidedBy;
+  const { decidedBy: deciding, root } = queue.job;
+  const body = markerBody(job, output);
+  const contentType = body.length === 0 ? 'application/octet-stream' : 'application/json';
   // A call that resumes the job must first find out whether a later job has written the marker.
-  let condition: Condition = published === undefined ? { ifNoneMatch: '*' } : {};
-  const prepare = async (): Promise<[SendPut, Stored<Outcome> | undefined]> => {
-    const { send, announced } = await prepareMarker(queue, job, output, condition);
-    return [send, (await allDone(deciding.readOutcome(), announced))[0]];
-  };
+  let condition: PutOptions = isResumed ? { ifNoneMatch: '*' } : {};
   let refusals = 0;
   for (let tries = 1; ; tries++) {
-    const [send, stored] =
-      tries === 1 && published?.sendMarker !== undefined
-        ? [published.sendMarker, published.stored]
-        : await prepare();
+    const send = await signPut(root.store, markerOf(job), body, { ...condition, contentType });
+    // Siblings that see the announcement wait, at most until the signature expires.
+    const announced = excludesSiblings(job) ? undefined : queue.announceClosing();
+    const [stored] = await allDone(deciding.readOutcome(), announced);
     if (stored?.value.outcome !== 'published') return stored;
     if (!excludesSiblings(job) && (await hasUnfinishedSibling(ctx, queue))) return stored;
     try {
@@ -101,7 +75,7 @@ export async function writeMarker(
       if (!isThere && !isTooLate(error, ++refusals)) throw error;
       if (!isThere) continue;
       // A resumed job finds either its own marker or that of a job that was published later. Keep the later one.
-      if (published === undefined && (await hasYoungerMarker(deciding, job))) return stored;
+      if (isResumed && (await hasYoungerMarker(deciding, job))) return stored;
       condition = {};
     }
   }

@@ -7,6 +7,7 @@ import { isBeingWritten } from '../../core/staging-layout.js';
 import type { AppContext } from '../context.js';
 import type { ListedChange } from '../records/change-records.js';
 import { eachLimit } from '../support/map-limit.js';
+import { yieldToEventLoop } from '../support/yield-to-event-loop.js';
 import { Disturbed } from './concurrent-jobs.js';
 
 export type FoundFile = readonly [uri: string, sizeBytes: number, lastModifiedMs: number];
@@ -28,7 +29,7 @@ export class Corrections {
   readonly #jobs = new Map<ListedChange, JobChanges>();
 
   constructor(
-    private readonly ctx: Pick<AppContext, 'throttle'>,
+    private readonly ctx: Pick<AppContext, 'clock'>,
     private readonly directories: ListedDirectories,
   ) {}
 
@@ -41,8 +42,10 @@ export class Corrections {
       if (record === undefined) throw new Disturbed(job);
       const changes = { added: new PackedList<FoundFile>(), removed: new TextSet() };
       this.#jobs.set(job, changes);
-      for (const batch of decodeChanges(record.body, key))
-        await this.ctx.throttle.run(() => this.#note(job, batch, changes));
+      for (const batch of decodeChanges(record.body, key)) {
+        this.#note(job, batch, changes);
+        await yieldToEventLoop(this.ctx.clock);
+      }
     });
   }
 

@@ -39,13 +39,6 @@ export function byteCount(set: PendingSet): number {
   return bytes;
 }
 
-/** Drops the content of inline files to save memory, for callers that only need the uploads. */
-export function withoutContent(set: PendingSet): PendingSet {
-  return set.inline.length === 0
-    ? set
-    : { ...set, inline: set.inline.map((file) => ({ ...file, content: undefined })) };
-}
-
 /** Estimated heap sizes of a pendingset's parts, excluding inline content. */
 const bytesOfSet = 500;
 export const bytesOfFile = 840;

@@ -155,18 +155,13 @@ export class JobAttempt {
     return this.#records.read(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
   }
 
-  /** Fetches a task record, and leaves it to the caller to decide when to decode it. */
-  fetchRecord(task: TaskName, attemptNumber: number): Promise<Stored<() => AttemptRecord> | undefined> {
-    return this.#records.fetch(this.layout.record(task, attemptNumber), decodeAttemptRecord);
-  }
-
   /**
    * Fetches the record of a winner that is not in a claim. The returned function decodes it and verifies its
    * digest.
    */
   async fetchWinner({ attempt, digest }: Winner, call?: CallOptions): Promise<() => PendingSet | undefined> {
     const key = this.layout.record(attempt.task, attempt.number);
-    const stored = await this.#records.fetch(key, (body) => decodeDigested(body, digest, key), call);
+    const stored = await this.#records.read(key, (body) => () => decodeDigested(body, digest, key), call);
     return stored?.value ?? (() => undefined);
   }
 
@@ -272,12 +267,7 @@ export class JobAttempt {
   }
 
   async readLedgerSegment(key: string): Promise<readonly UploadIdentity[]> {
-    return (await this.fetchLedgerSegment(key))();
-  }
-
-  /** Fetches a ledger segment and returns a function that decodes it. */
-  async fetchLedgerSegment(key: string): Promise<() => readonly UploadIdentity[]> {
-    return (await this.#records.fetch(key, decodeLedgerSegment))?.value ?? (() => []);
+    return (await this.#records.read(key, decodeLedgerSegment))?.value ?? [];
   }
 
   /** @returns the group's key. */

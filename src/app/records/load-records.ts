@@ -2,69 +2,26 @@ import { decodeDigested, type AttemptRecord, type PendingSet } from '../../core/
 import type { IndexedClaim } from '../../core/records/claim.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
-import type { TaskAttempt, TaskName } from '../../core/ids.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import { leaveOutUnreadable, type AppContext } from '../context.js';
-import type { CommitThrottle } from '../support/commit-throttle.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
-import { withoutContent } from './files-of.js';
 import { Limit } from '../support/limit.js';
-import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { eachLimit } from '../support/map-limit.js';
+import type { Stored } from './record-store.js';
 
-/** A task record with its key, so that it can be deleted once it has been processed. */
-export interface LoadedRecord {
-  readonly key: string;
-  readonly etag: string;
-  readonly task: TaskName;
-  readonly attemptNumber: number;
-  readonly record: AttemptRecord;
-}
-
-/**
- * Loads all listed records. The content of inline files is dropped, because callers only need the uploads.
- */
-export async function loadRecords(
-  ctx: AppContext,
-  job: JobAttempt,
-  listing: Iterable<ListedRecord> | AsyncIterable<ListedRecord>,
-): Promise<LoadedRecord[]> {
-  const loaded = await mapLimit(listing, ctx.options.recordConcurrency, async (listed) => {
-    const found = await loadRecord(ctx, job, listed);
-    return found === undefined ? undefined : { ...found, record: withoutInlineContent(found.record) };
-  });
-  return loaded.filter((record) => record !== undefined);
-}
-
-function withoutInlineContent(record: AttemptRecord): AttemptRecord {
-  if (record.kind === 'pendingset') return withoutContent(record);
-  return record.replaced === undefined ? record : { ...record, replaced: withoutContent(record.replaced) };
-}
-
-/**
- * Returns `undefined` if the record no longer exists, or if it is unreadable and {@link AppContext.leaveOut}
- * is set.
- */
+/** Returns `undefined` if the record no longer exists. */
 export async function loadRecord(
-  ctx: AppContext,
   job: JobAttempt,
-  listed: ListedRecord,
-): Promise<LoadedRecord | undefined> {
-  const { key, task, attemptNumber } = listed;
-  try {
-    const stored = await job.fetchRecord(task, attemptNumber);
-    if (stored === undefined) return undefined;
-    const record = await ctx.throttle.run(stored.value);
-    const { token, attempt } = record;
-    if (token !== job.token || attempt.task !== task || attempt.number !== attemptNumber)
-      throw unreadable(
-        key,
-        `its content belongs to job ${token}, task ${attempt.task}, attempt number ${attempt.number}, which does not match its key`,
-      );
-    return { key, task, attemptNumber, etag: stored.etag, record };
-  } catch (error) {
-    leaveOutUnreadable(ctx, error);
-    return undefined;
-  }
+  { key, task, attemptNumber }: ListedRecord,
+): Promise<Stored<AttemptRecord> | undefined> {
+  const stored = await job.readRecord(task, attemptNumber);
+  if (stored === undefined) return undefined;
+  const { token, attempt } = stored.value;
+  if (token === job.token && attempt.task === task && attempt.number === attemptNumber) return stored;
+  throw unreadable(
+    key,
+    `its content belongs to job ${token}, task ${attempt.task}, attempt number ${attempt.number}, which does not match its key`,
+  );
 }
 
 /**
@@ -82,7 +39,7 @@ export async function eachWinner(
   visit: (set: PendingSet, winner: Winner) => Promise<void> | void,
   limit = new Limit(ctx.options.recordConcurrency),
 ): Promise<boolean> {
-  const reader = new WinnerReader(job, ctx.throttle);
+  const reader = new WinnerReader(job);
   let gone = 0;
   await eachLimit(winners, ctx.options.recordConcurrency, async (winner) => {
     const read = await limit.run(() =>
@@ -111,7 +68,6 @@ export class WinnerReader {
   constructor(
     /** Any attempt of the job. */
     private readonly job: JobAttempt,
-    private readonly throttle: CommitThrottle,
     private readonly call: CallOptions = {},
   ) {}
 
@@ -124,13 +80,8 @@ export class WinnerReader {
    * Fetches the record now and returns a function that decodes it later. Undecoded bytes put no load on the
    * garbage collector.
    */
-  async fetch(winner: Winner): Promise<() => Promise<PendingSet | undefined>> {
+  async fetch(winner: Winner): Promise<() => PendingSet | undefined> {
     const job = this.job.at(winner.jobAttempt);
-    const decode = await this.#fetch(job, winner);
-    return () => this.throttle.run(decode);
-  }
-
-  async #fetch(job: JobAttempt, winner: Winner): Promise<() => PendingSet | undefined> {
     const { attempt, claim, digest } = winner;
     if (claim === undefined) return job.fetchWinner(winner, this.call);
     const records = await this.#claim(job, claim);
@@ -156,8 +107,4 @@ export class WinnerReader {
 /** The key of the object that holds a winner's record, for error messages. */
 export function placeOf({ layout }: JobAttempt, { attempt, claim }: Winner): string {
   return claim === undefined ? layout.record(attempt.task, attempt.number) : layout.claim(claim);
-}
-
-export function nameOfAttempt({ task, number, id }: TaskAttempt): string {
-  return `${task}/${number} ${id}`;
 }

@@ -1,6 +1,6 @@
 import { TextSet } from '../../core/collections/text-set.js';
 
-interface Version {
+export interface RecordVersion {
   readonly key: string;
   /** Omitted for records whose key contains a hash of their content, such as claims. */
   readonly etag?: string;
@@ -10,16 +10,16 @@ interface Version {
 export class RecordSet {
   readonly #names = new TextSet();
 
-  add(record: Version): void {
+  add(record: RecordVersion): void {
     this.#names.add(nameOf(record));
   }
 
-  has(record: Version): boolean {
+  has(record: RecordVersion): boolean {
     return this.#names.has(nameOf(record));
   }
 }
 
-function nameOf({ key, etag = '' }: Version): string {
+function nameOf({ key, etag = '' }: RecordVersion): string {
   return `${key} ${unquoted(etag)}`;
 }
 

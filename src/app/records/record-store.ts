@@ -51,18 +51,6 @@ export class RecordStore {
   }
 
   /**
-   * Like {@link read}, but returns a function that decodes the record, so that the caller can defer that
-   * work.
-   */
-  fetch<T>(
-    key: string,
-    decode: (body: Uint8Array, where: string) => T,
-    call?: CallOptions,
-  ): Promise<Stored<() => T> | undefined> {
-    return this.read(key, (body) => () => decode(body, key), call);
-  }
-
-  /**
    * Writes a record only if its key does not exist, and returns the stored content. The first writer wins.
    */
   async createOnce<T>(

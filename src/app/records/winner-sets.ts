@@ -22,8 +22,6 @@ export interface InlineSource {
 
 /** Limits how many files are prefetched ahead of their publication. */
 const maxFilesAhead = 10_000;
-/** How many uploads are added to the upload set in one step. A step takes a fraction of a millisecond. */
-const indexBatchSize = 100;
 
 /**
  * Provides the winners' pendingsets during publication. They are kept in memory if all of them fit in
@@ -35,12 +33,8 @@ export class WinnerSets {
   readonly added = new PackedList<Change>();
   /** What the URIs of all files begin with. */
   #commonPrefix: string | undefined;
-  readonly #uploads = new UploadSet();
-  /**
-   * Uploads that are not in `#uploads` yet. If the sets are in memory anyway, hashing is deferred until after
-   * the decision.
-   */
-  readonly #unindexed: PendingSet['files'][] = [];
+  /** All multipart uploads that the winners publish. */
+  readonly uploads = new UploadSet();
   readonly #held = new Map<TaskName, PendingSet>();
   #heldFiles = 0;
   /** The remaining memory budget, in bytes. */
@@ -58,7 +52,7 @@ export class WinnerSets {
     private readonly job: JobAttempt,
     private readonly winners: Iterable<Winner>,
   ) {
-    this.#reader = new WinnerReader(job, ctx.throttle, patiently(ctx));
+    this.#reader = new WinnerReader(job, patiently(ctx));
     this.#freeBytes = ctx.options.heldBytes;
   }
 
@@ -94,32 +88,12 @@ export class WinnerSets {
       this.#heldFiles += files;
       this.#held.set(task, set);
     } else if (this.#holdsUploads && set.files.length > 0) this.#release();
-    if (set.files.length > 0) this.#unindexed.push(set.files);
-    // Index this set's uploads now, plus a few from the backlog of the sets that were released.
-    if (!this.#holdsUploads) this.#index(set.files.length + indexBatchSize);
+    for (const file of set.files) this.uploads.add(file);
   }
 
   /** Whether every file is below the directory. */
   isWithin(directory: StoreUri): boolean {
     return this.#commonPrefix?.startsWith(`${formatUri(directory)}/`) ?? true;
-  }
-
-  /** All multipart uploads that the winners publish. */
-  async uploads(): Promise<UploadSet> {
-    while (this.#unindexed.length > 0) await this.ctx.throttle.run(() => this.#index(indexBatchSize));
-    return this.#uploads;
-  }
-
-  /**
-   * Moves at least `count` uploads from the backlog to the upload set, newest first and in whole pendingsets.
-   */
-  #index(count: number): void {
-    for (let left = count; left > 0;) {
-      const files = this.#unindexed.pop();
-      if (files === undefined) return;
-      for (const file of files) this.#uploads.add(file);
-      left -= files.length;
-    }
   }
 
   /**
@@ -178,7 +152,7 @@ export class WinnerSets {
   }
 
   async *#readAhead(): AsyncGenerator<PendingSet> {
-    const ahead: { readonly files: number; readonly read: Promise<() => Promise<PendingSet>> }[] = [];
+    const ahead: { readonly files: number; readonly read: Promise<() => PendingSet> }[] = [];
     let filesAhead = 0;
     try {
       for (const winner of this.winners) {
@@ -207,11 +181,11 @@ export class WinnerSets {
    * @throws CommitterError RECORD_UNREADABLE if the record is missing. Records are not deleted before the job
    * has ended.
    */
-  async #fetch(winner: Winner): Promise<() => Promise<PendingSet>> {
+  async #fetch(winner: Winner): Promise<() => PendingSet> {
     const held = this.#held.get(winner.attempt.task);
     const decode = held === undefined ? await this.#reader.fetch(winner) : undefined;
-    return async () => {
-      const set = held ?? (await decode?.());
+    return () => {
+      const set = held ?? decode?.();
       if (set !== undefined) return set;
       throw unreadable(placeOf(this.job.at(winner.jobAttempt), winner), 'it no longer exists');
     };

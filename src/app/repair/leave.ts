@@ -1,5 +1,5 @@
-import { abortLosers } from '../cleanup/abort-losers.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
+import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
 import { finishRollback, type ObserveKey } from '../publication/rollback.js';
 import type { JobAttempt } from '../records/job-attempt.js';

@@ -1,7 +1,7 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri } from '../../core/uri.js';
-import { abortLeftovers } from '../cleanup/abort-losers.js';
+import { abortLeftovers } from '../cleanup/sweep.js';
 import type { AppContext } from '../context.js';
 import type { QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';

@@ -33,15 +33,3 @@ export async function listPrefixes(store: ObjectStore, bucket: string, prefix: s
   } while (continuation !== undefined);
   return found;
 }
-
-/** Requests the first page of a listing immediately. A failure is thrown only when the listing is read. */
-export function begun<T>(listing: AsyncGenerator<T>): AsyncGenerator<T> {
-  const first = listing.next();
-  first.catch(() => undefined);
-  return (async function* () {
-    const taken = await first;
-    if (taken.done === true) return;
-    yield taken.value;
-    yield* listing;
-  })();
-}

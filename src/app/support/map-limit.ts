@@ -1,20 +1,11 @@
-/** A throttle. `turn` resolves when the next item may start. */
-interface Turns {
-  turn(): Promise<void>;
-}
-
 /**
  * Runs `work` on each item, at most `limit` at a time. After the first error, it starts no more items, waits
  * for those in flight, and throws that error. So no work is still running when the caller sees the failure.
- *
- * @param turns an optional throttle. Only one item waits at a time, so a small batch never queues behind a
- * large one.
  */
 export async function eachLimit<T>(
   items: Iterable<T> | AsyncIterable<T>,
   limit: number,
   work: (item: T, index: number) => Promise<unknown>,
-  turns?: Turns,
 ): Promise<void> {
   const iterator = Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
   const running = new Running();
@@ -22,9 +13,7 @@ export async function eachLimit<T>(
     for (let index = 0; !running.hasFailed(); index++) {
       const next = iterator.next();
       const taken = next instanceof Promise ? await next : next;
-      if (taken.done === true) break;
-      if (turns !== undefined) await turns.turn();
-      if (running.hasFailed()) break;
+      if (taken.done === true || running.hasFailed()) break;
       running.add(work(taken.value, index));
       while (running.count >= Math.max(1, limit)) await running.nextEnd();
     }
@@ -76,13 +65,12 @@ export async function mapLimit<T, R>(
   items: Iterable<T> | AsyncIterable<T>,
   limit: number,
   work: (item: T, index: number) => Promise<R>,
-  turns?: Turns,
 ): Promise<R[]> {
   const results: R[] = [];
   const keep = async (item: T, index: number): Promise<void> => {
     results[index] = await work(item, index);
   };
-  await eachLimit(items, limit, keep, turns);
+  await eachLimit(items, limit, keep);
   return results;
 }
 

@@ -11,15 +11,17 @@ import {
 } from '../../core/records/attempt-record.js';
 import { isListed } from '../../core/records/plan.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
-import { removeRecord } from '../cleanup/discard-record.js';
+import { removeRecord } from '../cleanup/late-writes.js';
 import { scheduleSecondCleanup } from '../cleanup/processed-records.js';
 import type { AppContext } from '../context.js';
-import { readClosedFilesOf, removeClosedFile } from '../records/closed-files.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
+import { eachLimit } from '../support/map-limit.js';
+import { readClosedFilesOf, removeClosedFile } from '../task-records/closed-files.js';
+import { taskRecordsOf } from '../task-records/modes.js';
 
 export interface AbortTaskInput {
   readonly job: JobRef;
@@ -36,24 +38,20 @@ export async function abortTask(ctx: AppContext, input: AbortTaskInput, principa
   if (record === undefined) return;
   // List the closed files after writing the tombstone. A CloseFile that this listing misses will see the
   // tombstone.
-  const isStored = job.record.options.taskRecords === 'store';
-  const closed = isStored ? await readClosedFilesOf(ctx, job, attempt) : [];
-
-  // Check for claims after writing the tombstone too. A job commit that claims the attempt later will see the
-  // tombstone.
-  const isClaimed = job.record.options.taskRecords === 'driver' && (await job.hasClaims());
+  const closed = await readClosedFilesOf(ctx, job, attempt);
+  const mayHaveWon = await taskRecordsOf(ctx, job).mayHaveWon(record);
 
   const deciding = await job.deciding();
   const state = await deciding.readState();
   const known = [...named, ...closed.map(({ file }) => file)];
-  const mayBeListed = record.replaced !== undefined || isClaimed;
-  const abortable = mayBeListed
+  const abortable = mayHaveWon
     ? await abortableAfterCommit(deciding, state, record, known)
     : await abortableNow(job, record, known);
   await abortUploads(ctx, abortable);
   ctx.ledger.remove(job, abortable);
   const aborted = new Set(abortable.map(uploadName));
-  for (const each of closed) if (aborted.has(uploadName(each.file))) await removeClosedFile(job, each);
+  const unneeded = closed.filter(({ file }) => aborted.has(uploadName(file)));
+  await eachLimit(unneeded, ctx.options.recordConcurrency, (each) => removeClosedFile(job, each));
   // If the job is not decided yet, its cleanup will find the tombstone. Otherwise the cleanup may have listed
   // the records before the tombstone was written, so this call has to delete it.
   if (state.state === 'undecided' || state.state === 'superseded' || job.record.adopts !== undefined) return;

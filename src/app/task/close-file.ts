@@ -1,18 +1,18 @@
-import { uploadName } from '../../core/abort-rule.js';
+import { includesUpload } from '../../core/abort-rule.js';
 import { attemptStep, type AttemptStep } from '../../core/attempt-rules.js';
 import { CommitterError } from '../../core/errors.js';
 import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import { hasEnded, jobState } from '../../core/job-state.js';
+import { jobState } from '../../core/job-state.js';
 import { uploadsIn } from '../../core/records/attempt-record.js';
 import type { ClosedFileRecord } from '../../core/records/closed-file.js';
 import { quote } from '../../core/uri.js';
+import { hasEndedElsewhere } from '../cleanup/late-writes.js';
 import type { AppContext } from '../context.js';
-import { removeClosedFile } from '../records/closed-files.js';
-import type { JobAttempt } from '../records/job-attempt.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseClosedFile, type UploadedFileRef } from '../requests/closed-file-ref.js';
+import { checkCloseFile, removeClosedFile } from '../task-records/closed-files.js';
 
 export interface CloseFileInput {
   readonly job: JobRef;
@@ -28,12 +28,7 @@ export interface CloseFileInput {
 export async function closeFile(ctx: AppContext, input: CloseFileInput, principal: string): Promise<void> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
-  if (job.record.options.taskRecords !== 'store') {
-    throw new CommitterError(
-      'UNSUPPORTED',
-      `CloseFile is not available, because job ${job.token} was set up without TASK_RECORDS_STORE: pass ${quote(input.file.pending.uri)} to CommitTask instead`,
-    );
-  }
+  checkCloseFile(job, input.file.pending.uri);
   const file = parseClosedFile(ctx, job, attempt, input.file);
   const record: ClosedFileRecord = { token: job.token, attempt, file };
   if ((await job.createClosedFile(record)).status === 'exists') {
@@ -58,7 +53,7 @@ async function settle(ctx: AppContext, job: Job, record: ClosedFileRecord): Prom
   const found = attemptStep('closeFile', stored?.value, attempt);
   const isHeld =
     (found.state === 'committed' || found.state === 'aborted') &&
-    uploadsIn(found.record).some((upload) => uploadName(upload) === uploadName(file));
+    includesUpload(uploadsIn(found.record), file);
   if (isHeld && found.step === 'succeed if in the pendingset') {
     // This call is a retry after CommitTask. If the job is decided, its cleanup may miss the new record, so
     // delete it here.
@@ -69,21 +64,14 @@ async function settle(ctx: AppContext, job: Job, record: ClosedFileRecord): Prom
     if (!isHeld) await discard(ctx, job, record);
     throw refusal(record, found);
   }
-  switch (now.step) {
-    case 'keep':
-      // In a job attempt that adopted an earlier commit, rerun tasks must not fail, so discard the file
-      // without an error.
-      if (job.decidedBy !== job) await discardIfEnded(ctx, job, record, job.decidedBy);
-      ctx.ledger.remove(job, [file]);
-      return;
-    case 'discard':
-      await discard(ctx, job, record);
-      ctx.jobs.forget(job);
-      throw jobRefusal(job.token, now, 'it accepts no more files');
-    case 'leave to the successor':
-      await discardIfEnded(ctx, job, record, await job.at(now.by).deciding());
-      throw jobRefusal(job.token, now);
+  if (now.step === 'discard') {
+    await discard(ctx, job, record);
+    ctx.jobs.forget(job);
+    throw jobRefusal(job.token, now, 'it accepts no more files');
   }
+  if (await hasEndedElsewhere(job, now)) await discard(ctx, job, record);
+  if (now.step === 'leave to the successor') throw jobRefusal(job.token, now);
+  ctx.ledger.remove(job, [file]);
 }
 
 function refusal(
@@ -96,15 +84,6 @@ function refusal(
     'ATTEMPT_EXISTS',
     `cannot close ${quote(file.key)}: attempt number ${attempt.number} of task ${attempt.task} was already committed without this file by task attempt ${found.record.attempt.id}`,
   );
-}
-
-async function discardIfEnded(
-  ctx: AppContext,
-  job: Job,
-  record: ClosedFileRecord,
-  deciding: JobAttempt,
-): Promise<void> {
-  if (hasEnded(await deciding.readState())) await discard(ctx, job, record);
 }
 
 async function discard(ctx: AppContext, job: Job, record: ClosedFileRecord): Promise<void> {

@@ -1,5 +1,4 @@
 import { uploadName } from '../../core/abort-rule.js';
-import { attemptStep } from '../../core/attempt-rules.js';
 import { sha256Hex } from '../../core/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
 import { signHandle } from '../../core/handle.js';
@@ -7,7 +6,6 @@ import type { TaskAttempt } from '../../core/ids.js';
 import { refuseDuplicateKeys } from '../../core/key-clash.js';
 import {
   uriOf,
-  type AttemptRecord,
   type InlineFile,
   type PendingFile,
   type PendingSet,
@@ -15,7 +13,6 @@ import {
 import { formatUri, quote } from '../../core/uri.js';
 import { compareUtf8 } from '../../core/utf8.js';
 import type { AppContext } from '../context.js';
-import { readClosedFilesOf } from '../records/closed-files.js';
 import { byteCount, fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
@@ -25,7 +22,8 @@ import { checkContentType, parseFileUri } from '../requests/file-ref.js';
 import { inlineLimits } from '../requests/inline-limits.js';
 import { requireAttributesAt } from '../requests/require-attributes.js';
 import { reportResult } from '../support/report-result.js';
-import { sealForDriver } from './seal-for-driver.js';
+import { readClosedFilesOf } from '../task-records/closed-files.js';
+import { taskRecordsOf } from '../task-records/modes.js';
 import { settleRecord } from './settle-record.js';
 import { verifyCrc32 } from './verify-crc32.js';
 
@@ -54,7 +52,7 @@ export interface TaskCommitInput {
 export interface CommitTaskResult {
   readonly files: number;
   readonly bytes: number;
-  /** With `TASK_RECORDS_DRIVER`, the sealed pendingset that the driver must submit at job commit. */
+  /** The sealed pendingset, if the driver must submit it at job commit. */
   readonly pendingset?: Uint8Array;
 }
 
@@ -113,7 +111,7 @@ export class TaskCommit {
 
   async #commit(): Promise<CommitTaskResult> {
     if (this.#received !== this.fileCount) this.#refuseCount();
-    if (this.job.record.options.taskRecords === 'store') await this.#takeClosedFiles();
+    await this.#takeClosedFiles();
     refuseDuplicateKeys([...this.#files, ...this.#inline]);
     await requireAttributesAt(this.ctx, this.job, this.#inline);
     const set: PendingSet = {
@@ -126,12 +124,8 @@ export class TaskCommit {
       inline: this.#inline.sort((a, b) => compareUtf8(uriOf(a), uriOf(b))),
     };
     const sums = { files: fileCount(set), bytes: byteCount(set) };
-    if (this.job.record.options.taskRecords === 'driver')
-      return { ...sums, pendingset: await sealForDriver(this.ctx, this.job, set) };
-    const created = await this.job.createRecord(set);
-    if (created.status === 'exists') refuseOtherRecord(created.value, this.attempt);
-    this.ctx.ledger.remove(this.job, this.#files);
-    this.ctx.written.add(this.job, set, created.etag);
+    const pendingset = await taskRecordsOf(this.ctx, this.job).write(set);
+    if (pendingset !== undefined) return { ...sums, pendingset };
     // Read the decision only after writing the record. A concurrent decision then either sees the record or
     // is seen here.
     if (this.winnersAreNamed) this.ctx.deferredEndChecks.add(this.job, set);
@@ -141,8 +135,9 @@ export class TaskCommit {
 
   /** Adds the files that CloseFile recorded for this attempt, except those that the request already lists. */
   async #takeClosedFiles(): Promise<void> {
-    const named = new Set(this.#files.map(uploadName));
     const closed = await readClosedFilesOf(this.ctx, this.job, this.attempt);
+    if (closed.length === 0) return;
+    const named = new Set(this.#files.map(uploadName));
     for (const { file } of closed) if (!named.has(uploadName(file))) this.#files.push(file);
     refuseTooMany(this.#received);
   }
@@ -203,20 +198,5 @@ function refuseTooMany(files: number): void {
   throw new CommitterError(
     'LIMIT_EXCEEDED',
     `a task attempt can commit at most ${maxFiles} files; got ${files}`,
-  );
-}
-
-/**
- * Throws because a different record already exists. A retry with the same files matches its own record and
- * never gets here.
- */
-function refuseOtherRecord(existing: AttemptRecord, attempt: TaskAttempt): never {
-  const { step } = attemptStep('commitTask', existing, attempt);
-  if (step === 'ATTEMPT_ABORTED')
-    throw new CommitterError(step, `task attempt ${attempt.id} was aborted, so it cannot be committed`);
-  const how = step === 'ATTEMPT_EXISTS' ? `by task attempt ${existing.attempt.id}` : 'with other files';
-  throw new CommitterError(
-    'ATTEMPT_EXISTS',
-    `attempt number ${attempt.number} of task ${attempt.task} was already committed ${how}`,
   );
 }

@@ -7,6 +7,7 @@ import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
+import { isRecoverable } from '../task-records/modes.js';
 
 export interface RecoverTaskInput {
   readonly job: JobRef;
@@ -48,7 +49,7 @@ export async function recoverTask(
     );
   }
   // If the driver kept the task records, a missing record does not prove that the task had nothing to commit.
-  if (predecessor.options.taskRecords === 'driver') {
+  if (!isRecoverable(predecessor.options)) {
     throw notFound(
       attempt,
       `the driver of job attempt ${jobAttempt - 1} held the task records, so they are not in the store`,
@@ -66,7 +67,7 @@ export async function recoverTask(
     if (!input.succeeded) throw notFound(attempt, 'it has no record');
     // Only job attempt 0 can use driver-held task records, so it is the only earlier attempt to check.
     const first = jobAttempt > 1 ? await job.at(0).readJob() : undefined;
-    if (first?.options.taskRecords !== 'driver') return;
+    if (first === undefined || isRecoverable(first.options)) return;
     throw notFound(
       attempt,
       'the driver of job attempt 0 held the task records, so they are not in the store',

@@ -1,19 +1,15 @@
 import { uploadName } from '../../core/abort-rule.js';
 import { isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { uploadsIn, type UploadIdentity } from '../../core/records/attempt-record.js';
 import type { AppContext } from '../context.js';
 import { stagedJobs } from '../records/staged-jobs.js';
 import { readStates } from '../records/deciding-states.js';
-import { readClaims } from '../records/claims.js';
-import { readClosedFiles } from '../records/closed-files.js';
 import { filesOf } from '../records/files-of.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import { loadRecords } from '../records/load-records.js';
-import { listState, type StagedState } from '../records/staged-objects.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
-import { eachLimit, mapAhead } from '../support/map-limit.js';
+import { eachLimit } from '../support/map-limit.js';
+import { readContent, scanRecords } from '../task-records/scan.js';
 
 /** This is low, because each job reads many of its records at once. */
 const jobsAtOnce = 4;
@@ -50,15 +46,16 @@ export async function findOwners(
       if (job === undefined) return;
       try {
         const states = await readStates(attempts);
-        for (const staged of await listState(job)) {
-          const isOver = states.get(staged.jobAttempt)?.isOver ?? false;
-          for await (const upload of namedUploads(ctx, job.at(staged.jobAttempt), staged)) {
+        await scanRecords(ctx, job, async (listed) => {
+          const isOver = states.get(listed.jobAttempt)?.isOver ?? false;
+          const { sets = [], uploads = [] } = (await readContent(ctx, job, listed)) ?? {};
+          for (const upload of [...filesOf(sets), ...uploads]) {
             const name = uploadName(upload);
             // If two job attempts list the upload, it counts as running if either attempt is running.
             const isRunning = !isOver || (byName.get(name)?.isRunning ?? false);
             if (wanted.has(name)) byName.set(name, { token, isRunning });
           }
-        }
+        });
       } catch (error) {
         if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
         ctx.logger.warn('cannot identify the uploads of a job, because a record is unreadable', {
@@ -70,18 +67,4 @@ export async function findOwners(
     });
   }
   return { byName, unreadable: unreadable.sort() };
-}
-
-async function* namedUploads(
-  ctx: AppContext,
-  job: JobAttempt,
-  staged: StagedState,
-): AsyncGenerator<UploadIdentity> {
-  for (const { record } of await loadRecords(ctx, job, staged.records)) yield* uploadsIn(record);
-  const segments = mapAhead(staged.ledgerSegments, ctx.options.recordConcurrency, (key) =>
-    job.readLedgerSegment(key),
-  );
-  for await (const uploads of segments) yield* uploads;
-  for (const { file } of await readClosedFiles(ctx, job, staged.closedFiles)) yield file;
-  yield* filesOf((await readClaims(ctx, job, staged.claims)).sets);
 }

@@ -16,11 +16,7 @@ export const driverRecordMutations: readonly Mutation[] = [
   {
     name: 'commitJob does not check submitted pendingsets for tombstones',
     edits: [
-      edit(
-        'app/decision/driver-pendingsets.ts',
-        'await refuseAborted(ctx, job, submitted);',
-        'void refuseAborted;',
-      ),
+      edit('app/task-records/claims.ts', 'await refuseAborted(ctx, job, submitted);', 'void refuseAborted;'),
     ],
     tryFirst: ['driver-held, an aborted attempt gets submitted'],
   },
@@ -28,7 +24,7 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'commitJob checks for tombstones before it writes the claims',
     edits: [
       edit(
-        'app/decision/driver-pendingsets.ts',
+        'app/task-records/claims.ts',
         'const hashes = await writeClaims(job, submitted);\n  await refuseAborted(ctx, job, submitted);',
         'await refuseAborted(ctx, job, submitted);\n  const hashes = await writeClaims(job, submitted);',
       ),
@@ -37,13 +33,7 @@ export const driverRecordMutations: readonly Mutation[] = [
   },
   {
     name: 'abortTask does not check for claims',
-    edits: [
-      edit(
-        'app/task/abort-task.ts',
-        "job.record.options.taskRecords === 'driver' && (await job.hasClaims())",
-        "(job.record.options.taskRecords as string) === ''",
-      ),
-    ],
+    edits: [edit('app/task-records/driver-records.ts', 'this.job.hasClaims()', 'Promise.resolve(false)')],
     tryFirst: ['driver-held, abortTask of a winner during commitJob'],
   },
   {
@@ -100,9 +90,9 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'the ledger drops uploads that were returned to the driver',
     edits: [
       edit(
-        'app/task/seal-for-driver.ts',
-        'ctx.ledger.markDriverHeld(job, files, digest);',
-        'ctx.ledger.remove(job, files);',
+        'app/task-records/driver-records.ts',
+        'markDriverHeld(this.job, set.files, pendingSetDigest(set))',
+        'remove(this.job, set.files)',
       ),
     ],
     tryFirst: ['driver-held, the driver dies before the commit', 'driver-held, job aborted'],
@@ -120,24 +110,12 @@ export const driverRecordMutations: readonly Mutation[] = [
   },
   {
     name: 'the cleanup of losers ignores claims',
-    edits: [
-      edit(
-        'app/cleanup/abort-losers.ts',
-        'const claims = await readClaims(ctx, job, [key]);',
-        'void [readClaims, key];\n      const claims = { keys: [], sets: [] };',
-      ),
-    ],
+    edits: [edit('app/task-records/scan.ts', 'await eachLimit(claims, claimsAtOnce, visit);', '')],
     tryFirst: ['driver-held, an aborted attempt gets submitted'],
   },
   {
     name: 'recoverTask treats a driver-held task as empty',
-    edits: [
-      edit(
-        'app/task/recover-task.ts',
-        "if (predecessor.options.taskRecords === 'driver') {",
-        "if ((predecessor.options.taskRecords as string) === '') {",
-      ),
-    ],
+    edits: [edit('app/task/recover-task.ts', '!isRecoverable(predecessor.options)', 'false')],
     tryFirst: ['driver-held, then a restart'],
   },
   {
@@ -149,9 +127,9 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'commitTask answers before its group is written',
     edits: [
       edit(
-        'app/task/seal-for-driver.ts',
-        'await ctx.groups.write(job, set, record);',
-        'ctx.groups.write(job, set, record).catch(() => undefined);',
+        'app/task-records/grouped-records.ts',
+        'await this.ctx.groups.write(this.job, set, record);',
+        'this.ctx.groups.write(this.job, set, record).catch(() => undefined);',
       ),
     ],
     tryFirst: ['grouped, the driver dies before the commit'],
@@ -160,7 +138,7 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'a concurrent record group is acknowledged before it is written',
     edits: [
       edit(
-        'app/records/record-groups.ts',
+        'app/task-records/record-groups.ts',
         'answer(written);',
         'answer(queue.inFlight > 1 ? Promise.race([Promise.resolve(), written]) : written);',
       ),
@@ -171,7 +149,7 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'jobs commit publishes aborted attempts from record groups',
     edits: [
       edit(
-        'app/decision/grouped-winners.ts',
+        'app/task-records/grouped-records.ts',
         'if (abortedAttempts.has(nameOfAttempt(each.attempt))) continue;',
         'void abortedAttempts;',
       ),
@@ -185,7 +163,7 @@ export const driverRecordMutations: readonly Mutation[] = [
   },
   {
     name: 'the cleanup of late record groups aborts winners',
-    edits: [edit('app/cleanup/late-groups.ts', 'sets.filter(isLoser)', 'sets')],
+    edits: [edit('core/abort-rule.ts', 'winners.push(set)', 'pushAll(losers, set.files)')],
     tryFirst: ['grouped, tasks at once'],
   },
 ];

@@ -7,22 +7,20 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/publication.ts',
-        'return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);',
-        'void [abortLosers, leniently, sets, records];\n    return { root: this.job.root, keys: [], aborted: [] };',
+        'abortLosers(leniently(ctx), job, sets.uploads, commit.records)',
+        '{ root: job.root, keys: [], aborted: [] }',
       ),
     ],
     tryFirst: ['two attempts of a task', 'abort of a committed attempt'],
   },
   {
     name: 'cleanup ignores the uploads in ledgers',
-    edits: [
-      edit('app/cleanup/abort-losers.ts', 'if (!winning.has(upload)) ledger.push(upload);', 'void upload;'),
-    ],
+    edits: [edit('app/task-records/scan.ts', 'ctx.written.takeUploads(job, key) ??', '[] ??')],
     tryFirst: ['ledger', 'job aborted'],
   },
   {
     name: 'cleanup ignores the records of closed files',
-    edits: [edit('app/cleanup/abort-losers.ts', 'await abort([], files);', 'void files;')],
+    edits: [edit('app/task-records/scan.ts', '[closed.file]', '[]')],
     tryFirst: ['closed files of losers', 'closed files of an aborted job'],
   },
   {
@@ -30,13 +28,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/publication.ts',
-        'return abortLosers(leniently(this.ctx), this.job, await sets.uploads(), records);',
-        'void [sets, records];\n    return abortLosers(leniently(this.ctx), this.job);',
-      ),
-      edit(
-        'app/publication/publication.ts',
-        "if (stored.status === 'exists') return await this.#deciding.readState();",
-        "if (stored.status === 'exists') return await this.#deciding.readState();\n      for await (const { files } of planned.sets.withUploads()) for (const file of files) await ctx.roots.storeOf(file).delete(file, {});",
+        'const made = await',
+        'await abortLosers(ctx, this.job);\n      const made = await',
       ),
     ],
     tryFirst: ['one job'],

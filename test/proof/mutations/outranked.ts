@@ -33,7 +33,7 @@ export const outrankedMutations: readonly Mutation[] = [
   },
   {
     name: 'outranked: the rollback does not restore the marker',
-    edits: [edit('app/publication/publication.ts', 'await restoreMarker();', 'void 0;')],
+    edits: [edit('app/publication/publication.ts', "rejection === 'outranked'", 'false')],
     tryFirst: ['outranked by a delete'],
   },
 ];

@@ -19,8 +19,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/records/record-store.ts',
-        'await this.store.put(object, body, writeOnceOptions)',
-        'await this.store.put(object, body, {})',
+        'await this.store.put(object, body, writeOnceOptions, call)',
+        'await this.store.put(object, body, {}, call)',
       ),
     ],
     tryFirst: ['abort overlapping commit', 'job aborted'],
@@ -30,8 +30,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/decision/decide.ts',
-        'const hash = await (isLikely ? likely : job.writePlan(plan));',
-        `const hash = await (isLikely ? likely : job.writePlan(plan));
+        'const hash = await job.writePlan(plan);',
+        `const hash = await job.writePlan(plan);
   for await (const { files } of sets.withUploads()) for (const file of files.slice(0, 1)) {
     const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
     await ctx.roots.storeOf(file).complete(file, parts, {}).catch(() => undefined);
@@ -41,30 +41,21 @@ export const publicationMutations: readonly Mutation[] = [
     tryFirst: ['one job'],
   },
   {
-    name: 'the early plan is used although files would be overwritten or deleted',
+    name: 'the stored plan omits the files that are overwritten',
     edits: [
-      edit(
-        'app/decision/decide.ts',
-        'likely !== undefined && plan.deletions.length + plan.overwrites.length === 0',
-        'likely !== undefined',
-      ),
+      edit('app/decision/decide.ts', 'job.writePlan(plan)', 'job.writePlan({ ...plan, overwrites: [] })'),
     ],
     tryFirst: ['overwrite'],
   },
   {
-    name: 'the decision does not wait for the plan that is written early',
+    name: 'the decision does not wait for its plan',
     edits: [
       edit(
         'app/decision/decide.ts',
-        'winners, named), likely);',
-        'winners, named), void likely?.catch(() => undefined));',
+        'await job.writePlan(plan);',
+        'encodePlan(plan).hash;\n  job.writePlan(plan).catch(() => undefined);',
       ),
-      edit(
-        'app/decision/decide.ts',
-        'await (isLikely ? likely : job.writePlan(plan));',
-        'isLikely ? encodePlan(plan).hash : await job.writePlan(plan);',
-      ),
-      edit('app/decision/decide.ts', 'import { DeletionList,', 'import { DeletionList, encodePlan,'),
+      edit('app/decision/decide.ts', 'import type { Plan }', 'import { encodePlan, type Plan }'),
     ],
     tryFirst: ['one job'],
   },
@@ -134,9 +125,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/publication.ts',
-        'const isRepeated = this.#sent',
-        `for (const deletion of planned.plan.deletions) await ctx.roots.storeOf(deletion).delete(deletion, {});
-      const isRepeated = this.#sent`,
+        'const made =',
+        'for (const each of commit.plan.deletions) await ctx.roots.storeOf(each).delete(each, {});\n      const made =',
       ),
     ],
     tryFirst: ['replace destination'],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { eachLimit } from '../../../src/app/support/map-limit.js';
-import { CommitThrottle } from '../../../src/app/support/commit-throttle.js';
+import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import { settle, VirtualClock } from '../adapters/virtual-clock.js';
 
 it('CommitThrottle starts four requests per event loop iteration, in arrival order', async () => {
@@ -79,7 +79,7 @@ it('CommitThrottle interleaves the requests of a small job commit with those of 
   const throttle = new CommitThrottle(clock);
   const begun = { large: 0, small: 0 };
   const batch = (name: keyof typeof begun, length: number) =>
-    eachLimit(Array.from({ length }), 256, () => new Promise(() => begun[name]++), throttle);
+    eachLimit(throttle.paced(Array.from({ length })), 256, () => new Promise(() => begun[name]++));
   void batch('large', 1_000);
   await settle();
   void batch('small', 4);
@@ -94,21 +94,4 @@ it('CommitThrottle does not rate-limit a job commit because of a single call tha
   let begun = 0;
   for (let count = 0; count < 100; count++) void throttle.turn().then(() => begun++);
   expect(await inNextTurns(clock, () => begun, 3)).toBe(12);
-});
-
-it('CommitThrottle spreads synchronous work over event loop iterations, and continues if one item throws', async () => {
-  const clock = new VirtualClock();
-  let done = 0;
-  clock.monotonicMs = () => done / 4;
-  const throttle = new CommitThrottle(clock);
-  const work = () => {
-    if (++done === 3) throw new Error('unreadable');
-  };
-  const all = Promise.allSettled(Array.from({ length: 5 }, () => throttle.run(work)));
-  for (const expected of [2, 4, 5]) {
-    await settle();
-    expect(done).toBe(expected);
-    clock.turn();
-  }
-  expect((await all).filter(({ status }) => status === 'rejected')).toHaveLength(1);
 });

@@ -6,7 +6,7 @@ import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
-import { CommitThrottle } from '../../../src/app/support/commit-throttle.js';
+import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { PendingSet } from '../../../src/core/records/attempt-record.js';
 
@@ -54,9 +54,11 @@ it('findWinners compresses the file keys that the driver sends one block at a ti
   const ctx = {
     roots: new Roots([root]),
     options,
-    throttle: new CommitThrottle(new SystemClock()),
+    clock: new SystemClock(),
   } as unknown as AppContext;
-  const job = Object.assign(new JobAttempt(root, token, 0), { record: { options: {} } });
+  const job = Object.assign(new JobAttempt(root, token, 0), {
+    record: { options: { taskRecords: 'driver' } },
+  });
   const { list } = await findWinners(ctx, job as unknown as Job, { submitted });
   expect(list.length).toBe(16);
   // Each run of 4,096 keys is compressed block by block, and never concurrently with another run.

@@ -7,7 +7,7 @@ import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
 import { WrittenRecords } from '../../../src/app/records/written-records.js';
-import { CommitThrottle } from '../../../src/app/support/commit-throttle.js';
+import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { ListPageOptions, ObjectPage } from '../../../src/ports/object-store.js';
 
@@ -56,7 +56,6 @@ async function chosenFrom(...pages: readonly (readonly string[])[]): Promise<str
     roots: new Roots([root]),
     options: { recordConcurrency: 4, heldBytes: 0 },
     written: new WrittenRecords(0),
-    throttle: new CommitThrottle(new SystemClock()),
   } as unknown as AppContext;
   Object.assign(job, { record: { options: {} } });
   const { list } = await findWinners(ctx, job as unknown as Job, {});

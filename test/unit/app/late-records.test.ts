@@ -4,6 +4,7 @@ import type { AppContext } from '../../../src/app/context.js';
 import { processLateRecords } from '../../../src/app/gc/late-records.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
+import { WrittenRecords } from '../../../src/app/records/written-records.js';
 import type { JobToken } from '../../../src/core/ids.js';
 
 it('gc processes 130,000 uploads of one job without overflowing the stack', async () => {
@@ -21,7 +22,11 @@ it('gc processes 130,000 uploads of one job without overflowing the stack', asyn
   }));
   const job = new JobAttempt(root, token, 0);
   await job.writeLedgerSegment('start', 0, uploads);
-  const ctx = { roots: new Roots([root]), options: { recordConcurrency: 4 } } as unknown as AppContext;
+  const ctx = {
+    roots: new Roots([root]),
+    written: new WrittenRecords(0),
+    options: { recordConcurrency: 4 },
+  } as unknown as AppContext;
   const aborted = { deciding: job, isOver: true, state: { state: 'aborted', reason: '' } } as const;
   const late = await processLateRecords(ctx, job, new Map([[0, aborted]]), true);
   expect(late).toMatchObject({ ledgerSegments: 1, uploads: 130_000 });

@@ -31,12 +31,15 @@ describe('mapLimit', () => {
     expect([begun, over]).toEqual([[1, 2], 2]);
   });
 
-  it('after an error, mapLimit closes the input iterator and does not start an item that was waiting for the throttle', async () => {
+  it('after an error, mapLimit closes the input iterator and does not start the item that it was waiting for', async () => {
     const begun: number[] = [];
     let isClosed = false;
     async function* source(): AsyncGenerator<number> {
       try {
-        yield* [1, 2, 3];
+        yield 1;
+        fail();
+        await sleep(1);
+        yield* [2, 3];
       } finally {
         isClosed = true;
       }
@@ -46,11 +49,7 @@ describe('mapLimit', () => {
       begun.push(item);
       return new Promise((_, reject) => (fail = () => reject(new Error(`no ${item}`))));
     };
-    const turn = (): Promise<void> => {
-      fail();
-      return sleep(1);
-    };
-    await expect(mapLimit(source(), 4, work, { turn })).rejects.toThrow('no 1');
+    await expect(mapLimit(source(), 4, work)).rejects.toThrow('no 1');
     expect([begun, isClosed]).toEqual([[1], true]);
   });
 

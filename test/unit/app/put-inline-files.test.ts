@@ -7,7 +7,7 @@ import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/context.js';
 import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import { putInlineFiles } from '../../../src/app/publication/put-inline-files.js';
-import { CommitThrottle } from '../../../src/app/support/commit-throttle.js';
+import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { InlineSource } from '../../../src/app/records/winner-sets.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { PendingFile, PendingSet } from '../../../src/core/records/attempt-record.js';

@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { SystemRandom } from '../../../src/adapters/system/random.js';
 import type { Job } from '../../../src/app/records/job.js';
-import { RecordGroups } from '../../../src/app/records/record-groups.js';
+import { RecordGroups } from '../../../src/app/task-records/record-groups.js';
 import type { PendingSet } from '../../../src/core/records/attempt-record.js';
 import type { Clock } from '../../../src/ports/clock.js';
 

@@ -5,7 +5,7 @@ import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { WinnerSets } from '../../../src/app/records/winner-sets.js';
-import { CommitThrottle } from '../../../src/app/support/commit-throttle.js';
+import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import { pendingSetDigest, type PendingSet } from '../../../src/core/records/attempt-record.js';
 import { WinnerList } from '../../../src/core/records/plan.js';
@@ -68,7 +68,6 @@ async function publish(filesOfTasks: readonly number[], heldBytes: number) {
   const job = new JobAttempt(root, token, 0);
   for (const set of sets) await job.createRecord(set);
   const ctx = {
-    throttle: new CommitThrottle(new SystemClock()),
     options: { heldBytes, recordConcurrency: 4 },
   } as AppContext;
   const loaded = await WinnerSets.load(ctx, job, winners);
@@ -77,7 +76,7 @@ async function publish(filesOfTasks: readonly number[], heldBytes: number) {
   const completed: PendingSet[] = [];
   for await (const set of loaded.withUploads()) completed.push(set);
   expect(completed).toEqual(sets.filter(({ files }) => files.length > 0));
-  const uploads = await loaded.uploads();
+  const { uploads } = loaded;
   expect(sets.flatMap(({ files }) => files).filter((file) => !uploads.has(file))).toEqual([]);
   expect(setOf(sets.length, 1).files.some((file) => uploads.has(file))).toBe(false);
   return { reads: store.reads, names: loaded.firstKeys(100) };

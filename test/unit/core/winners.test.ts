@@ -1,8 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { abortableBeforeDecision, losers, UploadSet } from '../../../src/core/abort-rule.js';
+import {
+  abortableBeforeDecision,
+  planSweep,
+  Published,
+  UploadSet,
+  type RecordContent,
+} from '../../../src/core/abort-rule.js';
 import type { JobToken, TaskAttempt, TaskName } from '../../../src/core/ids.js';
 import { refuseDuplicateKeys } from '../../../src/core/key-clash.js';
-import type { AttemptRecord, PendingSet } from '../../../src/core/records/attempt-record.js';
+import {
+  pendingSetDigest,
+  type AttemptRecord,
+  type PendingSet,
+  type UploadIdentity,
+} from '../../../src/core/records/attempt-record.js';
+import { WinnerList } from '../../../src/core/records/plan.js';
 import { WinnerChoice } from '../../../src/core/winners.js';
 import { reasonOf } from '../../support/reason-of.js';
 import fc from '../../support/fast-check.js';
@@ -129,16 +141,33 @@ describe('the abort rule', () => {
     expect(abortableBeforeDecision(undefined, false)).toEqual([]);
   });
 
-  it('after the job’s commit decision, every known upload is aborted once, except those of the winning attempts', () => {
-    const winner = file('w');
-    const winning = new UploadSet();
-    winning.add(winner);
-    const freed = losers(
-      [setOf('m-0', 0, winner, file('1')), tombstoned(setOf('m-0', 1, winner, file('2'))), created],
-      [file('1'), winner, file('3')],
-      winning,
-    );
-    expect(freed.map(({ uploadId }) => uploadId).sort()).toEqual(['1', '2', '3']);
+  describe('planSweep', () => {
+    const winner = setOf('m-0', 0, file('w'));
+    const digest = pendingSetDigest(winner);
+    const winners = new WinnerList([{ jobAttempt: 0, attempt: winner.attempt, files: 1, bytes: 1, digest }]);
+    const again = setOf('m-0', 0, file('w'), file('1'));
+
+    it.each<[string, Partial<RecordContent>, whileOpen: string[] | 'unsettled', atTheEnd: string[]]>([
+      ['a winner', { sets: [winner] }, [], []],
+      ['another attempt', { sets: [winner, setOf('m-0', 1, file('1'))] }, ['1'], ['1']],
+      ['a second pendingset of the winning attempt', { sets: [again] }, 'unsettled', ['w', '1']],
+      ['an upload of an unknown attempt', { uploads: [file('1')] }, 'unsettled', ['1']],
+      [
+        'an upload of a driver-held winner',
+        { uploads: [{ ...file('w'), pendingsetDigest: digest }] },
+        [],
+        [],
+      ],
+    ])('finds the losers in a record with %s', (_, content, whileOpen, atTheEnd) => {
+      const results = (['open', 'final'] as const).map((phase) => {
+        const plan = planSweep({ sets: [], uploads: [], ...content }, new Published(phase, [{ winners }]));
+        return [plan.isSettled, plan.losers.map(({ uploadId }) => uploadId)];
+      });
+      expect(results).toEqual([
+        whileOpen === 'unsettled' ? [false, []] : [true, whileOpen],
+        [true, atTheEnd],
+      ]);
+    });
   });
 
   it('an upload counts as part of a winning attempt only if its ID, key, bucket and scheme all match', () => {
@@ -150,9 +179,11 @@ describe('the abort rule', () => {
     ];
     const winning = new UploadSet();
     winning.add(winner);
-    expect(losers([], [winner, ...others], winning)).toEqual(others);
+    const losers = (uploads: UploadIdentity[]) =>
+      planSweep({ sets: [], uploads }, new Published('final', [], winning)).losers;
+    expect(losers([winner, ...others])).toEqual(others);
     for (const each of [...others, winner, ...others]) winning.add(each);
-    expect(losers([], [winner, ...others], winning)).toEqual([]);
-    expect(losers([], [{ ...winner, key: 'a third' }], winning)).toHaveLength(1);
+    expect(losers([winner, ...others])).toEqual([]);
+    expect(losers([{ ...winner, key: 'a third' }])).toHaveLength(1);
   });
 });

@@ -1,14 +1,19 @@
-import { isStoreError } from '../../ports/object-store.js';
-import type { JobAttempt } from '../records/job-attempt.js';
-import { sameEtag } from '../records/record-set.js';
+import {
+  isStoreError,
+  type CallOptions,
+  type ObjectRef,
+  type ObjectStore,
+} from '../../ports/object-store.js';
+import { sameEtag } from './record-set.js';
 import { checkThenDelete } from '../support/fenced-requests.js';
 
 /** Deletes an object if it still has this ETag. Returns false if it has changed, and true if it is gone. */
 export async function removeUnchanged(
-  { root: { store }, bucket }: JobAttempt,
-  { key, etag }: { readonly key: string; readonly etag: string },
+  store: ObjectStore,
+  object: ObjectRef,
+  etag: string,
+  call?: CallOptions,
 ): Promise<boolean> {
-  const object = { bucket, key };
   if (!store.capabilities.conditionalDelete) {
     let isGone = false;
     const outcome = await checkThenDelete(store, object, async () => {
@@ -19,7 +24,7 @@ export async function removeUnchanged(
     return outcome !== 'unwanted' || isGone;
   }
   try {
-    await store.delete(object, { ifMatch: etag });
+    await store.delete(object, { ifMatch: etag }, call);
     return true;
   } catch (error) {
     if (isStoreError(error, 'not-found')) return true;

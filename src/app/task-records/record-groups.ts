@@ -1,7 +1,7 @@
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Clock, Random } from '../../ports/clock.js';
-import { filesOf } from './files-of.js';
-import type { Job } from './job.js';
+import { filesOf } from '../records/files-of.js';
+import type { Job } from '../records/job.js';
 
 export interface WrittenGroup {
   readonly key: string;

@@ -1,8 +1,67 @@
+import type { TaskAttempt } from '../../core/ids.js';
+import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/records/attempt-record.js';
+import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
+import { unreadable } from '../../core/records/codec.js';
 import { notCommitted } from '../../core/winners.js';
 import type { AppContext } from '../context.js';
-import type { DriverPendingset } from '../records/claims.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
+
+/** What CommitTask returned for a task attempt, and the driver then submitted with CommitJob. */
+export interface DriverPendingset {
+  readonly attempt: TaskAttempt;
+  /** The encoded record that the driver submitted. */
+  readonly record: Uint8Array;
+  /** The decoded record, if there was enough memory to keep it. */
+  readonly set?: PendingSet | undefined;
+  /**
+   * Set if the record only refers to a claim, because the pendingset was too large to return to the driver.
+   */
+  readonly claimed?: ClaimedPendingset | undefined;
+}
+
+/** Returns the decoded pendingset. Call this only if `claimed` is not set. */
+export function submittedSet({ set, record }: DriverPendingset): PendingSet {
+  return set ?? decodePendingSet(record, 'from the driver');
+}
+
+export function submittedDigest(submitted: DriverPendingset): string {
+  return submitted.claimed?.digest ?? pendingSetDigest(submittedSet(submitted));
+}
+
+/**
+ * Reads a pendingset from its claim.
+ *
+ * @throws CommitterError WINNER_NOT_COMMITTED if the claim no longer exists, for example because the job has
+ * ended.
+ */
+export async function readClaimed(
+  job: JobAttempt,
+  { attempt, claim, digest }: ClaimedPendingset,
+): Promise<PendingSet> {
+  const sets = await job.readClaim(claim);
+  if (sets === undefined)
+    throw notCommitted(attempt, 'the record (claim) that listed its files no longer exists');
+  const found = sets.find((set) => set.attempt.id === attempt.id);
+  if (found !== undefined && pendingSetDigest(found) === digest) return found;
+  throw unreadable(
+    job.layout.claim(claim),
+    `it does not contain the files that task attempt ${attempt.id} committed`,
+  );
+}
+
+export function referenceTo(set: PendingSet, claim: string): ClaimedPendingset {
+  return { token: set.token, attempt: set.attempt, claim, digest: pendingSetDigest(set) };
+}
+
+/** Most claims hold one task's pendingset, but a few are several megabytes. */
+export const claimsAtOnce = 16;
+
+/** Returns `undefined` if the listed key is not that of a claim, or no longer exists. */
+export async function readClaimAt(job: JobAttempt, key: string): Promise<readonly PendingSet[] | undefined> {
+  const hash = job.layout.parseClaimKey(key);
+  return hash === undefined ? undefined : job.readClaim(hash);
+}
 
 /** Large enough that any job needs few requests, and small enough to read into memory at once. */
 const maxClaimBytes = 8 * 1024 * 1024;

@@ -2,23 +2,19 @@ import type { Clock } from '../../ports/clock.js';
 
 /** The requests that may start in one turn of the event loop. Together they take less than a millisecond. */
 const requestsPerTurn = 4;
-/** The time for synchronous work in one turn of the event loop. */
-const workPerTurnMs = 0.5;
 /** The rate limit applies for this long after another call, because more calls are likely to follow. */
 const limitedForMs = 100;
 /** Shorter waits are added up, because waking the thread for every few requests wastes CPU time. */
 const shortestWaitMs = 10;
 
 /**
- * Keeps job commits from starving other calls, by spreading their work over turns of the event loop. Otherwise a burst
+ * Keeps job commits from starving other calls, by spreading their requests over turns of the event loop. Otherwise a burst
  * of responses starts a burst of requests, and every other call waits behind it. This costs no throughput. Commits are
  * slowed down only if the operator sets a rate.
  */
 export class CommitThrottle {
   readonly #waitingRequests: (() => void)[] = [];
-  readonly #waitingWork: (() => void)[] = [];
   #startedThisTurn = 0;
-  #workedThisTurnMs = 0;
   #isTurnScheduled = false;
   #lastUsedMs = -Infinity;
   #lastCallMs = -Infinity;
@@ -30,33 +26,24 @@ export class CommitThrottle {
     private readonly rateBesideCalls?: number,
   ) {}
 
+  /** Yields each item when its request may start. Only one item waits, so a small commit never queues behind a large one. */
+  async *paced<T>(items: Iterable<T> | AsyncIterable<T>): AsyncGenerator<T> {
+    for await (const item of items) {
+      await this.turn();
+      yield item;
+    }
+  }
+
   /** Resolves when the caller may send its request. */
   turn(): Promise<void> {
     const waitMs = this.#reserve();
     return waitMs < shortestWaitMs ? this.#start() : this.clock.sleep(waitMs).then(() => this.#start());
   }
 
-  /** Runs synchronous work, such as decoding a record, in a turn that has time left. */
-  async run<T>(work: () => T): Promise<T> {
-    if (!this.#hasTime) await new Promise<void>((resolve) => this.#waitingWork.push(resolve));
-    const beganMs = this.clock.monotonicMs();
-    try {
-      return work();
-    } finally {
-      this.#workedThisTurnMs += this.clock.monotonicMs() - beganMs;
-      if (this.#workedThisTurnMs > 0) this.#scheduleTurn();
-      if (this.#hasTime) this.#waitingWork.shift()?.();
-    }
-  }
-
   /** Reports that another call was answered. It counts only during a commit, so a job's own last call does not. */
   noteOtherCall(): void {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - Math.max(this.#lastUsedMs, this.#nextStartMs) < limitedForMs) this.#lastCallMs = nowMs;
-  }
-
-  get #hasTime(): boolean {
-    return this.#workedThisTurnMs < workPerTurnMs;
   }
 
   /** Counts a request against the rate, and returns how long it must wait. */
@@ -86,11 +73,9 @@ export class CommitThrottle {
 
   #beginTurn(): void {
     this.#isTurnScheduled = false;
-    this.#workedThisTurnMs = 0;
     const next = this.#waitingRequests.splice(0, requestsPerTurn);
     this.#startedThisTurn = next.length;
     if (next.length > 0) this.#scheduleTurn();
     for (const start of next) start();
-    this.#waitingWork.shift()?.();
   }
 }

@@ -1,0 +1,89 @@
+import {
+  planSweep,
+  Published,
+  UploadSet,
+  type RecordContent,
+  type SweepPlan,
+} from '../../core/abort-rule.js';
+import { PackedList } from '../../core/collections/packed-list.js';
+import type { UploadIdentity } from '../../core/records/attempt-record.js';
+import { readContent, scanRecords } from '../task-records/scan.js';
+import { abortUploads } from './abort-uploads.js';
+import { leniently, type AppContext } from '../context.js';
+import { filesOf, identityOf } from '../records/files-of.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import { Limit } from '../support/limit.js';
+import type { RecordSet } from '../records/record-set.js';
+import { maxSecondCleanupUploads, removeProcessed, type Processed } from './processed-records.js';
+
+/** Carries out {@link planSweep} for a stream of records. It keeps no record, so the job can have any size. */
+export class Sweep {
+  /** Bounds the aborts. The caller can share it for its own requests. */
+  readonly limit: Limit;
+  /** The first losers, for the delayed cleanup pass. */
+  readonly aborted: UploadIdentity[] = [];
+  loserCount = 0;
+  /** The winners and losers so far. An upload can be listed in both the ledger and a pendingset. */
+  readonly #seen = new UploadSet();
+
+  constructor(
+    private readonly ctx: AppContext,
+    private readonly published: Published,
+    private readonly dryRun = false,
+  ) {
+    this.limit = new Limit(ctx.options.recordConcurrency);
+  }
+
+  async add(content: RecordContent): Promise<SweepPlan> {
+    const plan = planSweep(content, this.published);
+    for (const upload of filesOf(plan.winners)) this.#seen.add(upload);
+    const losers: UploadIdentity[] = [];
+    for (const upload of plan.losers) {
+      if (this.#seen.has(upload)) continue;
+      this.#seen.add(upload);
+      losers.push(upload);
+      if (++this.loserCount <= maxSecondCleanupUploads) this.aborted.push(identityOf(upload));
+    }
+    if (!this.dryRun) await abortUploads(this.ctx, losers, this.limit);
+    return plan;
+  }
+}
+
+/**
+ * Aborts every upload of the job attempts up to `upTo` that the decision does not publish. It lists the
+ * records and ledger segments again, because some may have been written after the decision. Call it only
+ * after the decision, and for a commit only after every winner's upload is completed.
+ *
+ * @param winning the published uploads. Omitted if the job was aborted or rolled back.
+ * @param known records that can be skipped, because all their uploads are published.
+ */
+export async function abortLosers(
+  ctx: AppContext,
+  upTo: JobAttempt,
+  winning?: UploadSet,
+  known?: RecordSet,
+): Promise<Processed> {
+  const sweep = new Sweep(ctx, new Published('final', [], winning));
+  const keys = new PackedList<string>();
+  await scanRecords(ctx, upTo, async (listed) => {
+    if (listed.jobAttempt > upTo.number) return;
+    if (known?.has(listed) !== true) {
+      const content = await sweep.limit.run(() => readContent(ctx, upTo, listed));
+      if (content === undefined) return;
+      await sweep.add(content);
+    }
+    keys.add(listed.key);
+  });
+  return { root: upTo.root, keys, aborted: sweep.aborted };
+}
+
+/**
+ * Cleans up in the background, in case a daemon died right after it ended the job. It is safe to abort every
+ * listed upload: all winners of an ended job are completed, and aborting a completed upload has no effect.
+ */
+export function abortLeftovers(ctx: AppContext, job: JobAttempt): void {
+  if (!ctx.options.cleanup) return;
+  ctx.background.start('clean up after an ended job', async () => {
+    removeProcessed(ctx, await abortLosers(leniently(ctx), job));
+  });
+}

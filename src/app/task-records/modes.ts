@@ -1,0 +1,42 @@
+import { CommitterError } from '../../core/errors.js';
+import type { JobOptions } from '../../core/records/job-record.js';
+import type { AppContext } from '../context.js';
+import type { Job } from '../records/job.js';
+import { DriverRecords } from './driver-records.js';
+import { GroupedRecords } from './grouped-records.js';
+import { StoredRecords } from './stored-records.js';
+import type { TaskRecords } from './task-records.js';
+
+/** The mode `store` is the default mode plus the records of `closed-files.ts`. */
+export function taskRecordsOf(ctx: AppContext, job: Job): TaskRecords {
+  const { taskRecords, recordGroups } = job.record.options;
+  if (taskRecords !== 'driver') return new StoredRecords(ctx, job);
+  return recordGroups === true ? new GroupedRecords(ctx, job) : new DriverRecords(ctx, job);
+}
+
+/** Returns the options for job.json. A job with record groups is stored as `driver`, so that older daemons can serve it. */
+export function chooseRecordMode(options: JobOptions, jobAttempt: number, mayGroup = false): JobOptions {
+  if (!isRecoverable(options) && jobAttempt > 0) {
+    throw new CommitterError(
+      'UNSUPPORTED',
+      `job attempt ${jobAttempt} cannot use TASK_RECORDS_DRIVER (options.task_records; in Hadoop commitbridge.task-records=driver). In that mode the task records are lost with the driver, so a restarted driver cannot recover them. Use TASK_RECORDS_CLIENT (client)`,
+    );
+  }
+  const isGrouped = mayGroup && options.taskRecords === undefined && jobAttempt === 0;
+  return isGrouped ? { ...options, taskRecords: 'driver', recordGroups: true } : options;
+}
+
+/** True if a later job attempt can find every committed task under `tasks/`. */
+export function isRecoverable({ taskRecords }: JobOptions): boolean {
+  return taskRecords !== 'driver';
+}
+
+/** @throws CommitterError UNSUPPORTED if the job's driver has no pendingsets to submit. */
+export function checkSubmission(job: Job): void {
+  if (job.record.options.taskRecords !== 'driver') {
+    throw new CommitterError(
+      'UNSUPPORTED',
+      `job ${job.token} does not use TASK_RECORDS_DRIVER, so its task records are in the store: call CommitJob instead`,
+    );
+  }
+}
