@@ -125,11 +125,9 @@ describe('listening', () => {
 });
 
 describe('drain', () => {
-  it('on shutdown, the daemon exits immediately if no call is in flight', async () => {
-    const daemon = await sandbox.serve();
-    const beganMs = Date.now();
+  it('on shutdown, the daemon does not wait for drain.grace if no call is in flight', async () => {
+    const daemon = await sandbox.serve({ drain: { notice: '0s', grace: '1h' } });
     expect(await daemon.stop()).toBe(0);
-    expect(Date.now() - beganMs).toBeLessThan(3_000);
   });
 
   it('on shutdown, the daemon reports NOT_SERVING but still serves calls during the drain.notice period', async () => {

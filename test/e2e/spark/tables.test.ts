@@ -91,10 +91,11 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
   /** Runs a job that must fail, and returns Spark's error message. */
   async function refused(step: WriteStep): Promise<string> {
     const since = stage.observer.lastSeq;
-    const { ok, error = '', seconds } = await stage.spark.step(step);
+    // A job that retried the refusal would hang.
+    const conf = { ...step.conf, 'commitbridge.rpc.retry-timeout': '1h' };
+    const { ok, error = '' } = await stage.spark.step({ ...step, conf });
 
     expect(ok).toBe(false);
-    expect(seconds, error).toBeLessThan(30);
     expect(stage.observer.counts({ kind: ['initiate', 'part', 'copy'] }, since)).toEqual({});
     return error;
   }

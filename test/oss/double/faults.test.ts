@@ -65,19 +65,6 @@ describe('fault injection in the fake OSS server', () => {
     expect(await unanswered).toMatchObject({ status: 500, code: 'InternalError' });
   });
 
-  it('the fake OSS server adds the configured latency for each request type', async () => {
-    double.latencyMs = (kind) => (kind === 'put' ? 150 : 0);
-    const timed = async (action: Promise<unknown>): Promise<number> => {
-      const started = performance.now();
-      await action;
-      return performance.now() - started;
-    };
-    expect(await timed(client.send('PUT', 'a', { body: '1' }))).toBeGreaterThanOrEqual(148);
-    expect(double.select({ kind: 'put' })[0]?.durationMs).toBeGreaterThanOrEqual(148);
-    await client.send('GET', 'a');
-    expect(double.select({ kind: 'get' })[0]?.durationMs).toBeLessThan(148);
-  });
-
   it('the fake OSS server throttles requests that exceed the configured rate', async () => {
     let now = 1_800_000_000_000;
     const throttled = await OssDouble.start({ buckets: ['lake'], now: () => now });
@@ -145,10 +132,11 @@ describe('fault injection in the fake OSS server', () => {
       expect((await raw.send('GET', 'a')).body).toBe('1');
       expect(await other.counts()).toEqual({ put: 1, get: 1 });
       expect(await other.counts(since)).toEqual({ get: 1 });
-      await other.setLatency(150);
-      const started = performance.now();
-      await raw.send('GET', 'a');
-      expect(performance.now() - started).toBeGreaterThanOrEqual(148);
+      await other.setLatency(3_600_000);
+      const delayed = raw.send('GET', 'a').catch(() => 'unanswered');
+      await expect.poll(() => other.counts(since)).toEqual({ get: 2 });
+      await other.stop();
+      expect(await delayed).toBe('unanswered');
     } finally {
       await other.stop();
     }

@@ -15,7 +15,6 @@ export interface ObservedRequest extends ClassifiedRequest {
   status?: number;
   /** How the request ended for the sender. Undefined while it is in flight. */
   outcome?: 'answered' | 'answered_by_rule' | 'dropped' | 'sender_gone' | 'server_unreachable';
-  durationMs?: number;
 }
 
 export type RequestCounts = Partial<Record<RequestKind, number>>;

@@ -207,13 +207,6 @@ describe('Observer fault injection', () => {
     expect(arrivals.map(({ target }) => target)).toEqual(['/b/b']);
   });
 
-  it('Observer.delay() forwards a request only after the given time', async () => {
-    observer.delay({ kind: 'get' }, 100);
-    const started = performance.now();
-    await send('GET', '/b/k');
-    expect(performance.now() - started).toBeGreaterThan(95);
-  });
-
   it('Observer.on() awaits its callback for each matching request until the callback is removed', async () => {
     const seen: string[] = [];
     const rule = observer.on({ kind: 'get' }, async ({ key }) => {

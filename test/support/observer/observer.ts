@@ -57,7 +57,6 @@ export class Observer extends RequestLog {
     const method = request.method ?? '';
     const target = request.url ?? '';
     const entry = this.enter(classifyRequest(method, target, request.headers), method, target);
-    const started = performance.now();
     this.inFlight += 1;
     try {
       entry.outcome = await this.handle(entry, request, response);
@@ -65,7 +64,6 @@ export class Observer extends RequestLog {
       entry.outcome = request.complete ? 'server_unreachable' : 'sender_gone';
       response.destroy();
     } finally {
-      entry.durationMs = performance.now() - started;
       this.inFlight -= 1;
     }
   }

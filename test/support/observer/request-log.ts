@@ -125,16 +125,6 @@ export abstract class RequestLog {
     return this.on(match, { before: () => ({ do: 'drop' }) });
   }
 
-  /** Forwards matching requests after a delay. */
-  delay(match: RequestMatch, delayMs: number): Rule {
-    return this.on(match, {
-      before: async () => {
-        await sleep(delayMs);
-        return undefined;
-      },
-    });
-  }
-
   /** Removes all rules; requests held now stay held. */
   clearRules(): void {
     this.rules.length = 0;

@@ -6,9 +6,7 @@ import type { AccessKey } from './credentials.js';
 import type { OssDoubleOptions } from './oss-double.js';
 
 /** The options that can be passed to another process as JSON. */
-export type OssDoubleProcessOptions = Omit<OssDoubleOptions, 'latencyMs' | 'now' | 'who'> & {
-  latencyMs?: number;
-};
+export type OssDoubleProcessOptions = Omit<OssDoubleOptions, 'now' | 'who'>;
 
 /** The line that the server's process prints once it is listening. */
 interface Announcement {

@@ -10,7 +10,6 @@ import {
   settle,
   type Intervention,
   type ObservedRequest,
-  type RequestKind,
   type RequestMatch,
   type Tagger,
 } from '../observer/index.js';
@@ -38,8 +37,8 @@ export interface OssDoubleOptions {
   /** Maps custom domains (CNAMEs) to their buckets. */
   cnames?: Readonly<Record<string, string>>;
   signatureVersions?: readonly ('v1' | 'v4')[];
-  /** The delay between validating a request and applying it. A function can choose the delay by request kind. */
-  latencyMs?: number | ((kind: RequestKind) => number);
+  /** The delay between validating a request and applying it. */
+  latencyMs?: number;
   /** The server's clock. The default is the system clock. */
   now?: () => number;
   who?: Tagger;
@@ -148,7 +147,6 @@ export class OssDouble extends RequestLog {
 
   private async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     this.inFlight += 1;
-    const started = performance.now();
     const exchange = this.begin(incoming);
     try {
       exchange.entry.outcome = await this.handle(exchange, incoming, response);
@@ -157,7 +155,6 @@ export class OssDouble extends RequestLog {
       exchange.entry.outcome = 'sender_gone';
       response.destroy();
     } finally {
-      exchange.entry.durationMs = performance.now() - started;
       this.inFlight -= 1;
     }
   }
@@ -199,8 +196,7 @@ export class OssDouble extends RequestLog {
     }
     let reply = this.refusal(exchange, incoming);
     if (reply === undefined) {
-      const latency = typeof this.latencyMs === 'function' ? this.latencyMs(entry.kind) : this.latencyMs;
-      if (latency !== undefined && latency > 0) await sleep(latency);
+      if (this.latencyMs !== undefined && this.latencyMs > 0) await sleep(this.latencyMs);
       const verdict = await intervention.during?.(entry);
       if (verdict !== undefined && verdict.do !== 'pass') return settle(verdict, incoming, response);
       reply = this.run(exchange, incoming);

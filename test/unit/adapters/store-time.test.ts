@@ -43,6 +43,7 @@ describe.each(['s3', 'oss'] as const)(
         const clock = Object.assign(new SystemClock(), { nowMs: () => Date.now() + aheadMs });
         const store = adapters[type](endpoint, clock);
         stops.push(stop, () => store.close());
+        const beforeMs = Date.now();
         await store[call](object);
         await store.sendPut(await store.preparePut(object, {}, 30), Buffer.from('x'));
         const query = Object.fromEntries(
@@ -53,7 +54,10 @@ describe.each(['s3', 'oss'] as const)(
         );
         const prefix = type === 's3' ? 'x-amz' : 'x-oss';
         expect(query[`${prefix}-expires`]).toBe('30');
-        expect(Math.abs(basicTime(query[`${prefix}-date`]) - Date.now())).toBeLessThan(5_000);
+        // The Date header and the signature both count whole seconds.
+        const signedAtMs = basicTime(query[`${prefix}-date`]);
+        expect(signedAtMs).toBeGreaterThan(beforeMs - 5_000);
+        expect(signedAtMs).toBeLessThan(Date.now() + 5_000);
       },
     );
   },

@@ -30,14 +30,23 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons that are away, come back, or refuse. */
+@Timeout(180)
 class RetryTest extends Fixture {
   private static int unusedPort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0)) {
       return socket.getLocalPort();
     }
+  }
+
+  /** A call that waits for one of these limits hangs, which fails the test. */
+  private void removeTimeLimits() {
+    conf.set(ConfKeys.CONNECT_TIMEOUT, "1h");
+    conf.set(ConfKeys.RPC_TIMEOUT, "1h");
+    conf.set(ConfKeys.RPC_RETRY_TIMEOUT, "1h");
   }
 
   private static String stackTrace(Throwable thrown) {
@@ -48,17 +57,14 @@ class RetryTest extends Fixture {
 
   @Test
   void missingDaemonFailsSetupWithinSeconds() throws Exception {
+    removeTimeLimits();
     String nowhere = "127.0.0.1:" + unusedPort();
     for (String endpoint : Arrays.asList(nowhere, "unix:///nowhere/commitbridge.sock")) {
       conf.set(ConfKeys.ENDPOINTS, endpoint);
-      long start = Retry.nowMs();
       IOException e =
           assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
-      assertTrue(Retry.nowMs() - start < 10_000, "took " + (Retry.nowMs() - start) + " ms");
       assertTrue(e.getMessage().contains(endpoint), e.getMessage());
       assertTrue(e.getMessage().contains(ConfKeys.ENDPOINTS), e.getMessage());
-      // The default was tried once, that's enough to wait for.
-      conf.set(ConfKeys.CONNECT_TIMEOUT, "5s");
       assertEquals("UNREACHABLE", ((CommitbridgeException) e).getReason());
       assertFalse(stackTrace(e).contains("StatusRuntimeException"), stackTrace(e));
     }
@@ -107,13 +113,12 @@ class RetryTest extends Fixture {
 
   @Test
   void silentDaemonFailsSetupWithinSeconds() throws Exception {
+    removeTimeLimits();
     try (ServerSocket silent = new ServerSocket(0)) {
       conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + silent.getLocalPort());
       conf.set(ConfKeys.CONNECT_TIMEOUT, "2s");
-      long start = Retry.nowMs();
       IOException e =
           assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
-      assertTrue(Retry.nowMs() - start < 8_000, "took " + (Retry.nowMs() - start) + " ms");
       assertTrue(e.getMessage().contains(ConfKeys.ENDPOINTS), e.getMessage());
     }
   }
@@ -138,10 +143,9 @@ class RetryTest extends Fixture {
 
   @Test
   void nextEndpointTakesOver() throws Exception {
+    removeTimeLimits();
     conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + unusedPort() + "," + daemon.endpoint());
-    long start = Retry.nowMs();
     committer(task(0, 0)).setupJob(job());
-    assertTrue(Retry.nowMs() - start < 3_000);
     daemon.only(SetupJobRequest.class);
   }
 
@@ -193,11 +197,17 @@ class RetryTest extends Fixture {
 
   @Test
   void unavailableStoreIsWaitedForAsLongAsTheServerSays() throws Exception {
-    daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 1_200);
-    long start = Retry.nowMs();
+    daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 200);
     committer(task(0, 0)).commitJob(job());
-    assertTrue(Retry.nowMs() - start >= 1_200);
     assertEquals(2, daemon.calls(CommitJobRequest.class).size());
+
+    // This delay fills the window. The client's own backoff would reach the third, successful try.
+    conf.set(ConfKeys.RPC_RETRY_TIMEOUT, "1s");
+    for (int i = 0; i < 2; i++) {
+      daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 1_200);
+    }
+    assertThrows(CommitbridgeException.class, () -> committer(task(0, 0)).commitJob(job()));
+    assertEquals(4, daemon.calls(CommitJobRequest.class).size());
   }
 
   @Test
@@ -206,11 +216,10 @@ class RetryTest extends Fixture {
     for (int i = 0; i < 50; i++) {
       daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 200);
     }
-    long start = Retry.nowMs();
     CommitbridgeException e = assertThrows(
         CommitbridgeException.class, () -> committer(task(0, 0)).commitJob(job()));
     assertEquals("STORE_UNAVAILABLE", e.getReason());
-    assertTrue(Retry.nowMs() - start < 5_000);
+    assertTrue(daemon.calls(CommitJobRequest.class).size() <= 6, "five delays fill the window");
     assertTrue(daemon.calls(CommitJobRequest.class).size() > 2);
   }
 
@@ -219,11 +228,9 @@ class RetryTest extends Fixture {
     conf.set(ConfKeys.RPC_RETRY_TIMEOUT, "1s");
     conf.set(ConfKeys.COMMIT_JOB_TIMEOUT, "1h");
     daemon.kill();
-    long start = Retry.nowMs();
     CommitbridgeException e = assertThrows(
         CommitbridgeException.class, () -> committer(task(0, 0)).commitJob(job()));
     assertEquals("UNREACHABLE", e.getReason());
-    assertTrue(Retry.nowMs() - start < 5_000, "took " + (Retry.nowMs() - start) + " ms");
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -96,6 +97,7 @@ class PartPutTest {
     TestCertificate certificate = new TestCertificate(folder, "store");
     HttpsURLConnection.setDefaultSSLSocketFactory(certificate.context().getSocketFactory());
     Set<SocketAddress> clients = ConcurrentHashMap.newKeySet();
+    AtomicInteger pauses = new AtomicInteger();
     HttpsServer server = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()));
     server.createContext("/", exchange -> {
@@ -106,6 +108,7 @@ class PartPutTest {
       for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
         if (read / (2 * 1024 * 1024) < (read += count) / (2 * 1024 * 1024)) {
           Retry.sleep(100, "Reading");
+          pauses.incrementAndGet();
         }
       }
       exchange.sendResponseHeaders(200, -1);
@@ -113,10 +116,9 @@ class PartPutTest {
     });
     server.start();
     try {
-      long start = Retry.nowMs();
       assertEquals(200, send("https", server.getAddress().getPort()).status);
       assertEquals(200, send("https", server.getAddress().getPort()).status);
-      assertTrue(Retry.nowMs() - start > 2_000, "longer than the timeout");
+      assertTrue(pauses.get() * 100 > 2_000, "longer than the timeout");
       assertEquals(1, clients.size(), clients.toString());
     } finally {
       server.stop(0);
