@@ -211,6 +211,13 @@ export const suites = {
     inTheBackground: true,
     run: () => runProof(['--store', 'oss', ...(isAll() ? [] : ['--quick', ...whereOssDiffers])]),
   },
+  mutations: {
+    about: 'deliberate bugs that the proof must detect; only a sample without --all',
+    needs: [],
+    takes: { proofs: 1 },
+    inTheBackground: true,
+    run: () => runProof(['--mutate', ...(isAll() ? [] : ['--only==one job'])]),
+  },
 };
 
 /** How much of each resource the running suites may take together. */

@@ -16,12 +16,15 @@ interface Verdict {
 
 /** Bundles the proof once with each mutation, and checks that a scenario detects the mutation. */
 export async function mutate(
-  only: string,
-  { workers, stride, extent }: { workers: number; stride: number; extent: Extent },
+  prefix: string,
+  isChosenScenario: (name: string) => boolean,
+  { workers, extent }: { workers: number; extent: Extent },
   print: (line: string) => void,
 ): Promise<boolean> {
-  const queue = mutations.filter(({ name }) => name.startsWith(only)).filter((_, i) => i % stride === 0);
-  if (queue.length === 0) throw new Error(`No mutation has a name that starts with '${only}'.`);
+  const queue = mutations.filter(
+    ({ name, tryFirst }) => name.startsWith(prefix) && tryFirst.every(isChosenScenario),
+  );
+  if (queue.length === 0) throw new Error('No mutation matches. Their names are in test/proof/mutations.');
   const totals = { mutations: 0, caught: 0, passed: 0, failed: 0 };
   const work = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {

@@ -27,7 +27,7 @@ In the scenario 'impatient user', a user reruns the job or changes the table bef
   --replay RUN       repeat one run, as a violation prints it: scenario|seed|faults|recovery|retries
   --model N          check N random histories against the reference model (add --only =model to run only those)
   --mutate [NAME]    apply deliberate bugs to the code, and check that the expected scenarios detect each one;
-                     with --all, any scenario may detect it; with --stride N, apply only one in N
+                     with --all, any scenario may detect it; with --only, apply those that this scenario detects
   --real N           kill real daemons on real S3 servers N times; --seeds N chooses the moments
   -h, --help         show this help`;
 
@@ -99,7 +99,8 @@ export async function main(args: readonly string[]): Promise<number> {
   const mutation = flags.get('--mutate');
   if (mutation !== undefined) {
     const { mutate } = await import('./mutate.js');
-    return (await mutate(mutation, options, print)) ? 0 : 1;
+    const isChosen = (name: string): boolean => only.length === 0 || only.some((each) => isNamed(name, each));
+    return (await mutate(mutation, isChosen, options, print)) ? 0 : 1;
   }
   const kills = flags.get('--real');
   if (kills !== undefined) {

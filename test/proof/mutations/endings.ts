@@ -113,7 +113,7 @@ export const endingMutations: readonly Mutation[] = [
   {
     name: 'rollback although keys were overwritten',
     edits: [edit('core/job-rules.ts', "abortJob: 'OVERWROTE_OBJECTS',", "abortJob: 'roll back',")],
-    tryFirst: ['overwrite'],
+    tryFirst: ['abort after an object was overwritten'],
   },
   {
     name: 'commitTask does not read the decision after writing its record',

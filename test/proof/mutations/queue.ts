@@ -28,7 +28,7 @@ export const queueMutations: readonly Mutation[] = [
         'others: early.jobs.filter((job) => idOf(job) !== idOf(own))',
       ),
     ],
-    tryFirst: ['queue, two overwrites'],
+    tryFirst: ['queue, slow announcements'],
   },
   {
     name: 'queue: a job without a ticket is not waited for',

@@ -3,6 +3,7 @@ import { principal } from '../driver.js';
 import type { Scenario } from '../stage.js';
 import { bucket } from '../world.js';
 import { sharedTable, type TableJob } from './shared-table.js';
+import { slowPuts } from './slow-puts.js';
 
 function job(token: string, mode: TableJob['mode'], more: Partial<TableJob> = {}): TableJob {
   return { token, mode, files: [`${token}-0`, `${token}-1`], ...more };
@@ -78,12 +79,19 @@ export const queueScenarios: readonly Scenario[] = [
     completeMs: 1_000,
     jobs: [job('a', 'append', { files: ['a'] }), job('b', 'append', { files: Array.from('1234') })],
     commit({ world }, a, b) {
-      const put = world.raw.put.bind(world.raw);
-      world.raw.put = async (...request) => {
-        if (/\/(?:_SUCCESS|b\/0\/decision\.json)$/.test(request[0].key)) await world.pass(3_000);
-        return put(...request);
-      };
+      slowPuts(world, (key) => /\/(?:_SUCCESS|b\/0\/decision\.json)$/.test(key));
       return Promise.all([b.commit(), world.pass(500).then(() => a.commit())]);
+    },
+  }),
+  sharedTable({
+    name: 'queue, slow announcements',
+    about: 'two overwrites see each other, although both intents are in flight at the same time',
+    completeMs: 1_000,
+    jobs: ['a', 'b'].map((token) => job(token, 'replace', { files: [token] })),
+    commit({ world }, a, b) {
+      let intents = 0;
+      slowPuts(world, (key) => key.includes('.intent.') && ++intents <= 2);
+      return Promise.all([a.commit(), b.commit()]);
     },
   }),
   sharedTable({

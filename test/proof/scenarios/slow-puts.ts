@@ -1,0 +1,10 @@
+import type { World } from '../world.js';
+
+/** Makes the chosen PUTs take effect three seconds after they were sent. */
+export function slowPuts(world: World, isSlow: (key: string, body: Buffer) => boolean): void {
+  const put = world.raw.put.bind(world.raw);
+  world.raw.put = async (object, body, ...rest) => {
+    if (isSlow(object.key, Buffer.from(body))) await world.pass(3_000);
+    return put(object, body, ...rest);
+  };
+}
