@@ -179,13 +179,14 @@ export default tseslint.config(
       // A method that implements a port must be async even if it awaits nothing.
       '@typescript-eslint/require-await': 'off',
       'max-lines': ['warn', { max: 400, skipBlankLines: true, skipComments: true }],
-      'import-x/no-cycle': 'error',
       eqeqeq: 'error',
     },
   },
   {
     files: ['src/**/*.ts'],
     rules: {
+      // This rule parses each file a second time, which is too slow for the tests.
+      'import-x/no-cycle': 'error',
       'import-x/no-restricted-paths': [
         'error',
         { basePath: import.meta.dirname, zones: [...zones, ...appModuleZones] },
