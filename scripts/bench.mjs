@@ -20,9 +20,10 @@ const benchmarks = {
   publish: { tools: [], make: () => undefined },
   rpc: { tools: [], make: () => undefined },
   scale: { tools: [], make: () => undefined },
-  turns: { tools: [], make: () => undefined },
   oss: { tools: [], make: () => undefined },
   spark: { tools: java, make: withSpark },
+  table: { tools: java, make: withSpark },
+  'same-rows': { tools: java, make: withSpark },
   data: { tools: java, make: withSpark },
   start: { tools: java, make: withTestsSpark },
 };

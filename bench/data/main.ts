@@ -39,17 +39,13 @@ const chosen = options({
   rounds: 3,
   'latency-ms': 0,
   parallelism: 4,
-  against: '',
   'cpu-prof': '',
   planes: Object.keys(planes).join(','),
 });
 const smallBytes = chosen['small-kib'] * 1024;
 /** A task may send 1 MiB inline, so that is what its small files add up to. */
 const smallFiles = mebibyte / smallBytes;
-const names = chosen.planes
-  .split(',')
-  .map((name) => name.trim())
-  .filter((name) => plane(name).against !== true || chosen.against !== '');
+const names = chosen.planes.split(',').map((name) => name.trim());
 const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-data-'));
 const certificate = join(home, 'store.pem');
 const trustStore = join(home, 'trust.p12');
@@ -79,12 +75,11 @@ try {
   await rm(home, { recursive: true, force: true });
 }
 
-function startDaemon({ store, unchecked, against }: Plane): Promise<Daemon> {
+function startDaemon({ store, unchecked }: Plane): Promise<Daemon> {
   return Daemon.start({
     store: store === 'https' ? sink.secureAccess : sink.access,
     bucket,
     nodeArgs: cpuProfile(chosen['cpu-prof']),
-    ...(against && { installed: { command: chosen.against, path: process.env['PATH'] ?? '' } }),
     config: {
       ...(unchecked && { store: { capabilities: { verifiesPartMd5: false } } }),
       ...(store === 'disk' && {
@@ -200,15 +195,14 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
       ] as const;
     }),
   );
-  const ratio = (figure: 'cpu_s_per_gb' | 'daemon_cpu_s_per_gb', name: string, other = ''): number | null => {
-    const found = (results.get(name)?.[figure] ?? NaN) / (results.get(other)?.[figure] ?? NaN);
+  const ratio = (name: string, other = ''): number | null => {
+    const found = (results.get(name)?.cpu_s_per_gb ?? NaN) / (results.get(other)?.cpu_s_per_gb ?? NaN);
     return Number.isNaN(found) ? null : rounded(found, 3);
   };
   const rows = [...results].map(([name, figures]) => ({
     name,
     ...figures,
-    vs_s3a: ratio('cpu_s_per_gb', name, plane(name).peer),
-    daemon_vs_other_release: ratio('daemon_cpu_s_per_gb', name, `${name}_against`),
+    vs_s3a: ratio(name, plane(name).peer),
     settings: plane(name).settings,
   }));
   say(
@@ -222,16 +216,7 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
   report(
     chosen.json,
     [
-      [
-        '',
-        'MB/s',
-        'CPU s per GB',
-        '÷ S3A',
-        'in the executor',
-        'in the daemon',
-        '÷ other release’s daemon',
-        'daemon’s peak MB',
-      ],
+      ['', 'MB/s', 'CPU s per GB', '÷ S3A', 'in the executor', 'in the daemon', 'daemon’s peak MB'],
       ...rows.map((row) => [
         row.name,
         String(Math.round(row.mb_per_s)),
@@ -239,7 +224,6 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
         row.vs_s3a?.toFixed(2) ?? '',
         row.executor_cpu_s_per_gb.toFixed(2),
         row.daemon_cpu_s_per_gb.toFixed(2),
-        row.daemon_vs_other_release?.toFixed(2) ?? '',
         row.daemon_peak_mb === 0 ? '' : String(row.daemon_peak_mb),
       ]),
     ],

@@ -7,8 +7,6 @@ export interface Plane {
   readonly small: boolean;
   /** The daemon does not ask for Content-MD5, which shows what the checksums cost. */
   readonly unchecked?: true;
-  /** Uses the daemon that `--against` names. */
-  readonly against?: true;
   /** The plane in which S3A uploads the same bytes. */
   readonly peer?: string;
   readonly settings: Readonly<Record<string, string>>;
@@ -27,9 +25,7 @@ export const planes: Readonly<Record<string, Plane>> = {
   direct: commitbridge('http', false),
   direct_unchecked: { ...commitbridge('http', false), unchecked: true },
   stream,
-  stream_against: { ...stream, against: true },
   disk,
-  disk_against: { ...disk, against: true },
   s3a: s3a('http', false),
   direct_https: commitbridge('https', false),
   s3a_https: s3a('https', false),

@@ -8,20 +8,26 @@ import { say } from '../lib/report.js';
 import { currentFiles, resultFile, type Recording } from './page.js';
 import { entries, type Entry } from './set.js';
 
-const { against, only } = options({ against: '', only: Object.keys(entries).join(',') });
+const { only } = options({ only: Object.keys(entries).join(',') });
 const chosen = (only === 'page' ? [] : only.split(',')).map((name) => {
   const entry = entries[name];
   if (entry === undefined)
     throw new Error(`--only takes page or ${Object.keys(entries).join(', ')}, not '${name}'.`);
-  if (against === '' && entry.args.includes('OTHER'))
-    throw new Error(`${name} compares two builds: pass --against with the directory of the other release.`);
   return { name, entry };
 });
-for (const { name, entry } of chosen) record(name, entry);
-for (const [path, text] of currentFiles()) writeFileSync(path, text);
+// The page is updated after each benchmark, so that an interrupted recording leaves it consistent.
+updatePage();
+for (const { name, entry } of chosen) {
+  record(name, entry);
+  updatePage();
+}
+
+function updatePage(): void {
+  for (const [path, text] of currentFiles()) writeFileSync(path, text);
+}
 
 function record(name: string, { benchmark, args }: Entry): void {
-  const words = args.split(' ').map((word) => word.replace('OTHER', () => against));
+  const words = args.split(' ').filter((word) => word !== '');
   const { status, stdout } = spawnSync(
     process.execPath,
     ['scripts/bench.mjs', benchmark, ...words, '--json'],
@@ -37,7 +43,7 @@ function record(name: string, { benchmark, args }: Entry): void {
   }
   const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim();
   const recording: Recording = {
-    command: `npm run bench:${benchmark} -- ${args}`,
+    command: `npm run bench:${benchmark}${args === '' ? '' : ` -- ${args}`}`,
     machine: `${cpus().length} cores (${cpus()[0]?.model ?? 'unknown'}) with ${Math.round(totalmem() / 2 ** 30)} GiB`,
     versions: { commit, node: process.version },
     result: JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as Recording['result'],

@@ -10,21 +10,6 @@ export interface Recording {
   readonly result: { readonly table: readonly (readonly string[])[] };
 }
 
-interface SparkResult {
-  readonly files: number;
-  readonly latency_ms: number;
-  readonly wall_vs_best_peer: number;
-  readonly committers: Readonly<Record<string, { readonly wall_s: number }>>;
-}
-
-/** The chart's labels for the committers of bench:spark. */
-const labels: Readonly<Record<string, string>> = {
-  commitbridge_inline: 'Commitbridge, inline files',
-  commitbridge_protocol: 'Commitbridge, uploaded files',
-  magic: 'S3A magic committer',
-  directory: 'S3A directory committer',
-};
-
 /** The Spark tables continue with a column for each kind of request, which is too wide for the page. */
 const sparkColumns = 9;
 
@@ -34,19 +19,21 @@ export function resultFile(name: string): string {
 
 /** Returns the path and the up-to-date text of each file that shows stored results. */
 export function currentFiles(): (readonly [path: string, text: string])[] {
-  const sections = Object.entries(entries)
+  const recorded = Object.entries(entries)
     .filter(([name]) => existsSync(resultFile(name)))
-    .map(([name, entry]) => section(entry, recordingOf(name)));
-  const spark = recordingOf('spark').result as unknown as SparkResult;
-  const title = `Spark writes ${spark.files} small files at ${spark.latency_ms} ms per request (less is better)`;
-  const bars = Object.entries(spark.committers)
-    .map(([name, { wall_s }]) => [labels[name] ?? name, wall_s] as const)
-    .sort(([, a], [, b]) => a - b);
-  const headline = `In one run on a simulated store, with files small enough to send inline, Commitbridge took ${Math.round(100 * spark.wall_vs_best_peer)}% of the time of the fastest S3A committer:`;
+    .map(([name, entry]) => ({ entry, recording: recordingOf(name) }));
+  const headlines = recorded.flatMap(({ entry, recording }) => entry.headline?.(recording.result) ?? []);
   return [
-    filled('docs/performance.md', `![${title}](small-files.svg)\n${sections.join('')}`),
-    filled('README.md', `${headline}\n\n![${title}](docs/small-files.svg)\n`),
-    [inRepository('docs/small-files.svg'), barChart(title, bars)],
+    filled(
+      'docs/performance.md',
+      recorded.map(({ entry, recording }) => section(entry, recording)).join('\n'),
+    ),
+    ...headlines
+      .slice(0, 1)
+      .map(({ sentence, title, file }) => filled('README.md', `${sentence}\n\n![${title}](docs/${file})\n`)),
+    ...headlines.map(
+      ({ file, title, bars }) => [inRepository(`docs/${file}`), barChart(title, bars)] as const,
+    ),
   ];
 }
 
@@ -65,10 +52,12 @@ function filled(path: string, text: string): readonly [string, string] {
   return [inRepository(path), page.replace(marked, () => `<!-- results -->\n\n${text}\n<!-- /results -->`)];
 }
 
-function section({ title, benchmark }: Entry, { command, machine, result }: Recording): string {
+function section({ title, benchmark, headline }: Entry, { command, machine, result }: Recording): string {
   const [head = [], ...rows] = result.table.map((cells) =>
     benchmark === 'spark' ? cells.slice(0, sparkColumns) : cells,
   );
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
-  return `\n### ${title}\n\n\`${command}\`, on ${machine}.\n\n${table.join('\n')}\n`;
+  const chart = headline?.(result);
+  const image = chart === undefined ? '' : `![${chart.title}](${chart.file})\n\n`;
+  return `### ${title}\n\n${image}\`${command}\`, on ${machine}.\n\n${table.join('\n')}\n`;
 }

@@ -1,17 +1,38 @@
+import { factTable, smallFiles, type Headline } from './headlines.js';
+
 export interface Entry {
   readonly title: string;
   readonly benchmark: string;
-  /** `OTHER` stands for the directory of the release to compare with. */
   readonly args: string;
+  /** Charts the result. The README shows the first chart. */
+  readonly headline?: (result: unknown) => Headline;
 }
-
-const against = '--against OTHER/dist/main.js';
-const otherBuild = '--daemon OTHER/dist/main.js --jar OTHER/commitbridge-hadoop-0.1.0.jar';
-const small = '--files 200 --rounds 1 --committers magic,directory,commitbridge_protocol,commitbridge_inline';
-const partitioned = '--files 400 --partitions 100 --rounds 1 --committers magic,commitbridge_protocol';
 
 /** The benchmarks of docs/performance.md, by the name of their result file. */
 export const entries: Readonly<Record<string, Entry>> = {
+  table: {
+    title: 'Spark loads and overwrites a fact table',
+    benchmark: 'table',
+    args: '--cases load,overwrite --committers commitbridge,magic,directory,partitioned',
+    headline: factTable,
+  },
+  renames: {
+    title: 'A smaller table, compared with FileOutputCommitter',
+    benchmark: 'table',
+    args: '--scale 0.02 --cases load,overwrite --committers commitbridge,foc_v1,foc_v2',
+  },
+  large: {
+    title: 'Spark writes large files',
+    benchmark: 'table',
+    args: '--cases large --s3a-buffer bytebuffer --committers commitbridge,magic,directory,foc_v1,foc_v2',
+  },
+  'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },
+  spark: {
+    title: 'Spark, one small file per task',
+    benchmark: 'spark',
+    args: '--files 200 --rounds 3 --committers magic,directory,commitbridge_protocol,commitbridge_inline',
+    headline: smallFiles,
+  },
   commit: {
     title: 'Commit of 10,000 files',
     benchmark: 'commit',
@@ -22,33 +43,15 @@ export const entries: Readonly<Record<string, Entry>> = {
     benchmark: 'window',
     args: '--files 10000 --rounds 3',
   },
-  overwrite: {
-    title: 'Spark, overwrite of 20 partitions',
-    benchmark: 'spark',
-    args: '--files 400 --partitions 20 --rounds 1 --committers partitioned_replace,commitbridge_overwrite',
-  },
-  spark: { title: 'Spark, one small file per task', benchmark: 'spark', args: small },
-  'spark-other': {
-    title: 'Spark, one small file per task, earlier release',
-    benchmark: 'spark',
-    args: `${small} ${otherBuild}`,
-  },
-  partitions: { title: 'Spark, 100 partitions', benchmark: 'spark', args: partitioned },
-  'partitions-other': {
-    title: 'Spark, 100 partitions, earlier release',
-    benchmark: 'spark',
-    args: `${partitioned} ${otherBuild}`,
-  },
   data: {
     title: 'CPU time per gigabyte (10⁹ bytes)',
     benchmark: 'data',
     args: '--rounds 3 --planes direct,direct_unchecked,s3a,stream,disk',
   },
-  turns: { title: 'Cost of the commit queue', benchmark: 'turns', args: `--rounds 2 ${against}` },
   publish: {
     title: 'The publish command compared with rclone',
     benchmark: 'publish',
     args: '--rounds 1',
   },
-  start: { title: 'Start-up time', benchmark: 'start', args: `--rounds 1 ${against}` },
+  start: { title: 'Start-up time', benchmark: 'start', args: '--rounds 3' },
 };

@@ -1,15 +1,14 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleJar } from '../../test/support/java/bundle-jar.js';
 import { Daemon } from '../../test/support/daemon/daemon.js';
 import type { RequestCounts } from '../../test/support/observer/index.js';
-import { installHadoopCloudJar, SparkRun } from '../../test/support/spark/index.js';
-import { benchSpark } from '../lib/bench-spark.js';
+import type { SparkRun, StepConf } from '../../test/support/spark/index.js';
 import { cpuSeconds } from '../lib/process-usage.js';
 import { Sink } from '../lib/sink.js';
-import { s3aSettings, type Committer } from './committers.js';
-import { writeOf, type JobOptions } from './job.js';
+import type { Committer } from './committers.js';
+import type { Job } from './job.js';
+import { runStep, startSpark, withCommitter } from './session.js';
 
 export interface Run {
   readonly setup: number;
@@ -44,7 +43,7 @@ export class Application {
     store: string,
     cores: number,
     nodeArgs: readonly string[],
-    build: { daemon: string; jar: string },
+    hadoop: StepConf = {},
   ): Promise<Application> {
     const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-spark-'));
     const sink = await Sink.start();
@@ -57,45 +56,21 @@ export class Application {
       store: sink.access,
       bucket,
       nodeArgs,
-      ...(build.daemon !== '' && { installed: { command: build.daemon, path: process.env['PATH'] ?? '' } }),
       // The long health interval keeps the daemon's own requests out of the counts of the other committers.
       config: { health: { interval: '1h' }, upload: { inlineLimit: '1MiB' }, ...(isOnDisk && disk) },
     });
-    const hadoop = { ...s3aSettings, 'fs.s3a.committer.staging.tmp.path': `file://${home}/staging` };
-    const spark = await SparkRun.start({
-      steps: [],
-      follow: true,
-      s3: sink.access,
-      bundleJar: build.jar === '' ? bundleJar : build.jar,
-      version: benchSpark,
-      master: `local[${cores}]`,
-      // Drop the tests' JVM options, so that the JIT compiler works as in production.
-      jvm: [],
-      driverOptions: ['-Xmx4g'],
-      jars: [await installHadoopCloudJar(benchSpark)],
-      conf: Object.fromEntries(
-        Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
-      ),
-    });
+    const spark = await startSpark(sink.access, home, cores, hadoop);
     return new Application(home, sink, daemon, spark, isOnDisk);
   }
 
   /** Runs one job, and waits until the store has received all of its requests, including those of cleanup. */
-  async write(committer: Committer, job: JobOptions, directory: string, latencyMs: number): Promise<Run> {
+  async write(committer: Committer, job: Job, directory: string, latencyMs: number): Promise<Run> {
     await this.sink.quiet(quietMs);
     await this.sink.set({ latency_ms: latencyMs });
     await this.sink.forgetCounts();
     const cpu = this.cpu();
-    const result = await this.spark.step({
-      ...writeOf(job, `${this.isOnDisk ? `file://${this.home}` : `s3a://${bucket}`}/${directory}`),
-      ...(committer.replacesWith !== undefined && { mode: committer.replacesWith }),
-      conf: {
-        ...committer.settings,
-        ...(committer.ours ? { 'commitbridge.endpoints': this.daemon.endpoint } : {}),
-        ...(this.isOnDisk && { 'commitbridge.schemes': 'file' }),
-      },
-    });
-    if (!result.ok) throw new Error(`Spark's job failed: ${result.error ?? ''}`);
+    const step = job.stepAt(`${this.isOnDisk ? `file://${this.home}` : `s3a://${bucket}`}/${directory}`);
+    const result = await runStep(this.spark, withCommitter(step, committer, this.daemon.endpoint));
     const used = this.cpu() - cpu;
     await this.cleanedUp();
     await this.requireFiles(directory, job.files);

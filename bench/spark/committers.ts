@@ -7,8 +7,8 @@ export interface Committer {
   /** Explains why these settings are the best ones for this committer. */
   readonly why: string;
   readonly ours: boolean;
-  /** If set, the measured write replaces the partitions of an earlier one, using this save mode. */
-  readonly replacesWith?: 'append' | 'overwrite';
+  /** Spark's save mode. The default is `append`. */
+  readonly mode?: 'overwrite';
 }
 
 /**
@@ -18,8 +18,10 @@ export interface Committer {
 export const s3aSettings: Readonly<Record<string, string>> = {
   'fs.s3a.performance.flags': '*',
   'fs.s3a.committer.magic.track.commits.in.memory.enabled': 'true',
-  'fs.s3a.threads.max': '128',
+  'fs.s3a.threads.max': '256',
   'fs.s3a.connection.maximum': '512',
+  // A rename of a large file is then one COPY.
+  'fs.s3a.multipart.threshold': '4G',
 };
 
 const parquetCommitter = 'spark.sql.parquet.output.committer.class';
@@ -33,11 +35,11 @@ function s3a(name: string, why: string, more: StepConf = {}): Committer {
       [hadoopFactory]: 'org.apache.hadoop.fs.s3a.commit.S3ACommitterFactory',
       'spark.sql.sources.commitProtocolClass': 'org.apache.spark.internal.io.cloud.PathOutputCommitProtocol',
       [parquetCommitter]: 'org.apache.spark.internal.io.cloud.BindingParquetOutputCommitter',
-      'fs.s3a.committer.threads': '64',
+      'fs.s3a.committer.threads': '256',
       'fs.s3a.committer.abort.pending.uploads': 'false',
       ...more,
     },
-    why: `Uses 64 threads instead of the default 8, and does not list other jobs' uploads at the end. ${why}`,
+    why: `Uses as many threads as Commitbridge has requests in flight, and does not list other jobs' uploads at the end. ${why}`,
     ours: false,
   };
 }
@@ -84,18 +86,6 @@ export const committers: Readonly<Record<string, Committer>> = {
       'fs.s3a.committer.staging.conflict-mode': 'append',
     },
   ),
-  partitioned_replace: {
-    ...s3a('partitioned', 'Spark appends, and the committer replaces each partition at the job commit.', {
-      'fs.s3a.committer.staging.conflict-mode': 'replace',
-    }),
-    replacesWith: 'append',
-  },
-  commitbridge_overwrite: {
-    settings: { ...bindings.protocol, ...uploaded, 'spark.sql.sources.partitionOverwriteMode': 'dynamic' },
-    why: 'BridgeCommitProtocol, every file uploaded, dynamic partition overwrite.',
-    ours: true,
-    replacesWith: 'overwrite',
-  },
   commitbridge: {
     settings: { ...bindings.committers, ...uploaded },
     why: 'The committer classes under Spark’s own commit protocol, every file uploaded.',
@@ -123,6 +113,11 @@ export const committers: Readonly<Record<string, Committer>> = {
   },
 };
 
-export const defaultCommitters = Object.keys(committers).filter(
-  (name) => name !== 'partitioned' && committers[name]?.replacesWith === undefined,
-);
+export const defaultCommitters = Object.keys(committers).filter((name) => name !== 'partitioned');
+
+export function committerOf(name: string): Committer {
+  const found = committers[name];
+  if (found === undefined)
+    throw new Error(`--committers takes ${Object.keys(committers).join(', ')}, not '${name}'.`);
+  return found;
+}

@@ -1,4 +1,13 @@
-import type { WriteStep } from '../../test/support/spark/index.js';
+import type { TimedSaveStep, WriteStep } from '../../test/support/spark/spark-job.js';
+
+export type TimedStep = WriteStep | TimedSaveStep;
+
+/** A write that produces the same rows for every committer. */
+export interface Job {
+  /** The number of Parquet files in the table afterwards. */
+  readonly files: number;
+  readonly stepAt: (path: string) => TimedStep;
+}
 
 export interface JobOptions {
   readonly files: number;
@@ -20,8 +29,11 @@ export function tasksOf({ files, partitions }: JobOptions): number {
   return files / partitions;
 }
 
-/** Returns the write step, which produces the same rows for every committer. */
-export function writeOf(options: JobOptions, path: string): WriteStep {
+export function sampleJob(options: JobOptions): Job {
+  return { files: options.files, stepAt: (path) => writeOf(options, path) };
+}
+
+function writeOf(options: JobOptions, path: string): WriteStep {
   const { files, fileMib, partitions } = options;
   const large = fileMib > 0;
   return {

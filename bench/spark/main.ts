@@ -5,8 +5,8 @@ import { options } from '../lib/options.js';
 import { dollars, priceSource } from '../lib/prices.js';
 import { median, report, rounded, say } from '../lib/report.js';
 import { Application, type Run } from './application.js';
-import { committers, defaultCommitters, s3aSettings, type Committer } from './committers.js';
-import { tasksOf } from './job.js';
+import { committerOf, defaultCommitters, s3aSettings } from './committers.js';
+import { sampleJob, tasksOf } from './job.js';
 
 const chosen = options({
   files: 200,
@@ -18,8 +18,6 @@ const chosen = options({
   cores: 8,
   store: 'sink',
   'cpu-prof': '',
-  daemon: '',
-  jar: '',
 });
 const { files, rounds, cores, partitions } = chosen;
 const stores = ['sink', 'disk', 'disk-unflushed'];
@@ -29,27 +27,31 @@ const job = { files, partitions, fileMib: chosen['file-mib'] };
 const tasks = tasksOf(job);
 const named = chosen.committers.split(',').map((name) => name.trim());
 /** Commitbridge's committers run first, so that any advantage from a warmer JIT compiler goes to the others. */
-const names = [true, false].flatMap((ours) => named.filter((name) => committer(name).ours === ours));
+const names = [true, false].flatMap((ours) => named.filter((name) => committerOf(name).ours === ours));
 /** A small-file job warms up by running the same job. A large-file job warms up with 64 small files. */
 const warmUp = job.fileMib === 0 ? job : { files: 64, partitions: 0, fileMib: 0 };
 /** Above this share of the sink's maximum request rate, the benchmark measures the sink instead of the committer. */
 const ceilingShare = 0.8;
 
-const application = await Application.start(chosen.store, cores, cpuProfile(chosen['cpu-prof']), chosen);
+const application = await Application.start(chosen.store, cores, cpuProfile(chosen['cpu-prof']));
 try {
   const ceiling = await application.sink.ceiling(64);
   say(
     `Spark ${benchSpark.spark}, Hadoop ${benchSpark.hadoop}. Each committer first writes without latency to warm up the JIT compiler.`,
   );
-  for (const name of names) await application.write(committer(name), warmUp, `warm-up/${name}`, 0);
+  for (const name of names)
+    await application.write(committerOf(name), sampleJob(warmUp), `warm-up/${name}`, 0);
   const runs = new Map<string, Run[]>(names.map((name) => [name, []]));
   for (let round = 0; round < rounds; round++) {
     // Rotate the order, so that a different committer runs first in each round.
     const order = names.map((_, i) => names[(i + round) % names.length] ?? '');
     for (const name of order) {
-      // An overwrite replaces the files of its own warm-up or of its previous round.
-      const directory = committer(name).replacesWith === undefined ? `round-${round}` : 'warm-up';
-      const run = await application.write(committer(name), job, `${directory}/${name}`, latencyMs);
+      const run = await application.write(
+        committerOf(name),
+        sampleJob(job),
+        `round-${round}/${name}`,
+        latencyMs,
+      );
       runs.get(name)?.push(run);
       say(`round ${round + 1} of ${rounds}: ${name} ${run.wall.toFixed(1)} s`);
     }
@@ -59,15 +61,12 @@ try {
   await application.stop();
 }
 
-function committer(name: string): Committer {
-  const found = committers[name];
-  if (found === undefined)
-    throw new Error(`--committers takes ${Object.keys(committers).join(', ')}, not '${name}'.`);
-  return found;
-}
-
 function conclude(runs: ReadonlyMap<string, readonly Run[]>, ceiling: number): void {
-  const results = [...runs].map(([name, list]) => ({ name, ...committer(name), ...summary(list, ceiling) }));
+  const results = [...runs].map(([name, list]) => ({
+    name,
+    ...committerOf(name),
+    ...summary(list, ceiling),
+  }));
   const byWall = [...results].sort((a, b) => a.wall_s - b.wall_s);
   const bestPeer = byWall.find(({ ours }) => !ours);
   const bestOurs = byWall.find(({ ours }) => ours);

@@ -14,17 +14,11 @@ import { Sink } from '../lib/sink.js';
 const bucket = 'bench';
 /** How long a daemon rests before its memory is measured. */
 const idleMs = 20_000;
-const {
-  json,
-  against,
-  starts,
-  rounds,
-  'latency-ms': latencyMs,
-} = options({ against: '', starts: 9, rounds: 3, 'latency-ms': 30 });
+const { json, starts, rounds, 'latency-ms': latencyMs } = options({ starts: 9, rounds: 3, 'latency-ms': 30 });
 
 const sink = await Sink.start();
 try {
-  const { ready, node, cpu, otherReady, otherCpu } = await startTimes();
+  const { ready, node, cpu } = await startTimes();
   const idle = await idleOnes();
   await sink.set({ latency_ms: latencyMs });
   const { own, running } = await applicationTimes();
@@ -46,23 +40,7 @@ try {
   report(
     json,
     [
-      ['', 'this build', 'compared with', 'ratio'],
-      ...(against === ''
-        ? []
-        : [
-            row(
-              'time until listening, compared with the other build',
-              `${ready} ms`,
-              `${otherReady} ms`,
-              ready / otherReady,
-            ),
-            row(
-              'CPU time until listening, compared with the other build',
-              `${cpu} ms`,
-              `${otherCpu} ms`,
-              cpu / otherCpu,
-            ),
-          ]),
+      ['', 'Commitbridge', 'compared with', 'ratio'],
       row(
         'time until listening, compared with an empty Node program',
         `${ready} ms`,
@@ -110,24 +88,21 @@ try {
   await sink.stop();
 }
 
-function startDaemon(command = ''): Promise<Daemon> {
+function startDaemon(): Promise<Daemon> {
   // The long health interval keeps health checks out of the measurements.
   return Daemon.start({
     store: sink.access,
     bucket,
-    ...(command !== '' && { installed: { command, path: process.env['PATH'] ?? '' } }),
     config: { health: { interval: '1h' } },
   });
 }
 
-/** Measures the milliseconds until each daemon logs that it listens, and until an empty Node program exits. */
-async function startTimes(): Promise<Record<'ready' | 'node' | 'cpu' | 'otherReady' | 'otherCpu', number>> {
+/** Measures the milliseconds until the daemon logs that it listens, and until an empty Node program exits. */
+async function startTimes(): Promise<Record<'ready' | 'node' | 'cpu', number>> {
   const times = {
     ready: [] as number[],
     node: [] as number[],
     cpu: [] as number[],
-    otherReady: [] as number[],
-    otherCpu: [] as number[],
   };
   for (let i = 0; i < starts; i++) {
     let started = performance.now();
@@ -138,20 +113,12 @@ async function startTimes(): Promise<Record<'ready' | 'node' | 'cpu' | 'otherRea
     times.ready.push(performance.now() - started);
     times.cpu.push(cpuMs(daemon.pid));
     await daemon.stop();
-    if (against === '') continue;
-    started = performance.now();
-    const other = await startDaemon(against);
-    times.otherReady.push(performance.now() - started);
-    times.otherCpu.push(cpuMs(other.pid));
-    await other.stop();
   }
   const of = (values: readonly number[]): number => Math.round(median(values));
   return {
     ready: of(times.ready),
     node: of(times.node),
     cpu: of(times.cpu),
-    otherReady: of(times.otherReady),
-    otherCpu: of(times.otherCpu),
   };
 }
 

@@ -3,6 +3,7 @@ export type SparkStep =
   | WriteStep
   | ReadStep
   | SaveStep
+  | TimedSaveStep
   | RddStep
   | OutputsStep
   | LoadAvroStep
@@ -82,6 +83,11 @@ export interface SaveStep {
    */
   interrupt_on_cancel?: boolean;
   conf?: StepConf;
+}
+
+/** Also reports how long each phase took. No other step may run at the same time. */
+export interface TimedSaveStep extends Omit<SaveStep, 'do'> {
+  do: 'timed-save';
 }
 
 export interface RddStep {

@@ -105,6 +105,11 @@ public final class SparkJob {
       case "write":
         WriteStep.run(spark, step, result);
         break;
+      case "timed-save":
+        WriteTimes times = new WriteTimes(spark);
+        MatrixStep.save(spark, step);
+        times.put(result);
+        break;
       case "read":
         ReadStep.run(spark, step, result);
         break;

@@ -1,0 +1,55 @@
+import { bundleJar } from '../../test/support/java/bundle-jar.js';
+import type { S3Access } from '../../test/support/servers/index.js';
+import {
+  installHadoopCloudJar,
+  SparkRun,
+  type SparkStep,
+  type StepConf,
+  type StepResult,
+} from '../../test/support/spark/index.js';
+import { benchSpark } from '../lib/bench-spark.js';
+import { s3aSettings, type Committer } from './committers.js';
+import type { TimedStep } from './job.js';
+
+/** Starts a Spark application with all committers on its class path. */
+export async function startSpark(
+  s3: S3Access,
+  home: string,
+  cores: number,
+  more: StepConf = {},
+): Promise<SparkRun> {
+  const hadoop = { ...s3aSettings, 'fs.s3a.committer.staging.tmp.path': `file://${home}/staging`, ...more };
+  return SparkRun.start({
+    steps: [],
+    follow: true,
+    s3,
+    bundleJar,
+    version: benchSpark,
+    master: `local[${cores}]`,
+    // Drop the tests' JVM options, so that the JIT compiler works as in production.
+    jvm: [],
+    driverOptions: ['-Xmx4g'],
+    jars: [await installHadoopCloudJar(benchSpark)],
+    conf: Object.fromEntries(
+      Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
+    ),
+  });
+}
+
+export function withCommitter(step: TimedStep, committer: Committer, endpoint: string): TimedStep {
+  return {
+    ...step,
+    ...(committer.mode !== undefined && { mode: committer.mode }),
+    conf: {
+      ...committer.settings,
+      ...(committer.ours && { 'commitbridge.endpoints': endpoint }),
+      ...(step.path.startsWith('file:') && { 'commitbridge.schemes': 'file' }),
+    },
+  };
+}
+
+export async function runStep(spark: SparkRun, step: SparkStep): Promise<StepResult> {
+  const result = await spark.step(step);
+  if (!result.ok) throw new Error(`Spark's job failed: ${result.error ?? ''}`);
+  return result;
+}
