@@ -5,6 +5,7 @@ import { driverRecordScenarios } from './driver-records.js';
 import { cleanupScenarios } from './cleanup.js';
 import { closedFileScenarios } from './closed-files.js';
 import { inlineScenarios } from './inline.js';
+import { lateAbortScenario } from './late-abort.js';
 import { manifestScenarios } from './manifests.js';
 import { masterScenarios } from './masters.js';
 import { oneJobScenarios } from './one-job.js';
@@ -27,6 +28,7 @@ const ordinary: readonly Scenario[] = [
   ...driverRecordRaceScenarios,
   ...recordGroupScenarios,
   ...raceScenarios,
+  lateAbortScenario,
   ...taskCommitScenarios,
   ...restartScenarios,
   ...masterScenarios,

@@ -3,7 +3,6 @@ import { StoreError, type ObjectStore } from '../../../src/ports/object-store.js
 import type { Scenario, Stage } from '../stage.js';
 import { bucket } from '../world.js';
 import { sharedTable } from './shared-table.js';
-import { slowPuts } from './slow-puts.js';
 
 const slowMs = 20_000;
 
@@ -62,22 +61,6 @@ function abortDuringSlowPut(
 const timeout = (): Promise<never> => Promise.reject(new StoreError('timeout', 'no response'));
 
 export const waitScenarios: readonly Scenario[] = [
-  {
-    name: 'abort after an object was overwritten',
-    about: 'abortJob is refused, because a rollback would leave neither the old nor the new object',
-    async prepare(stage) {
-      stage.daemons(2);
-      await stage.checks.addForeignObject('out/part-0', true);
-    },
-    async run(stage) {
-      const { world } = stage;
-      const job = stage.driver({ token: 'job' });
-      await job.setup();
-      await job.runTask(0, ['part-0']);
-      slowPuts(world, (_, body) => body.includes('"outcome":"published"'));
-      await Promise.all([job.commit(), world.pass(1_500).then(() => job.abort('this-and-earlier', 1))]);
-    },
-  },
   abortDuringSlowPut(
     { name: 'waits, a PUT outlives its call', about: 'a rollback waits for a PUT that was never answered' },
     (store) => {
