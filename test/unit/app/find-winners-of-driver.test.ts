@@ -6,7 +6,6 @@ import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
-import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { PendingSet } from '../../../src/core/records/attempt-record.js';
 

@@ -1,13 +1,11 @@
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { SystemClock } from '../../../src/adapters/system/clock.js';
 import { findWinners } from '../../../src/app/decision/find-winners.js';
 import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';
 import { WrittenRecords } from '../../../src/app/records/written-records.js';
-import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import type { ListPageOptions, ObjectPage } from '../../../src/ports/object-store.js';
 

@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { WinnerSets } from '../../../src/app/records/winner-sets.js';
-import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import { pendingSetDigest, type PendingSet } from '../../../src/core/records/attempt-record.js';
 import { WinnerList } from '../../../src/core/records/plan.js';
