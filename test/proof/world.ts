@@ -276,7 +276,7 @@ export function isRepeatable(error: unknown): boolean {
   );
 }
 
-function smallPages(store: ObjectStore, size: number): ObjectStore {
+export function smallPages(store: ObjectStore, size: number): ObjectStore {
   return new Proxy(store, {
     get(target, name) {
       if (name === 'list') {

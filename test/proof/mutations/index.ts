@@ -6,6 +6,7 @@ import type { Mutation } from './mutation.js';
 import { outrankedMutations } from './outranked.js';
 import { publicationMutations } from './publication.js';
 import { queueMutations } from './queue.js';
+import { readMutations } from './reads.js';
 import { waitMutations } from './waits.js';
 
 export type { Mutation };
@@ -17,5 +18,6 @@ export const mutations: readonly Mutation[] = [
   ...outrankedMutations,
   ...queueMutations,
   ...waitMutations,
+  ...readMutations,
   ...deadJobMutations,
 ];

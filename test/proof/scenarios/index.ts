@@ -12,6 +12,7 @@ import { oneJobScenarios } from './one-job.js';
 import { outrankedScenarios } from './outranked.js';
 import { outsideScenarios } from './outside.js';
 import { raceScenarios } from './races.js';
+import { readScenarios } from './reads.js';
 import { recordGroupScenarios } from './record-groups.js';
 import { restartScenarios } from './restarts.js';
 import { setupScenarios } from './setup.js';
@@ -41,6 +42,7 @@ const ordinary: readonly Scenario[] = [
   ...storeScenarios,
   ...queueScenarios,
   ...waitScenarios,
+  ...readScenarios,
 ];
 
 /** Scenarios that also run as if the job's pendingsets were too large to keep in memory. */

@@ -91,7 +91,7 @@ async function runTasks(stage: Stage, job: TableJob, daemon: number): Promise<vo
   await attempt.commit();
 }
 
-function filesOf({ token, destination = 'out', files }: TableJob): Table {
+export function filesOf({ token, destination = 'out', files }: TableJob): Table {
   return Object.fromEntries(
     files.map((name) => [`${destination}/${name}`, contentOf(token, 'm-000000', 0, name)]),
   );
