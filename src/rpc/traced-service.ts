@@ -1,4 +1,4 @@
-import { status as Status, type UntypedServiceImplementation } from '@grpc/grpc-js';
+import { status as Status } from '@grpc/grpc-js';
 import type { SpanAttributes, Tracer } from '../ports/tracer.js';
 import { subjectOf } from './server/audit.js';
 import type { GrpcService } from './server/server.js';
@@ -25,7 +25,7 @@ export function traced(service: GrpcService, tracer: Tracer): GrpcService {
     const name = `${service.name}/${method}`;
     return [method, tracedHandler(name, handler as unknown as Handler, tracer)] as const;
   });
-  return { ...service, implementation: Object.fromEntries(handlers) as UntypedServiceImplementation };
+  return { ...service, implementation: Object.fromEntries(handlers) };
 }
 
 function tracedHandler(name: string, handle: Handler, tracer: Tracer): Handler {

@@ -16,7 +16,9 @@ describe('in a bucket', () => {
     const table = bucket.newTable();
     await runJob(table, { store }, (job) => job.writeFile('p=1/old', 'old'));
     const daemon = await serve('s3://lake', env);
-    onTestFinished(async () => void (await daemon.stop()));
+    onTestFinished(async () => {
+      await daemon.stop();
+    });
     let release = (): void => undefined;
     const released = new Promise<undefined>((resolve) => (release = () => resolve(undefined)));
     observer.on({ kind: 'put', key: /outcome\.json$/ }, () => released);

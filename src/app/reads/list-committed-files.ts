@@ -105,8 +105,11 @@ class Listing {
 
   /** One pass is not atomic. It could find a job, but miss an earlier one on which that job has built. */
   async #untilNoMore(find: (jobs: ConcurrentJobs) => Promise<boolean>): Promise<void> {
-    for (let found = [true]; found.includes(true); this.#requireTime())
-      found = await mapLimit(this.#stagings, this.ctx.options.recordConcurrency, find);
+    for (;;) {
+      const found = await mapLimit(this.#stagings, this.ctx.options.recordConcurrency, find);
+      this.#requireTime();
+      if (!found.includes(true)) return;
+    }
   }
 
   async #list(): Promise<Iterable<FoundFile>> {

@@ -74,11 +74,18 @@ export class Channels {
   ): Promise<Response[]> {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + longTimeoutMs };
-    return this.#try<Response[]>(path, undefined, (client, metadata) =>
-      client
-        .makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, metadata, options)
-        .toArray(),
-    );
+    return this.#try(path, undefined, async (client, metadata) => {
+      const stream = client.makeServerStreamRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        metadata,
+        options,
+      );
+      const messages: unknown[] = await stream.toArray();
+      return messages as Response[];
+    });
   }
 
   async #try<T>(
