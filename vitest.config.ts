@@ -94,8 +94,8 @@ export default defineConfig({
       project(
         'spark',
         ['test/e2e/spark-matrix/**/*.test.ts'],
-        // pip's Spark is 450 MB, Delta Lake and Iceberg take minutes, and the other JDKs need micromamba.
-        isAll ? [] : ['test/e2e/spark-matrix/{servers,table-formats,other-jdks}.test.ts'],
+        // pip's Spark is 450 MB, the table formats and the read loop take minutes, and the other JDKs need micromamba.
+        isAll ? [] : ['test/e2e/spark-matrix/{servers,table-formats,other-jdks,read-loop}.test.ts'],
       ),
       project('platform', ['test/platform/**/*.test.ts']),
       project('release', ['test/release/**/*.test.ts']),

@@ -23,6 +23,9 @@ export const bindings: Record<Binding, StepConf> = {
   },
 };
 
+export const consistentReadsKey = 'commitbridge.spark.consistent-reads';
+export const consistentReads: StepConf = { [consistentReadsKey]: 'true' };
+
 /** Forces multipart uploads. By default, files as small as those in the tests are sent inline. */
 export const uploaded: StepConf = { 'commitbridge.inline-limit': '0' };
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { consistentReads } from './bindings.js';
 import { generate } from './differential/generate.js';
 import { knownFaults } from './differential/known-faults.js';
 import { Lab } from './differential/lab.js';
@@ -25,10 +26,22 @@ describe.each(setups())(
     knownFaults(() => lab, metastore);
     edgeCases(() => lab);
 
+    it('consistent reads warn that they do not cover a Hive SerDe table', async () => {
+      const statements = [
+        { sql: 'create table $db.t (id int) stored as textfile' },
+        { sql: 'explain select * from $db.t' },
+        { sql: 'explain select * from $db.t' },
+      ];
+      const results = await lab.run({ store: 'disk', conf: consistentReads, statements });
+      expect(results.flatMap(({ log }) => log)).toEqual([expect.stringContaining('because a Hive SerDe')]);
+    });
+
     it.each(seeds)(
       'randomly generated Spark program %i gives the same result with and without Commitbridge',
       async (seed) => {
         const program = generate(seed);
+        // Not for all programs, because consistent reads would hide a stale cache of Spark's.
+        if (seed % 2 === 0) program.conf = { ...program.conf, ...consistentReads };
         const verdict = await lab.compare(program);
         for (const outcome of verdict.outcomes) outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
         if (verdict.difference === undefined) return;

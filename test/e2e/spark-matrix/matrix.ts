@@ -8,6 +8,8 @@ import { hiddenFiles } from './hidden-files.js';
 import { interrupts } from './interrupts.js';
 import { outputFormats } from './output-formats.js';
 import { overwrites } from './overwrites.js';
+import { arrangedReads } from './reads/arranged.js';
+import { shortReadLoop } from './reads/loop.js';
 import { replacedTables } from './replaced-tables.js';
 import { installParquetAvroJars, type SparkVersion } from '../../support/spark/index.js';
 import { Stage, uri } from './stage.js';
@@ -51,6 +53,8 @@ function play(name: string, version: SparkVersion): void {
   interrupts(stage);
   failedCommit(stage);
   streaming(stage);
+  arrangedReads(stage);
+  shortReadLoop(stage);
   const isOneOfFew = fewVersions().some(([few]) => few === name);
   if (isOneOfFew) hiddenFiles(() => running.spark, uri);
   if (isOneOfFew) exactName(stage);

@@ -1,5 +1,5 @@
 import { parquetReadObjects } from 'hyparquet';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { bundleJar } from '../../support/java/bundle-jar.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { serialDeletes } from '../../support/serial-deletes.js';
@@ -39,11 +39,24 @@ export function parquet(directory: string): string {
   return `parquet.\`${uri(directory)}\``;
 }
 
+/**
+ * Starts a daemon for one directory, until the test ends. It has its own staging root, so a test can leave a crashed
+ * job behind. A repair would wait 45 s for late requests.
+ */
+export async function daemonFor(store: S3Access, directory: string): Promise<Daemon> {
+  const roots = [{ uri: uri(directory), store: 'main', staging: uri(`.state-of-${directory}/`) }];
+  const daemon = await Daemon.startOnTables({ store, bucket, config: { roots } });
+  onTestFinished(() => daemon.stop());
+  return daemon;
+}
+
 /** The test fixture: a real S3 server with three buckets, a daemon, and one stock Spark application. */
 export class Stage {
   private constructor(
     private readonly server: S3Server,
     readonly observer: Observer,
+    /** Reaches the server through the observer. */
+    readonly access: S3Access,
     /** Independent clients that connect directly to the server, one per bucket. */
     private readonly readers: Record<string, StoreReader>,
     readonly daemon: Daemon,
@@ -100,7 +113,7 @@ export class Stage {
         },
       };
       const startSpark = async (): Promise<SparkRun> => SparkRun.start(application);
-      return new Stage(server, observer, readers, daemon, startSpark, await startSpark());
+      return new Stage(server, observer, access, readers, daemon, startSpark, await startSpark());
     } catch (error) {
       for (const stop of undo.reverse()) await stop();
       throw error;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleJar } from '../../support/java/bundle-jar.js';
+import { consistentReadsKey } from './bindings.js';
 import { Lab } from './differential/lab.js';
 import type { Statement } from './differential/program.js';
 import { newest, withHive } from './versions.js';
@@ -16,6 +17,7 @@ const absent = {
   HiveWrites: 'checkTableColumns',
   WriteRule: 'dynamicPartitionOverwrite',
   SaveModes: 'staticPartitions',
+  FileScan: 'filterPartitions',
 };
 
 /** Copies the jar and misspells those methods in it. To the copy, Spark looks as if it had removed them. */
@@ -72,6 +74,18 @@ describe(`Spark ${newest.spark} with methods that look absent`, () => {
     ['save-modes', absent.SaveModes, overwrites('(id int, p int) using json')],
   ])('the rule %s falls back without %s, and warns once', async (rule, method, statements) => {
     expect(await warnings(rule, statements)).toEqual([[expect.stringContaining(method.toUpperCase())], []]);
+  });
+
+  it('the rule consistent-reads warns once that queries may see part of a job', async () => {
+    const statements = [`set \`${consistentReadsKey}\`=true`, 'explain select 1', 'explain select 2'];
+    const results = await lab.run({
+      store: 'disk',
+      conf: {},
+      statements: statements.map((sql) => ({ sql })),
+    });
+    expect(results.flatMap(({ error, log }) => error ?? log)).toEqual([
+      expect.stringMatching(/^WARN Queries may see part of a job.*FILTERPARTITIONS/),
+    ]);
   });
 
   it.each([

@@ -179,6 +179,7 @@ export interface LoadStep {
   path: string;
   format: SparkFormat;
   schema: string;
+  conf?: StepConf;
 }
 
 /** Reports how many task attempts the jar still tracks in each JVM. */

@@ -156,7 +156,8 @@ function dropsTable({ save }: Statement): boolean {
 }
 
 function isWarning(line: string): boolean {
-  return line.startsWith('WARN ');
+  // A warning about a scan says nothing about how the write was committed.
+  return line.startsWith('WARN ') && !line.includes('does not cover the scan');
 }
 
 function isFile(change: string): boolean {

@@ -7,7 +7,7 @@ import { StoreReader } from '../../../support/observer/index.js';
 import { serialDeletes } from '../../../support/serial-deletes.js';
 import { startS3Proxy } from '../../../support/servers/index.js';
 import { SparkRun, type SparkVersion, type StatementResult } from '../../../support/spark/index.js';
-import { recommended, stock } from '../bindings.js';
+import { consistentReadsKey, recommended, stock } from '../bindings.js';
 import { withoutUuid } from '../stage.js';
 import { judge, leavesNoTrace, type Verdict } from './judge.js';
 import { derbyOptions, startMetastore, type MetastoreKind } from './metastore.js';
@@ -113,7 +113,7 @@ export class Lab {
     const statements = program.statements.filter(
       (statement, index) => !leavesNoTrace(statement, ours[index]),
     );
-    const theirs = await this.run({ ...program, statements }, stock);
+    const theirs = await this.run({ ...program, statements }, { ...stock, [consistentReadsKey]: 'false' });
     return { ...judge(program, theirs, ours, this.keepsTables), state: ours.at(-1)?.state ?? [] };
   }
 

@@ -305,6 +305,9 @@ public final class ConfKeys {
   /** Whether the commit applies the save mode of a write to a new directory again. Default true. */
   public static final String SPARK_SAVE_MODES = "commitbridge.spark.save-modes";
 
+  /** Whether Spark's queries get their files from the daemon, as whole jobs. Default false. */
+  public static final String SPARK_CONSISTENT_READS = "commitbridge.spark.consistent-reads";
+
   /**
    * Whether tasks get the destination's FileSystem in a wrapper that also accepts the work path. Set
    * it to false if a task casts that FileSystem to the connector's class. Default true.

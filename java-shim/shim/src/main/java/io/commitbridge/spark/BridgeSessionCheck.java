@@ -74,6 +74,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
         return check(session, plan);
       };
     });
+    extensions.injectPreCBORule(GuardedRules.Reads::new);
     extensions.injectPlannerStrategy(GuardedRules.Planning::new);
     return BoxedUnit.UNIT;
   }

@@ -268,6 +268,19 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   private final class Jobs extends JobServiceGrpc.JobServiceImplBase {
+    /** A failure comes after the first of two messages. */
+    @Override
+    public void listCommittedFiles(
+        ListCommittedFilesRequest q, StreamObserver<ListCommittedFilesResponse> out) {
+      out.onNext(listed("p=1/a.csv"));
+      answer("ListCommittedFiles", q, out, listed("12:30.csv"));
+    }
+
+    private ListCommittedFilesResponse listed(String path) {
+      return ListCommittedFilesResponse.newBuilder()
+          .addFiles(CommittedFile.newBuilder().setPath(path)).build();
+    }
+
     @Override
     public void setupJob(SetupJobRequest q, StreamObserver<SetupJobResponse> out) {
       answer("SetupJob", q, out,

@@ -24,6 +24,7 @@ import io.commitbridge.proto.v1.IsCommitJobRepeatableRequest;
 import io.commitbridge.proto.v1.IsRecoverySupportedRequest;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.JobServiceGrpc;
+import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.commitbridge.proto.v1.NeedsTaskCommitRequest;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
@@ -45,10 +46,13 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
 
 /** The calls of the protocol, blocking, with their time limits. Errors are IOExceptions. */
 public final class DaemonClient {
@@ -58,6 +62,8 @@ public final class DaemonClient {
   private static final long ABORT_WINDOW_MS = 30_000;
   /** A daemon that restarts listens again sooner. On a crowded node an answer may take longer. */
   private static final long NOBODY_LISTENS_MS = 5_000;
+  /** The daemon itself gives a listing up after ten minutes, and says why. */
+  private static final long LISTING_MS = TimeUnit.MINUTES.toMillis(11);
   /** To complete a future, or to send a batch, is less work than to wake a thread for it. */
   private static final Executor AT_ONCE = MoreExecutors.directExecutor();
 
@@ -209,6 +215,21 @@ public final class DaemonClient {
     AbortFileRequest request = AbortFileRequest.newBuilder().setJob(job).setAttempt(attempt)
         .setFile(file).build();
     upload("AbortFile", aborting(1), stub -> stub.abortFile(request));
+  }
+
+  /** Returns the files below each of the directories that the daemon serves. */
+  public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories) throws IOException {
+    ListCommittedFilesRequest request = ListCommittedFilesRequest.newBuilder()
+        .addAllDirectories(Iterables.transform(directories, Path::toString))
+        .setSkipUnserved(true).build();
+    long windowMs = settings.rpcRetryTimeoutMs;
+    Limits limits = new Limits(LISTING_MS, windowMs, LISTING_MS + windowMs);
+    return call("ListCommittedFiles", limits, (channel, deadlineMs) -> {
+      CommittedListing listing = new CommittedListing(directories);
+      JobServiceGrpc.newStub(channel).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)
+          .listCommittedFiles(request, listing);
+      return listing.result;
+    });
   }
 
   private interface Stub<S, T> {

@@ -39,8 +39,9 @@ public final class LateSettings {
     Map<String, String> ours = new TreeMap<>(conf.getPropsWithPrefix(PREFIX + "commitbridge."));
     for (Map.Entry<String, String> entry : ours.entrySet()) {
       String key = PREFIX + "commitbridge." + entry.getKey();
-      // The session's check reads its key under this name.
+      // The session's check and consistent reads look their keys up under this name.
       if (!key.equals(PREFIX + ConfKeys.SPARK_CHECK)
+          && !key.equals(PREFIX + ConfKeys.SPARK_CONSISTENT_READS)
           && !entry.getValue().trim().equals(atTheStart.apply(key))) {
         found.add(key);
       }

@@ -2,6 +2,7 @@ package io.commitbridge.internal.rules;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import scala.Product;
+import scala.collection.Iterator;
 import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
 
@@ -103,6 +105,23 @@ final class ByName {
       list = list.$colon$colon(items.get(i));
     }
     return list;
+  }
+
+  /** Copies a Scala collection. */
+  @SuppressWarnings("unchecked")
+  static <T> List<T> list(Object collection) throws ReflectiveOperationException {
+    List<T> items = new ArrayList<>();
+    for (Iterator<T> it = (Iterator<T>) call(collection, "iterator"); it.hasNext(); ) {
+      items.add(it.next());
+    }
+    return items;
+  }
+
+  /** Reads a constructor parameter for which Spark has no accessor. */
+  static Object field(Object target, String name) throws ReflectiveOperationException {
+    Field field = target.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(target);
   }
 
   /** Copies a case class with another value in the field at a position. */

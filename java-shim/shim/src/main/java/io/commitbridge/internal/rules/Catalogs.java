@@ -1,6 +1,5 @@
 package io.commitbridge.internal.rules;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -11,7 +10,6 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.internal.SessionState;
 import org.apache.spark.sql.internal.SharedState;
 import scala.Option;
-import scala.collection.Iterator;
 
 /** Access to Spark's catalog that works on Spark 3.5 and 4, and on Scala 2.12 and 2.13. */
 @CallsByName({
@@ -40,11 +38,7 @@ final class Catalogs {
       Option<?> spec) throws ReflectiveOperationException {
     Object listed =
         ByName.call(catalog, "listPartitions", table.database(), table.identifier().table(), spec);
-    List<CatalogTablePartition> partitions = new ArrayList<>();
-    for (Iterator<?> it = (Iterator<?>) ByName.call(listed, "iterator"); it.hasNext(); ) {
-      partitions.add((CatalogTablePartition) it.next());
-    }
-    return partitions;
+    return ByName.list(listed);
   }
 
   /** Returns the directory that a partition has if it was added without a location. */

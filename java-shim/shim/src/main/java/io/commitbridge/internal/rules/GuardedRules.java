@@ -1,8 +1,10 @@
 package io.commitbridge.internal.rules;
 
+import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.SparkSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
@@ -52,6 +54,52 @@ public final class GuardedRules {
         warn(plan, e);
       }
       return plan;
+    }
+  }
+
+  /** Gives queries consistent reads, if the session asks for them. */
+  public static final class Reads extends Rule<LogicalPlan> {
+    private static final String KEY = ConfKeys.SPARK_CONSISTENT_READS;
+    /** A subquery is listed together with its query. SET must be able to fix an invalid value. */
+    private static final List<String> SKIPPED =
+        Arrays.asList("Subquery", "SetCommand", "ResetCommand", "CommandResult");
+
+    private final SparkSession session;
+
+    /** Spark creates one per session. */
+    public Reads(SparkSession session) {
+      this.session = session;
+    }
+
+    @Override
+    public LogicalPlan apply(LogicalPlan plan) {
+      String value = setting().trim();
+      if (value.isEmpty() || value.equalsIgnoreCase("false") || SKIPPED.contains(plan.nodeName())) {
+        return plan;
+      }
+      try {
+        Configuration conf = configuration(session);
+        conf.set(KEY, value);
+        return SparkRule.CONSISTENT_READS.applies(conf, "Queries may see part of a job")
+            ? ConsistentReads.apply(plan, conf) : plan;
+      } catch (ReflectiveOperationException | LinkageError e) {
+        throw new IllegalStateException("The query did not start, because " + KEY
+            + " does not support this version of Spark (" + e + "). Set that key to false", e);
+      } catch (IOException e) {
+        throw new UncheckedIOException("The query did not start, because " + KEY + " is true and"
+            + " a consistent read is not possible. " + e.getMessage(), e);
+      }
+    }
+
+    /** Every query calls this, so it does not copy Hadoop's configuration. */
+    private String setting() {
+      for (String key : Arrays.asList(KEY, "spark.hadoop." + KEY)) {
+        String value = session.conf().get(key, "");
+        if (!value.isEmpty()) {
+          return value;
+        }
+      }
+      return session.sparkContext().hadoopConfiguration().get(KEY, "");
     }
   }
 

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * has everything that its classes use. Those classes are given by name, because they may not load.
  */
 public enum SparkRule {
+  CONSISTENT_READS(ConfKeys.SPARK_CONSISTENT_READS, "ConsistentReads"),
   HIVE_TABLE(ConfKeys.SPARK_HIVE_WRITES, "HiveInsertStrategy", "HiveCommit", "PartitionLookup"),
   HIVE_DIRECTORY(ConfKeys.SPARK_HIVE_WRITES, "HiveWrites"),
   OTHER_BUCKETS(ConfKeys.SPARK_OTHER_BUCKETS, "WriteRule"),

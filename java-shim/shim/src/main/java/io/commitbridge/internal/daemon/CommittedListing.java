@@ -1,0 +1,61 @@
+package io.commitbridge.internal.daemon;
+
+import io.commitbridge.proto.v1.CommittedFile;
+import io.commitbridge.proto.v1.ListCommittedFilesRequest;
+import io.commitbridge.proto.v1.ListCommittedFilesResponse;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+
+/** Collects one try of ListCommittedFiles. The files of a try that fails are never returned. */
+final class CommittedListing
+    implements ClientResponseObserver<ListCommittedFilesRequest, ListCommittedFilesResponse> {
+  final CompletableFuture<Map<Path, List<FileStatus>>> result = new CompletableFuture<>();
+  private final List<Path> directories;
+  private final Map<Path, List<FileStatus>> files = new HashMap<>();
+
+  CommittedListing(List<Path> directories) {
+    this.directories = directories;
+    directories.forEach(directory -> files.put(directory, new ArrayList<>()));
+  }
+
+  @Override
+  public void beforeStart(ClientCallStreamObserver<ListCommittedFilesRequest> call) {
+    result.whenComplete((value, error) -> {
+      if (result.isCancelled()) {
+        call.cancel("The caller cancelled the call", null);
+      }
+    });
+  }
+
+  @Override
+  public void onNext(ListCommittedFilesResponse message) {
+    message.getUnservedDirectoriesList().forEach(index -> files.remove(directories.get(index)));
+    for (CommittedFile file : message.getFilesList()) {
+      Path directory = directories.get(file.getDirectory());
+      // Path(parent, child) would take a colon in the file's name for the end of a scheme.
+      Path path = new Path(directory + "/" + file.getPath());
+      long modifiedMs =
+          file.getModifyTime().getSeconds() * 1000 + file.getModifyTime().getNanos() / 1_000_000;
+      files.get(directory).add(new FileStatus(file.getSizeBytes(), false, 1, 0, modifiedMs, path));
+    }
+  }
+
+  @Override
+  public void onError(Throwable error) {
+    result.completeExceptionally(error);
+  }
+
+  @Override
+  public void onCompleted() {
+    // Spark reads files of equal size in the order of the listing, which object stores sort.
+    files.values().forEach(list -> list.sort(null));
+    result.complete(files);
+  }
+}
