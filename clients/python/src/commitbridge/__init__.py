@@ -15,6 +15,7 @@ from commitbridge._errors import (
     UploadError,
 )
 from commitbridge._file import OutputFile
+from commitbridge._files import files
 from commitbridge._job import Job, Published, job
 from commitbridge._layers import TextOutputFile
 from commitbridge._task import Receipt, Task
@@ -33,5 +34,6 @@ __all__ = [
     "TaskAttempt",
     "TextOutputFile",
     "UploadError",
+    "files",
     "job",
 ]

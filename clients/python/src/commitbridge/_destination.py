@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from commitbridge._daemon import Daemon
 from commitbridge._paths import split_uri
 from commitbridge._stores import azure_account
 
@@ -30,6 +31,14 @@ def is_plain_path(text: str) -> bool:
             " slashes, pass a URI as a string. For a local directory, pass its absolute path"
         )
     return True
+
+
+def shared_daemon(text: str, named: Daemon | str | None) -> Daemon | None:
+    """Returns the running daemon to use for a destination, if there is one."""
+    if isinstance(named, str):
+        return Daemon(named)
+    # A shared daemon may run on another machine, where a plain path means something else.
+    return named or (None if is_plain_path(text) else Daemon.from_environment())
 
 
 def spellings_of(text: str) -> tuple[str, ...]:

@@ -16,7 +16,12 @@ from commitbridge._attributes import ATTRIBUTES_VERSION, object_attributes
 from commitbridge._client import JobClient
 from commitbridge._commit_checks import check_other_writers, check_receipts
 from commitbridge._daemon import ENDPOINTS, Daemon
-from commitbridge._destination import is_plain_path, spellings_of, uri_for_shared_daemon
+from commitbridge._destination import (
+    is_plain_path,
+    shared_daemon,
+    spellings_of,
+    uri_for_shared_daemon,
+)
 from commitbridge._errors import CommitbridgeError, OutdatedDaemonError
 from commitbridge._existing import RemovableFiles
 from commitbridge._opening import OpensFiles
@@ -107,8 +112,6 @@ def job(
     for value, known in ((conflict_mode, _MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
-    if isinstance(daemon, str):
-        daemon = Daemon(daemon)
     options = JobOptions(
         conflict_mode=_MODES[conflict_mode],
         conflict_scope=_SCOPES[conflict_scope],
@@ -121,8 +124,7 @@ def job(
     )
     text = os.fspath(destination)
     is_local = is_plain_path(text)
-    # A shared daemon may run on another machine, where a plain path means something else.
-    daemon = daemon or (None if is_local else Daemon.from_environment())
+    daemon = shared_daemon(text, daemon)
     release: Callable[[], object] = _nothing
     if daemon is None:
         uri, root = find_root(text, storage_options or {}, staging)

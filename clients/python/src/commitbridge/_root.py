@@ -1,4 +1,4 @@
-"""Asks the bundled daemon which root and staging root a destination needs."""
+"""Asks the bundled daemon for the root, the staging root or the files of a destination."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from commitbridge._errors import AccessDeniedError, CommitbridgeError, DaemonUnr
 from commitbridge._paths import StrPath, split_uri
 from commitbridge._resolver import ask_kept_process, ask_new_process
 from commitbridge._rpc import PATIENCE_SECONDS
-from commitbridge._stores import Options, store_settings
+from commitbridge._stores import Options, StoreSettings, store_settings
 
 _ANSWER_SECONDS = 60
 """How long the answer for a bucket is reused. Another writer may create a nearer staging root."""
@@ -58,16 +58,14 @@ def find_root(
     scheme, _ = split_uri(text) or ("file", "")
     settings = store_settings(text, storage_options)
     chosen = None if staging is None else os.path.expanduser(staging)
-    question = json.dumps({"destination": text, "staging": chosen, "store": settings.keys})
-    variables = {**daemon_environment(), **settings.variables, **settings.account}
+    question, variables = _question(text, chosen, settings)
     # A path can mean something else for each job, because links and directories change.
     if scheme == "file" or (chosen is not None and split_uri(chosen) is None):
         answer = _ask(question, variables, is_local=scheme == "file")
     else:
         period = time.monotonic() // _ANSWER_SECONDS
         answer = _ask_once(question, tuple(variables.items()), period)
-    for warning in answer["warnings"]:
-        _log.warning("%s", warning)
+    _log_warnings(answer)
     (root,) = answer["roots"]
     # The daemon has completed the endpoint, which may have lacked its scheme.
     given = {key: value for key, value in settings.keys.items() if key != "endpoint"}
@@ -79,6 +77,14 @@ def find_root(
         store={**answer["store"], **given},
         variables=settings.variables,
     )
+
+
+def list_without_daemon(text: str, storage_options: Options, staging: StrPath | None) -> list[str]:
+    """Starts no private daemon, because a daemon writes to its store when it probes it."""
+    chosen = None if staging is None else os.path.expanduser(staging)
+    answer = _ask(*_question(text, chosen, store_settings(text, storage_options), list=True))
+    _log_warnings(answer)
+    return [file["uri"] for file in answer["files"]]
 
 
 def refuse_staging(shared: Daemon, staging: StrPath | None) -> None:
@@ -104,6 +110,19 @@ def configuration(roots: Sequence[Root]) -> dict[str, object]:
             for name, root in zip(names, roots, strict=True)
         ],
     }
+
+
+def _question(
+    destination: str, staging: str | None, settings: StoreSettings, **more: bool
+) -> tuple[str, dict[str, str]]:
+    """Returns the question, and the environment of the process that answers it."""
+    question = {"destination": destination, "staging": staging, "store": settings.keys, **more}
+    return json.dumps(question), {**daemon_environment(), **settings.variables, **settings.account}
+
+
+def _log_warnings(answer: Any) -> None:
+    for warning in answer["warnings"]:
+        _log.warning("%s", warning)
 
 
 @lru_cache(maxsize=256)

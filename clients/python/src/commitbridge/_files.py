@@ -1,0 +1,59 @@
+"""Lists the files of a table so that a reader sees each job completely or not at all."""
+
+from __future__ import annotations
+
+import os
+
+import grpc
+
+from commitbridge._client import FIRST_PATIENCE_SECONDS
+from commitbridge._daemon import Daemon
+from commitbridge._destination import shared_daemon, uri_for_shared_daemon
+from commitbridge._paths import StrPath
+from commitbridge._root import list_without_daemon, refuse_staging
+from commitbridge._rpc import Metadata, call
+from commitbridge._stores import Options
+from commitbridge.v1.job_service_pb2 import ListCommittedFilesRequest, ListCommittedFilesResponse
+
+_LISTING_SECONDS = 660.0
+"""The daemon itself gives a listing up after ten minutes, and says why."""
+
+
+def files(
+    directory: StrPath,
+    *,
+    daemon: Daemon | str | None = None,
+    storage_options: Options | None = None,
+    staging: StrPath | None = None,
+) -> list[str]:
+    """Returns the sorted URIs of the data files below a directory, or their paths on a disk.
+
+    The list has all files of a job or none, also during a commit and after a crash. A later
+    overwrite can delete the files before they are read. A missing directory has no files.
+
+    Args:
+        directory: a table or one of its partitions, as a path or a URI.
+        daemon: a running daemon. The default for a URI is `COMMITBRIDGE_ENDPOINTS`. Without a
+            daemon, the call reads the store itself and writes nothing.
+        storage_options: credentials and settings of the store, as for `job`.
+        staging: the staging root, if the table's writers chose one.
+    """
+    text = os.path.expanduser(directory)
+    shared = shared_daemon(text, daemon)
+    if shared is None:
+        return sorted(list_without_daemon(text, storage_options or {}, staging))
+    refuse_staging(shared, staging)
+    uri = uri_for_shared_daemon(text, storage_options or {})
+    base = uri.removeprefix("file://") if uri.startswith("file://") else text.rstrip("/")
+
+    def send(channel: grpc.Channel, timeout: float, metadata: Metadata) -> list[str]:
+        stub = channel.unary_stream(
+            "/commitbridge.v1.JobService/ListCommittedFiles",
+            request_serializer=ListCommittedFilesRequest.SerializeToString,
+            response_deserializer=ListCommittedFilesResponse.FromString,
+        )
+        request = ListCommittedFilesRequest(directories=[uri])
+        messages = stub(request, timeout=timeout, metadata=metadata)
+        return sorted(f"{base}/{file.path}" for message in messages for file in message.files)
+
+    return call(shared, "ListCommittedFiles", send, _LISTING_SECONDS, FIRST_PATIENCE_SECONDS)
