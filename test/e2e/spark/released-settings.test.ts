@@ -1,0 +1,72 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { isAll } from '../../../scripts/lib/extent.mjs';
+import { Daemon } from '../../support/daemon/daemon.js';
+import { bundleJar } from '../../support/java/bundle-jar.js';
+import { StoreReader } from '../../support/observer/index.js';
+import { freePort, repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
+import { SparkRun } from '../../support/spark/index.js';
+
+const bucket = 'my-bucket';
+/** Each example starts a Spark application, so CI runs only the first. */
+const examples = ['293e3c4/getting-started.conf', '2639255/plugin.conf', 'd212538/spark.conf'];
+
+/** Leaves out the locations of the jars, because the test supplies today's. */
+function settingsOf(example: string): Record<string, string> {
+  const lines = readFileSync(join(repoRoot, 'test/golden/examples', example), 'utf8')
+    .trim()
+    .split('\n');
+  const kept = lines.filter((line) => !line.startsWith('spark.jars'));
+  return Object.fromEntries(kept.map((line) => line.split(/\s+/) as [string, string]));
+}
+
+/** Returns the settings that select today's daemon on a free port. */
+async function daemonSettings(store: S3Server, hasPlugin: boolean): Promise<Record<string, string>> {
+  if (hasPlugin) {
+    return {
+      'spark.hadoop.commitbridge.daemon.executable': join(repoRoot, 'dist/main.js'),
+      'spark.hadoop.commitbridge.daemon.port': String(await freePort()),
+    };
+  }
+  const daemon = await Daemon.startOnRoots({ store, root: `s3a://${bucket}/` });
+  onTestFinished(() => daemon.stop());
+  return { 'spark.hadoop.commitbridge.endpoints': daemon.endpoint };
+}
+
+it.each(isAll() ? examples : examples.slice(0, 1))(
+  'Spark overwrites a table twice with the released settings %s',
+  async (example) => {
+    const server = await startS3Proxy();
+    onTestFinished(() => server.stop());
+    const reader = new StoreReader(server, bucket);
+    onTestFinished(() => reader.close());
+    await reader.createBucket();
+    const released = settingsOf(example);
+    const conf = { ...released, ...(await daemonSettings(server, 'spark.plugins' in released)) };
+    const spark = await SparkRun.start({
+      steps: [],
+      follow: true,
+      master: 'local[2]',
+      s3: server,
+      bundleJar,
+      conf,
+    });
+    onTestFinished(async () => {
+      spark.kill();
+      await spark.result;
+    });
+
+    const table = { path: `s3a://${bucket}/demo`, format: 'parquet' } as const;
+    for (const rows of [1000, 600]) {
+      const written = await spark.step({ do: 'write', ...table, mode: 'overwrite', rows, tasks: 2 });
+      expect(written.error, spark.log).toBeUndefined();
+      expect(await spark.step({ do: 'read', ...table })).toMatchObject({
+        rows,
+        distinct_ids: rows,
+        wrong_values: 0,
+      });
+      expect(String(await reader.getObject('demo/_SUCCESS'))).toMatch(/"committer": ?"commitbridge/);
+    }
+  },
+);
