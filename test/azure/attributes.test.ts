@@ -7,6 +7,7 @@ import { account, accountKey, adapterAt, container, optionsAt } from '../support
 import { startAzurite, type Azurite } from '../support/azure/azurite.js';
 import { HierarchicalDouble } from '../support/azure/hierarchical-double.js';
 import { expectError } from '../support/memory-daemon/index.js';
+import { withoutProbeResults } from '../support/probe-results.js';
 
 let azurite: Azurite;
 beforeAll(async () => {
@@ -57,5 +58,5 @@ it('job setup rejects blob tags if the storage account has a hierarchical namesp
   onTestFinished(() => double.stop());
   const commit = await serve(double.endpoint);
   await expectError(commit({ tags }), 'UNSUPPORTED', /HierarchicalNamespace/);
-  expect(double.files()).toEqual([]);
+  expect(withoutProbeResults(double.files().map(([key]) => ({ key })))).toEqual([]);
 });

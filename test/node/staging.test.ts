@@ -219,7 +219,8 @@ describe('writers on a disk', () => {
   it('users of a team directory share a staging root, unless their umask would lock the others out', async () => {
     chmodSync(lake, 0o2775);
     const publishAs = (user: string, umask: string): Promise<Result> => {
-      const command = [process.execPath, mainFile, 'publish', source, table];
+      // Two simultaneous appends of the same names may refuse each other. Overwrites wait for each other.
+      const command = [process.execPath, mainFile, 'publish', source, table, '--mode', 'overwrite'];
       const env = { XDG_STATE_HOME: join(disk.home, user) };
       return succeeded(start('sh', ['-c', `umask ${umask}; exec "$@"`, 'sh', ...command], env).result);
     };

@@ -7,6 +7,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { GcReport } from '../../../src/app/gc/collect-garbage.js';
+import { withoutProbeResults } from '../../support/probe-results.js';
 import { s3Client, startS3Proxy, startVersityGw, type S3Server } from '../../support/servers/index.js';
 import { TestClient } from './client.js';
 import { memoryConfig, runCli, Sandbox, type Yaml } from './daemon.js';
@@ -70,9 +71,9 @@ describe.each([
     expect((await gc('--yes', ...now)).jobs).toMatchObject([{ token, state: 'undecided', ending: 'abort' }]);
     expect(await uploads()).toEqual(['tables/t2/neighbour']);
 
-    const keys = async () =>
-      ((await s3.send(new ListObjectsV2Command({ Bucket: bucket }))).Contents ?? []).map(({ Key }) => Key);
-    expect(await keys()).toEqual([
+    const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket }));
+    const left = withoutProbeResults(Contents.map(({ Key = '' }) => ({ key: Key })));
+    expect(left.map(({ key }) => key)).toEqual([
       `.commitbridge/jobs/${token}/0/decision.json`,
       `.commitbridge/jobs/${token}/0/job.json`,
     ]);

@@ -139,12 +139,12 @@ export function arrangedReads(stage: () => Stage): void {
   });
 
   it('a consistent read refuses settings that would skip deleted files, and an invalid value', async () => {
-    await create('refused');
-    const byName = 'select * from refused';
+    await create('lenient_reads');
+    const byName = 'select * from lenient_reads';
     expect(await failure({ ...on, 'spark.sql.files.ignoreMissingFiles': 'true' }, byName)).toContain(
       'With ignoreMissingFiles',
     );
-    const lenient = view('v', uri('refused'), ", IGNORECORRUPTFILES 'true'");
+    const lenient = view('v', uri('lenient_reads'), ", IGNORECORRUPTFILES 'true'");
     expect(await failure(on, lenient, 'select * from v')).toContain('With ignoreCorruptFiles');
     expect(await failure({ [key]: 'yes' }, byName)).toContain('it must be true or false');
     expect(await rows({ [key]: 'yes' }, `set \`${key}\`=true`, byName)).toEqual(oldRows);

@@ -65,7 +65,9 @@ it.each([70, -70])('stored findings with an age of %d minutes are not used', asy
 
 it('the stored findings for other settings are not used', async () => {
   const full = await requestsOfProbe();
-  expect(await requestsOfProbe({ stored: new StoredFindings(faults.store, clock, staging, 'other') })).toBe(full);
+  expect(await requestsOfProbe({ stored: new StoredFindings(faults.store, clock, staging, 'other') })).toBe(
+    full,
+  );
 });
 
 it.each(['', '{"format":"commitbridge/probe-result/2","features":{}}'])(
