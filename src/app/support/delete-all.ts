@@ -6,7 +6,8 @@ const batchSize = 1_000;
 
 /**
  * Deletes objects in one bucket in batches, ignoring missing ones. If the bucket has no batch delete, such as
- * an OSS bucket with a hierarchical namespace, it deletes them one by one.
+ * an OSS bucket with a hierarchical namespace, it deletes them one by one. Only one batch is in flight, because
+ * S3 counts each key against the write rate that running jobs need in the staging root.
  *
  * @returns the store's error messages for the objects that were not deleted.
  */
