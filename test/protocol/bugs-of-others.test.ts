@@ -10,7 +10,7 @@ import {
 
 /**
  * Regression tests for bugs reported against other committers, if no other test covers them. The full list is in
- * docs/bugs-of-others.md.
+ * test/bugs-of-others.md.
  */
 let daemon: MemoryDaemon;
 beforeEach(async () => {

@@ -4,8 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { scenarios } from '../proof/scenarios/index.js';
 
 const root = new URL('../..', import.meta.url).pathname;
-const page = readFileSync(join(root, 'docs/bugs-of-others.md'), 'utf8');
-const citations = readFileSync(join(root, 'test/unit/bugs-of-others.citations.md'), 'utf8');
+const page = readFileSync(join(root, 'test/bugs-of-others.md'), 'utf8');
 
 function rowsOf(markdown: string): string[][] {
   return markdown
@@ -50,20 +49,16 @@ function count(shownBy: string): number {
   return [...shownBy.matchAll(/`(?:test|clients)\/[^`]+`: "|`\w+Test\.\w+`|\*[^*]+\*/g)].length;
 }
 
-describe('docs/bugs-of-others.md', () => {
-  it('docs/bugs-of-others.md lists at least 60 bug reports, without duplicates', () => {
+describe('test/bugs-of-others.md', () => {
+  it('test/bugs-of-others.md lists at least 60 bug reports, without duplicates', () => {
     const reports = rowsOf(page).map(([name]) => name);
     expect(reports.length).toBeGreaterThanOrEqual(60);
     expect(new Set(reports).size).toBe(reports.length);
   });
 
-  it('every bug report in docs/bugs-of-others.md has a row in the table of cited tests', () => {
-    expect(rowsOf(citations).map(([name]) => name)).toEqual(rowsOf(page).map(([name]) => name));
-  });
-
-  it.each(rowsOf(citations))(
+  it.each(rowsOf(page))(
     'every test that is cited for the bug report %s exists',
-    (_name, shownBy = '') => {
+    (_name, _problem, shownBy = '') => {
       expect(count(shownBy)).toBeGreaterThan(0);
       expect(missing(shownBy)).toEqual([]);
     },
@@ -83,6 +78,6 @@ describe('docs/bugs-of-others.md', () => {
     const text = readFileSync(join(root, 'test/protocol/bugs-of-others.test.ts'), 'utf8');
     const titles = [...text.matchAll(/ it(?:\.each\(.*?\))?\('([^']+)'/g)].map(([, title = '']) => title);
     expect(titles.length).toBeGreaterThan(10);
-    expect(titles.filter((title) => !citations.includes(title))).toEqual([]);
+    expect(titles.filter((title) => !page.includes(title))).toEqual([]);
   });
 });
