@@ -1,5 +1,5 @@
 // Downloads or builds the programs that the quickstart and the tests need, and caches them in .cache.
-import { benchSpark } from '../bench/lib/bench-spark.js';
+import { benchSpark, installPeerJars } from '../bench/lib/bench-spark.js';
 import { installOssClients } from './oss/clients/install.js';
 import { versions as hadoopVersions } from './e2e/mapreduce/versions.js';
 import { buildEngineJobs } from './e2e/engines/engine-jars.js';
@@ -73,7 +73,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   classes: archiveSparkClasses,
   'bench-spark': async () => {
     await buildSparkJobs(benchSpark, bundleJar);
-    await installHadoopCloudJar(benchSpark);
+    await installPeerJars();
   },
   hadoop: async () => {
     for (const version of hadoopVersions()) await installHadoopJars(version);

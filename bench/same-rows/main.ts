@@ -69,7 +69,7 @@ async function compare(spark: SparkRun, endpoint: string): Promise<string[][]> {
       if (found !== expected)
         throw new Error(`The table of ${name} has ${found}, but should have ${expected}.`);
       say(`${name}: ${found}`);
-      return found;
+      return 'right rows';
     };
     rows.push([
       name,

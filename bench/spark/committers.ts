@@ -22,6 +22,8 @@ export const s3aSettings: Readonly<Record<string, string>> = {
   'fs.s3a.connection.maximum': '512',
   // A rename of a large file is then one COPY.
   'fs.s3a.multipart.threshold': '4G',
+  // Without Hadoop's native library, the staging committers would start chmod and ls for each local file.
+  'fs.file.impl': 'com.globalmentor.apache.hadoop.fs.BareLocalFileSystem',
 };
 
 const parquetCommitter = 'spark.sql.parquet.output.committer.class';

@@ -1,13 +1,7 @@
 import { bundleJar } from '../../test/support/java/bundle-jar.js';
 import type { S3Access } from '../../test/support/servers/index.js';
-import {
-  installHadoopCloudJar,
-  SparkRun,
-  type SparkStep,
-  type StepConf,
-  type StepResult,
-} from '../../test/support/spark/index.js';
-import { benchSpark } from '../lib/bench-spark.js';
+import { SparkRun, type SparkStep, type StepConf, type StepResult } from '../../test/support/spark/index.js';
+import { benchSpark, installPeerJars } from '../lib/bench-spark.js';
 import { s3aSettings, type Committer } from './committers.js';
 import type { TimedStep } from './job.js';
 
@@ -29,7 +23,7 @@ export async function startSpark(
     // Drop the tests' JVM options, so that the JIT compiler works as in production.
     jvm: [],
     driverOptions: ['-Xmx4g'],
-    jars: [await installHadoopCloudJar(benchSpark)],
+    jars: await installPeerJars(),
     conf: Object.fromEntries(
       Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
     ),

@@ -41,26 +41,11 @@ try {
     json,
     [
       ['', 'Commitbridge', 'compared with', 'ratio'],
+      row('time until listening ÷ empty Node program', `${ready} ms`, `${node} ms`, ratios.ready),
+      row('CPU time until listening ÷ empty Node program', `${cpu} ms`, `${idle.nodeCpu} ms`, ratios.cpu),
+      row('idle memory ÷ empty Node program', `${idle.daemon} MB`, `${idle.node} MB`, ratios.idle),
       row(
-        'time until listening, compared with an empty Node program',
-        `${ready} ms`,
-        `${node} ms`,
-        ratios.ready,
-      ),
-      row(
-        'CPU time until listening, compared with an empty Node program',
-        `${cpu} ms`,
-        `${idle.nodeCpu} ms`,
-        ratios.cpu,
-      ),
-      row(
-        'idle memory, compared with an empty Node program',
-        `${idle.daemon} MB`,
-        `${idle.node} MB`,
-        ratios.idle,
-      ),
-      row(
-        'Spark application that starts a daemon, compared with a running daemon',
+        'Spark application that starts a daemon ÷ running daemon',
         `${own} s`,
         `${running} s`,
         ratios.application,

@@ -100,7 +100,7 @@ export async function installTableFormatJars(): Promise<string[]> {
 }
 
 /** Fetches one jar, without its dependencies. */
-async function installJar(
+export async function installJar(
   group: string,
   artifact: string,
   version: string,
