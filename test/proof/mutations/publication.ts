@@ -225,7 +225,7 @@ export const publicationMutations: readonly Mutation[] = [
         '',
       ),
     ],
-    tryFirst: ['the same bytes again after replace'],
+    tryFirst: ['the same bytes again, late twin'],
   },
   {
     name: 'a batch delete ignores the ETags in the plan',

@@ -2,14 +2,17 @@ import { commitJob } from '../../../src/app/job/commit-job.js';
 import { principal } from '../driver.js';
 import type { Scenario, Stage } from '../stage.js';
 
-async function rewriteAfterTwinCommits(stage: Stage): Promise<void> {
+async function rewriteAfterTwinCommits(stage: Stage, twinWaitsFor?: string): Promise<void> {
   stage.daemons(2);
   const options = { conflictMode: 'replace' } as const;
   const job = stage.driver({ token: 'job', options });
   const twin = stage.driver({ token: 'job', options, daemon: 1 });
   await job.setup();
   await job.runTask(0, ['part-0']);
-  const commits = [job.commit(), twin.commit()];
+  const commits = [
+    job.commit(),
+    twinWaitsFor === undefined ? twin.commit() : stage.untilWritten(twinWaitsFor).then(() => twin.commit()),
+  ];
   await Promise.race(commits);
   // The protocol assumes that no later job writes the key while a request of this job can still be in flight.
   await stage.world.pass(60_000);
@@ -193,6 +196,15 @@ export const raceScenarios: readonly Scenario[] = [
       await checks.addForeignObject('out/old-too', true);
     },
     run: rewriteAfterTwinCommits,
+  },
+  {
+    name: 'the same bytes again, late twin',
+    about:
+      'the daemon that decided and published a replace job is paused, and it compares no timestamps afterwards',
+    async prepare({ checks }) {
+      await checks.addForeignObject('out/old', true, 'the same bytes');
+    },
+    run: (stage) => rewriteAfterTwinCommits(stage, '/outcome.json'),
   },
   {
     name: 'batches, the same bytes again',
