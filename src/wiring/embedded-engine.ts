@@ -9,6 +9,7 @@ import { parseDestination } from '../config/destination/destination.js';
 import { libraryConfig, type LibraryOptions } from '../config/destination/library-config.js';
 import type { RelativeFile } from '../core/file-list.js';
 import { sha256Hex } from '../core/canonical-json.js';
+import { formatUri } from '../core/uri.js';
 import type { LogFields, Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';
 import { readDirectly } from '../staging/read-directly.js';
@@ -40,7 +41,8 @@ async function memoryFor(
   variables: Environment,
 ): Promise<ProbeMemory> {
   const settings = await Promise.all([...stores.values()].map(withSharedSettings));
-  return recentProbes.of(sha256Hex(JSON.stringify([settings, roots, options, variables])));
+  const places = roots.map(({ location, staging }) => [location, staging].map(formatUri));
+  return recentProbes.of(sha256Hex(JSON.stringify([settings, places, options, variables])));
 }
 
 /** Lists the committed files for a program that has no daemon. @throws ConfigError, CommitterError */

@@ -23,6 +23,7 @@ async function write(path: string, accessKeyId: string = s3.accessKey): Promise<
 
 it('five jobs of one process share a short probe of a store that another writer has probed', async () => {
   expect(await write('t', 'other')).toBeGreaterThan(100);
+  expect(await write('t', 'other')).toBe(2);
   expect(await write('t')).toBeLessThanOrEqual(30);
   // The search for the staging root writes and deletes one object.
   for (let job = 1; job < 5; job++) expect(await write('t')).toBe(2);
