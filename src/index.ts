@@ -49,7 +49,11 @@ export const runTask: typeof api.runTask = async (
   );
 };
 
-export const files: typeof api.files = async (directory: string, options: api.ReadOptions = {}) => {
+export const files: typeof api.files = async (directory: string, given?: api.ReadOptions) => {
+  const options = given ?? {};
+  const unknown = Object.keys(options).find((name) => !['store', 'staging', 'daemon'].includes(name));
+  if (unknown !== undefined)
+    throw failure('INVALID_FIELD', `${unknown} is not an option of files(): use store, staging or daemon`);
   const { uri, daemon } = await locate(directory, options);
   refuseStoreSettings(daemon, options);
   const found = await configured(async () =>

@@ -40,6 +40,12 @@ export const uploadsDirectory = '.uploads';
  */
 export const metadataDirectory = '.metadata';
 
+/** Whether a relative path shows that its directory is a staging root, and not its parent or some other directory. */
+export function isStagingEntry(path: string): boolean {
+  const names = ['.changes/', '.queue/', stagingMarkerName, probePrefix, uploadsDirectory, metadataDirectory];
+  return names.some((name) => path.startsWith(name)) || /^[^/]+\/\d+\/(decision|job)\.json$/.test(path);
+}
+
 /**
  * The keys of a job attempt's records, under `<staging>/<token>/<jobAttempt>/`. Other software relies on
  * these names.

@@ -3,12 +3,17 @@ import { listCommittedFiles, type CommittedFile } from '../app/reads/list-commit
 import { stagingRoots } from '../app/records/staging-roots.js';
 import { toError } from '../app/support/store-errors.js';
 import type { Config } from '../config/config.js';
+import { directoriesOnMount } from '../config/destination/local-root.js';
+import { hasIgnoredStaging, stagingIn } from '../config/destination/shared-staging.js';
+import { isStagingEntry } from '../core/staging-layout.js';
 import { formatUri, type StoreUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';
 import { isStoreError } from '../ports/object-store.js';
 import { resolveStagings, type BuildStores } from './resolve-stagings.js';
-import { holdsObjects } from './search.js';
+
+/** Enough keys to get past the task records of one job in most staging roots. */
+const sampleKeys = 100;
 
 /** Lists the committed files of a directory without a daemon, and without writing anything. @throws CommitterError */
 export async function readDirectly(
@@ -23,20 +28,38 @@ export async function readDirectly(
   const uri = formatUri(directory);
   try {
     const { files } = await listCommittedFiles(app.engine, { directories: [uri] }, 'local');
-    if (!(await hasJobState(app.engine, directory))) {
-      const why = `No job state was found for ${uri}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/reading.md).`;
+    const problem = ignoredStaging(app.engine, directory) ?? (await missingState(app.engine, directory));
+    if (problem !== undefined) {
+      const why = `${problem}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/reading.md).`;
       logger.warn('staging root needs attention', { why });
     }
     return files;
   } catch (error) {
-    throw isStoreError(error) ? toError(error, uri) : error;
+    throw isStoreError(error) ? toError(error, `${uri} or its staging root`) : error;
   } finally {
     await app.close();
   }
 }
 
-async function hasJobState({ roots }: AppContext, directory: StoreUri): Promise<boolean> {
+function ignoredStaging({ roots }: AppContext, directory: StoreUri): string | undefined {
+  if (directory.scheme !== 'file') return undefined;
+  const ignored = directoriesOnMount(`/${directory.key}`)
+    .filter(hasIgnoredStaging)
+    .map(stagingIn)
+    .find((path) => !roots.isStaging({ ...directory, key: path.slice(1) }));
+  if (ignored === undefined) return undefined;
+  return `${ignored} was ignored, because it is unreadable or any user could have created it`;
+}
+
+async function missingState({ roots }: AppContext, directory: StoreUri): Promise<string | undefined> {
   const stagings = stagingRoots(roots.all.filter((root) => root === roots.rootOf(directory)));
-  const found = stagings.map(({ store, uri, staging }) => holdsObjects(store, { ...uri, ...staging }));
-  return (await Promise.all(found)).includes(true);
+  const found = stagings.map(async ({ store, staging }) => {
+    const prefix = `${staging.key}/`;
+    const page = await store.list(staging.bucket, prefix, { maxKeys: sampleKeys, etagsOptional: true });
+    // On a versioned bucket, delete markers can use up a page.
+    if (page.objects.length === 0) return page.next !== undefined;
+    return page.objects.some(({ key }) => isStagingEntry(key.slice(prefix.length)));
+  });
+  if ((await Promise.all(found)).includes(true)) return undefined;
+  return `No job state was found for ${formatUri(directory)}`;
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { files, runJob } from '../../src/index.js';
@@ -61,6 +61,9 @@ describe('in a bucket', () => {
     await startCommand(['publish', disk.directoryWith({ a: 'a' }), table], env).result;
     allowReading('team/');
     expect(await ls(env, table)).toEqual({ code: 0, stdout: `${table}/a\n`, stderr: '' });
+    expect((await ls(env, table, '--staging', 's3://lake/team/.commitbridge')).stderr).toContain(
+      'No job state',
+    );
     allowReading('team/t/');
     expect((await ls(env, table)).stderr).toContain('the list may include part of a job');
     allowReading('other/');
@@ -81,6 +84,30 @@ describe('on a disk', () => {
     const directory = disk.directoryWith({});
     expect(await ls(disk.env, join(directory, 'missing'))).toMatchObject({ code: 0, stdout: '' });
     expect([readdirSync(directory), existsSync(disk.env.XDG_STATE_HOME)]).toEqual([[], false]);
+  });
+
+  it('ls warns about a staging root that it cannot use', async () => {
+    const lake = disk.directoryWith({ 't/a': 'a', '.commitbridge/jobs/.staging-root': '' });
+    const state = join(lake, '.commitbridge');
+    chmodSync(lake, 0o777);
+    // Only root can give a directory away, and only other users can be locked out.
+    if (process.getuid?.() === 0) chownSync(state, 1234, 1234);
+    else chmodSync(state, 0);
+    onTestFinished(() => chmodSync(state, 0o700));
+    expect((await ls(disk.env, join(lake, 't'))).stderr).toContain(`${state}/jobs was ignored`);
+  });
+
+  it('a program gets exact names from ls, or an error if a name has a line break', async () => {
+    const table = disk.directoryWith({ 'p=1/a\u200fb': '', 'p=2/a\nb': '' });
+    expect((await ls(disk.env, `${table}/p=1`)).stdout).toBe(`${table}/p=1/a\u200fb\n`);
+    expect(await ls(disk.env, table)).toMatchObject({ code: 1, stdout: '' });
+  });
+
+  it('files() refuses a file and an option of jobs, and lists an empty directory', async () => {
+    const table = disk.directoryWith({ a: 'data' });
+    await expect(files(`${table}/a`)).rejects.toThrow(/is a file/);
+    await expect(files(table, { signal: undefined } as object)).rejects.toThrow(/not an option of files/);
+    expect(await files(disk.directoryWith({}))).toEqual([]);
   });
 
   it('a symbolic link is refused, because its size is not that of the data', async () => {

@@ -128,9 +128,32 @@ describe('ListCommittedFiles', () => {
   it('names a job that overwrites files of the same name, and does not list the table while it waits', async () => {
     await put('t/p=1/a', 't/p=1/b', 't/p=2/c');
     await (await table.job(['p=1/a', 'p=1/b'], append, { token: 'stuck' })).dieHalfway();
-    await expect(listed()).rejects.toThrow(/job stuck overwrites files of the same name/);
+    await expect(listed()).rejects.toThrow(
+      /job stuck overwrites files of the same name.*`commitbridge jobs repair stuck s3:/,
+    );
     expect(reader.faults.calls.filter(({ key }) => key === 't/')).toEqual([]);
     expect(await listed(`${uri}/p=2`)).toEqual(['c']);
+  });
+
+  it('refuses a file or a glob, but not a missing directory or one with a star in its name', async () => {
+    await put('t/p=a*/x');
+    await expect(listed(`${uri}/p=a*/x`)).rejects.toMatchObject({ reason: 'INVALID_FIELD' });
+    await expect(listed(`${uri}/**/*.parquet`)).rejects.toThrow(/is a glob/);
+    await put('t/a');
+    await expect(listed(`${uri}/a`)).rejects.toThrow(/is a file/);
+    expect([await listed(`${uri}/p=a*`), await listed(`${uri}/p=b`)]).toEqual([['x'], []]);
+  });
+
+  it('warns once about a staging root below the directory', async () => {
+    await put(
+      't/team/a',
+      't/team/.commitbridge/jobs/.staging-root',
+      't/team/.commitbridge/jobs/j/0/job.json',
+    );
+    expect(await listed()).toEqual(['team/a']);
+    expect(reader.logs.flatMap(({ fields }) => fields['why'] ?? [])).toEqual([
+      expect.stringContaining('/t/team has its own staging root'),
+    ]);
   });
 
   it('stops if its caller disconnects', async () => {
@@ -207,6 +230,7 @@ describe('the requests that a listing adds to a flat listing', () => {
 
   it('are two, and four after any number of recent commits, although another table is busy', async () => {
     await (await new SharedTable(memory, `s3a://${bucket}/busy`).job(['a', 'b'], append)).dieHalfway();
+    await put('t/old');
     expect(await added()).toEqual(['list', 'list']);
     const on = await commit(['first'], append);
     for (const name of 'abcdefgh') await commit([name], append, { on });
@@ -223,10 +247,10 @@ describe('the requests that a listing adds to a flat listing', () => {
         plan: '0'.repeat(64),
       });
     });
-    await put(...keys);
+    await put('t/old', ...keys);
     expect(await added()).toEqual(['list', 'list', 'list']);
     await (await table.job(['a', 'b'], append)).dieHalfway();
-    expect(await listed()).toEqual([]);
+    expect(await listed()).toEqual(['old']);
   });
 });
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import glob
 import threading
 import time
 from collections.abc import Callable
@@ -35,11 +36,12 @@ def with_duckdb(files: list[str], s3: S3FileSystem | None) -> Rows:
     with duckdb.connect() as connection:
         if s3 is not None:
             connection.register_filesystem(s3)
-        return list(connection.read_parquet(files, hive_partitioning=True).pl().to_dicts())
+        escaped = [glob.escape(file) for file in files]
+        return list(connection.read_parquet(escaped, hive_partitioning=True).pl().to_dicts())
 
 
 def with_polars(files: list[str], _s3: S3FileSystem | None) -> Rows:
-    return list(pl.read_parquet(files, hive_partitioning=True).to_dicts())
+    return list(pl.read_parquet(files, hive_partitioning=True, glob=False).to_dicts())
 
 
 def with_pyarrow(files: list[str], s3: S3FileSystem | None) -> Rows:
@@ -98,6 +100,17 @@ def test_a_local_directory_gives_plain_paths(tmp_path: Path) -> None:
     files = commitbridge.files(table)
     assert files == [f"{table}/day={day}/v1.parquet" for day in (1, 2)]
     assert_all_read(files, 1)
+
+
+def test_names_that_look_like_globs_are_read_once(tmp_path: Path) -> None:
+    names = ["[x]", "a*", "ab", "x"]
+    with commitbridge.job(tmp_path / "t") as job:
+        for name in names:
+            with job.open(f"p=1/{name}.parquet") as file:
+                pq.write_table(pa.table({"name": [name]}), file)
+    files = commitbridge.files(tmp_path / "t")
+    for read in (with_duckdb, with_polars, with_pyarrow):
+        assert read(files, None) == [{"name": name, "p": 1} for name in names], read
 
 
 @pytest.mark.usefixtures("aws")

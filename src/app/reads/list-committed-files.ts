@@ -2,6 +2,7 @@ import { maxListingMs } from '../../core/change-layout.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { CommitterError } from '../../core/errors.js';
 import { ListedDirectories, type Position } from '../../core/listed-directories.js';
+import { defaultStagingKey } from '../../core/staging-layout.js';
 import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { AppContext } from '../context.js';
@@ -10,8 +11,10 @@ import type { ListedChange } from '../records/change-records.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { repairCommand } from '../support/repair-command.js';
 import { ConcurrentJobs, Disturbed } from './concurrent-jobs.js';
 import { Corrections, type FoundFile } from './corrections.js';
+import { refuseFileOrGlob } from './refuse-file-or-glob.js';
 
 export interface CommittedFile extends Position {
   readonly sizeBytes: number;
@@ -25,6 +28,7 @@ export interface CommittedFiles {
 }
 
 const maxDirectories = 100_000;
+const stagingSegments = `/${defaultStagingKey}/`;
 
 /** A disturbed listing starts again until it has used up both of these. */
 const patience = { ms: 60_000, tries: 3 };
@@ -62,7 +66,7 @@ export async function listCommittedFiles(
       return { files: positioned(found, directories), unservedDirectories };
     } catch (error) {
       if (!(error instanceof Disturbed)) throw error;
-      if (tries >= patience.tries && poller.waitedMs >= patience.ms) throw keptChanging(error.job);
+      if (tries >= patience.tries && poller.waitedMs >= patience.ms) throw keptChanging(ctx, error.job);
     }
     await poller.pause();
   }
@@ -72,6 +76,7 @@ export async function listCommittedFiles(
 class Listing {
   readonly #deadlineMs: number;
   readonly #stagings: readonly ConcurrentJobs[];
+  #hasWarned = false;
 
   constructor(
     private readonly ctx: AppContext,
@@ -120,7 +125,9 @@ class Listing {
       const objects = listAll(readRoots.storeOf(directory), directory.bucket, prefix, {
         etagsOptional: true,
       });
+      let isEmpty = true;
       for await (const { key, sizeBytes, lastModifiedMs, isLink } of objects) {
+        isEmpty = false;
         this.#requireTime();
         const file = { ...directory, key };
         const uri = formatUri(file);
@@ -130,10 +137,23 @@ class Listing {
             `cannot list the committed files, because ${uri} is a symbolic link. Replace the link with its target, or read the directory directly`,
           );
         }
-        if (!readRoots.isStaging(file)) listed.add([uri, sizeBytes, lastModifiedMs]);
+        if (readRoots.isStaging(file)) continue;
+        this.#warnOfOtherStaging(uri);
+        listed.add([uri, sizeBytes, lastModifiedMs]);
       }
+      // Several directories come from an engine, and each empty partition would cost a request.
+      if (isEmpty && this.directories.outermost.length === 1)
+        await refuseFileOrGlob(readRoots.storeOf(directory), directory);
     });
     return listed;
+  }
+
+  #warnOfOtherStaging(uri: string): void {
+    const end = uri.indexOf(stagingSegments);
+    if (end === -1 || this.#hasWarned) return;
+    this.#hasWarned = true;
+    const why = `${uri.slice(0, end)} has its own staging root, so the list may include part of a job there. List that directory separately. A daemon needs a root for it (docs/staging.md).`;
+    this.ctx.logger.warn('staging root needs attention', { why });
   }
 
   #requireTime(): void {
@@ -153,9 +173,10 @@ function* positioned(found: Iterable<FoundFile>, directories: ListedDirectories)
       yield { directory, path, sizeBytes, lastModifiedMs };
 }
 
-function keptChanging({ token }: ListedChange): CommitterError {
+function keptChanging(ctx: AppContext, { token, root }: ListedChange): CommitterError {
+  const command = repairCommand(ctx, { token, destination: formatUri(root.uri) });
   return new CommitterError(
     'STORE_UNAVAILABLE',
-    `cannot list the committed files, because job ${token} overwrites files of the same name, or other jobs keep changing the same files. Retry later. If that job has died, end it with \`commitbridge jobs repair\``,
+    `cannot list the committed files, because job ${token} overwrites files of the same name, or other jobs keep changing the same files. Retry later. If that job has died, end it with ${command}`,
   );
 }

@@ -100,7 +100,7 @@ function withKnownScheme(text: string, env: Environment): string {
   const colon = text.indexOf(':');
   const written = text.slice(0, colon).toLowerCase();
   const scheme = Object.hasOwn(aliases, written) ? (aliases[written] ?? '') : canonicalScheme(written);
-  if (!schemes.includes(scheme)) throw new ConfigError([`Cannot write to ${quote(text)}: name ${examples}.`]);
+  if (!schemes.includes(scheme)) throw new ConfigError([`Cannot use ${quote(text)}: name ${examples}.`]);
   const rest = text.slice(colon);
   const account = scheme === 'abfss' ? azureAccountOf(env) : undefined;
   if (account === undefined) return scheme + rest;

@@ -40,6 +40,13 @@ export function hasReadableStaging(directory: string): boolean {
   return mayRead(staging) && (!isPublic(directory) || [dirname(staging), staging].every(isOwn));
 }
 
+/** Whether the directory has a staging root that a reader cannot use. */
+export function hasIgnoredStaging(directory: string): boolean {
+  const staging = stagingIn(directory);
+  if (isDirectory(staging)) return !hasReadableStaging(directory);
+  return isDirectory(dirname(staging)) && !mayRead(dirname(staging));
+}
+
 /**
  * Chooses the directory in which the users of a group get a common staging root.
  *

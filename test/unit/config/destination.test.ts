@@ -89,7 +89,7 @@ describe('the configuration that is derived from a destination', () => {
 
   it.each<[string, RegExp]>([
     ['', /is empty/],
-    ['hdfs://host/t', /Cannot write to/],
+    ['hdfs://host/t', /Cannot use/],
     ...['s3:/b/t', 's3//b/t', 's3;//b/t', ' s3://b/t', '"s3://b/t"'].map((text): [string, RegExp] => [
       text,
       /mistyped URI/,

@@ -44,7 +44,8 @@ def files(
         return sorted(list_without_daemon(text, storage_options or {}, staging))
     refuse_staging(shared, staging)
     uri = uri_for_shared_daemon(text, storage_options or {})
-    base = uri.removeprefix("file://") if uri.startswith("file://") else text.rstrip("/")
+    path = uri.removeprefix("file://").removeprefix("localhost")
+    base = path if uri.startswith("file://") else text.rstrip("/")
 
     def send(channel: grpc.Channel, timeout: float, metadata: Metadata) -> list[str]:
         stub = channel.unary_stream(

@@ -1,0 +1,24 @@
+import { CommitterError } from '../../core/errors.js';
+import { formatUri, type StoreUri } from '../../core/uri.js';
+import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+
+/** Checks a URI that has nothing below it. For a file or a glob, an empty list would look like a table without rows. */
+export async function refuseFileOrGlob(store: ObjectStore, uri: StoreUri): Promise<void> {
+  const isGlob = uri.key.includes('*');
+  if (!isGlob && !(await isFile(store, uri))) return;
+  throw new CommitterError(
+    'INVALID_FIELD',
+    `cannot list the committed files, because ${formatUri(uri)} is ${isGlob ? 'a glob' : 'a file'}. Name the directory of a table or of a partition`,
+  );
+}
+
+async function isFile(store: ObjectStore, uri: StoreUri): Promise<boolean> {
+  try {
+    // Some stores mark a directory with an empty object of the same name.
+    return uri.key !== '' && ((await store.head(uri))?.sizeBytes ?? 0) > 0;
+  } catch (error) {
+    // Rights on `table/*` do not include the key `table`.
+    if (isStoreError(error, 'access-denied')) return false;
+    throw error;
+  }
+}
