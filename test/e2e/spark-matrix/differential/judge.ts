@@ -1,4 +1,5 @@
 import type { StatementResult } from '../../../support/spark/index.js';
+import { consistentReadsKey } from '../bindings.js';
 import { isWrite, type Program, type Statement } from './program.js';
 
 export interface Verdict {
@@ -85,6 +86,8 @@ export function judge(
         return ended('keeps files outside the partition, which stock deletes');
       }
       if (updatesSerde(state, fromStock)) return ended('updates a SerDe that stock leaves stale');
+      if (program.conf[consistentReadsKey] === 'true' && hasStaleCache(statement, fromStock))
+        return ended('reads a table whose cached files stock cannot find');
       const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
       if (rows.length > 0) return differs('the rows differ', rows);
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
@@ -148,6 +151,14 @@ function updatesSerde(state: string[], fromStock: string[]): boolean {
     options.length > 0 &&
     options.every((option) => state.includes(`t option ${option}`)) &&
     !fromStock.some(isFile)
+  );
+}
+
+/** An overwrite by path leaves deleted files in the table's cached listing. A consistent read does not use that cache. */
+function hasStaleCache({ save }: Statement, fromStock: string[]): boolean {
+  const others = fromStock.filter((fact) => !fact.startsWith('bridged: t row '));
+  return (
+    save?.mode === 'overwrite' && save.table === undefined && others.join() === 'stock: t cannot be read'
   );
 }
 
