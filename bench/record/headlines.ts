@@ -40,7 +40,7 @@ export function smallFiles(result: unknown): Headline {
   return {
     file: 'small-files.svg',
     title: `Spark writes ${files} small files at ${latency_ms} ms per request (less is better)`,
-    sentence: `In one run on a simulated store, with files small enough to send inline, Commitbridge took ${percentOfBestPeer(committers)}% of the time of the fastest S3A committer:`,
+    sentence: `On a simulated store, with files small enough to send inline, Commitbridge took ${percentOfBestPeer(committers)}% of the time of the fastest S3A committer:`,
     bars: barsOf(committers),
   };
 }
