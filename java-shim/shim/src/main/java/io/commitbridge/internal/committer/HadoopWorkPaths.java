@@ -3,17 +3,13 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.SparkApplication;
-import io.commitbridge.internal.engine.Threads;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -181,13 +177,11 @@ final class HadoopWorkPaths {
     String prefix = job.toString().replaceFirst("^job", "attempt") + "_";
     try {
       FileSystem fs = destination.getFileSystem(conf);
-      List<Callable<Boolean>> deletions = new ArrayList<>();
       for (FileStatus attempt : fs.listStatus(attempts)) {
         if (attempt.getPath().getName().startsWith(prefix)) {
-          deletions.add(() -> fs.delete(attempt.getPath(), true));
+          fs.delete(attempt.getPath(), true);
         }
       }
-      Threads.sendAll(deletions);
       deleteEmpty(fs, attempts);
     } catch (FileNotFoundException e) {
       LOG.debug("No task wrote to {}", attempts);

@@ -3,7 +3,6 @@ package io.commitbridge.internal.protocol;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.Threads;
 import io.commitbridge.internal.settings.Settings;
 import java.io.IOException;
 import java.io.Serializable;
@@ -13,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -148,14 +146,12 @@ public final class StreamingBatch implements Serializable {
       Path directory = new Path(path);
       FileSystem fs = directory.getFileSystem(conf);
       RemoteIterator<LocatedFileStatus> files = fs.listFiles(directory, true);
-      List<Callable<Boolean>> deletions = new ArrayList<>();
       while (files.hasNext()) {
         Path file = files.next().getPath();
         if (published.stream().anyMatch(file.getName()::contains)) {
-          deletions.add(() -> fs.delete(file, false));
+          fs.delete(file, false);
         }
       }
-      Threads.sendAll(deletions);
     } catch (IOException | RuntimeException e) {
       LOG.warn("Could not delete the files from an earlier run of a batch. Readers that use the"
           + " sink's log ignore them: destination={} names=*{}* error={}", path,

@@ -1,7 +1,6 @@
 package io.commitbridge.internal.rules;
 
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.Threads;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.commitbridge.internal.rules;
 
-import io.commitbridge.internal.engine.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
