@@ -3,8 +3,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { patienceMs } from './test/support/patience.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-/** The test files that `npm test` has run, if this is `npm test -- --rest`. */
-const alreadyRun = (process.env['COMMITBRIDGE_TEST_EXCLUDE'] ?? '').split(',').filter((file) => file !== '');
+/** The test files that `npm test -- --rest` leaves out. */
+const leftOut = (process.env['COMMITBRIDGE_TEST_EXCLUDE'] ?? '').split(',').filter((file) => file !== '');
 /** Suites run concurrently on a busy machine, so the timeout is long. It only has to end a test that hangs. */
 const patient = patienceMs + 60_000;
 
@@ -14,7 +14,14 @@ const maxConcurrency = 3;
 /** Starts the slowest files first, so that none of them runs alone at the end. Vitest would sort by file size. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const longest = ['spark-matrix/spark-4', 'spark/task-failures', 'spark/daemon-killed', 'quickstart/'];
+    const longest = [
+      'spark-matrix/spark-4',
+      'spark-matrix/differential',
+      'protocol/store-faults',
+      'spark/task-failures',
+      'spark/daemon-killed',
+      'quickstart/',
+    ];
     const isLong = ({ moduleId }: TestSpecification): boolean =>
       longest.some((part) => moduleId.includes(part));
     return (await super.sort(files)).sort((a, b) => Number(isLong(b)) - Number(isLong(a)));
@@ -32,7 +39,7 @@ function project(name: string, include: string[], exclude: string[] = []) {
     test: {
       name,
       include,
-      exclude: [...exclude, ...alreadyRun],
+      exclude: [...exclude, ...leftOut],
       isolate: !sharing.has(name),
       testTimeout: patient,
       hookTimeout: patient,

@@ -7,7 +7,7 @@ import { report } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
 import { resultsDir, suites } from './lib/suites.mjs';
-import { quickTier, restTier, wholeSuites } from './lib/tiers.mjs';
+import { notInCi, quickTier, restTier, wholeSuites } from './lib/tiers.mjs';
 
 const usage = `Usage: npm test [-- OPTION …]
 
@@ -28,6 +28,8 @@ const quickResults = join(resultsDir, 'quick-tier.json');
 
 const options = parseOptions();
 if (options.all) process.env.COMMITBRIDGE_TEST_ALL = '1';
+// Maven starts many times and never runs long, so its optimizing compiler costs more CPU time than it saves.
+process.env.MAVEN_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.MAVEN_OPTS ?? ''}`;
 stopOnSignals();
 if (options.only.length > 0) report(await runSuites(wholeSuites(options.only), 'npm test'));
 else if (isAll()) report(await runSuites(wholeSuites(Object.keys(suites)), 'npm run test:all'));
@@ -49,7 +51,11 @@ async function runQuick() {
 
 async function runRest() {
   const quick = existsSync(quickResults) ? JSON.parse(readFileSync(quickResults, 'utf8')) : [];
-  report([...quick, ...(await runSuites(restTier(), 'npm test -- --rest'))]);
+  const rest = await runSuites(restTier(), 'npm test -- --rest');
+  report(
+    [...quick, ...rest],
+    [`Not run: the full matrices, ${notInCi().join(', ')}.`, 'Run them with `npm run test:all`.'],
+  );
 }
 
 function parseOptions() {

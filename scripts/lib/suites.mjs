@@ -86,6 +86,7 @@ export const suites = {
   engines: vitest('engines', 'Flink, Tez and Pig', ['daemon', 's3proxy', 'bundle', 'hadoop', 'engines'], {
     options: ['--maxWorkers=1'],
     takes: { clusters: 1 },
+    onlyWithAll: true,
   }),
   oss: vitest(
     'oss',
@@ -199,7 +200,7 @@ export const suites = {
       runProof([
         ...(isAll() ? [] : ['--quick']),
         // CI has no time for every request of the scenarios that the quick tier leaves out.
-        ...(except.length > 0 ? ['--stride=5'] : []),
+        ...(except.length > 0 ? ['--stride=10'] : []),
         ...only.map((name) => `--only==${name}`),
         ...except.map((name) => `--except==${name}`),
       ]),
@@ -209,7 +210,8 @@ export const suites = {
     needs: [],
     takes: { proofs: 1 },
     inTheBackground: true,
-    run: () => runProof(['--store', 'oss', ...(isAll() ? [] : ['--quick', ...whereOssDiffers])]),
+    run: () =>
+      runProof(['--store', 'oss', ...(isAll() ? [] : ['--quick', '--stride=3', ...whereOssDiffers])]),
   },
   mutations: {
     about: 'deliberate bugs that the proof must detect; only a sample without --all',

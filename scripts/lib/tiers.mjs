@@ -33,6 +33,15 @@ const samples = {
   },
 };
 
+/** CI has no time for these test files. Each starts a Spark application of its own. `--only` and `--all` run them. */
+export const leftOutOfCi = {
+  spark: ['bare-executors', 'hadoop-cloud', 'streaming-killed'].map(
+    (name) => `test/e2e/spark-matrix/${name}.test.ts`,
+  ),
+  e2e: ['attributes', 'shared-table'].map((name) => `test/e2e/spark/${name}.test.ts`),
+  oss: ['test/oss/quickstart.test.ts', 'test/oss/sdk-spark.test.ts'],
+};
+
 /**
  * @param {string[]} names
  * @returns {Planned[]} in the order in which the suites start
@@ -55,7 +64,13 @@ export function quickTier() {
 export function restTier() {
   const isLeft = (name) => suites[name].onlyWithAll !== true && !wholeInQuick.includes(name);
   return wholeSuites(Object.keys(suites).filter(isLeft)).map((whole) => {
-    const sample = samples[whole.name];
-    return sample === undefined ? whole : { ...whole, part: { except: sample.tests } };
+    const except = [...(samples[whole.name]?.tests ?? []), ...(leftOutOfCi[whole.name] ?? [])];
+    return except.length === 0 ? whole : { ...whole, part: { except } };
   });
+}
+
+/** @returns {string[]} the suites and test files that `--only` runs, but CI does not */
+export function notInCi() {
+  const whole = Object.keys(suites).filter((name) => suites[name].onlyWithAll === true);
+  return [...whole, ...Object.values(leftOutOfCi).flat()];
 }

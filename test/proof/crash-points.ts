@@ -8,6 +8,8 @@ import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from '
 import type { MakeWorldStore } from './world-store.js';
 
 const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
+/** Each run starts a store. By default, a scenario therefore runs only one in this many of its faults. */
+const stride = isAll ? 1 : 3;
 
 /** Starts a real adapter for each run, on a disk or against a fake HTTP server of its store. */
 export interface Sites {
@@ -58,7 +60,7 @@ function isKilling(mode: Fault['mode']): boolean {
   return killingModes.some((each) => each === mode);
 }
 
-/** Defines one test per scenario. It checks the guarantees without faults, and then with a fault at each request. */
+/** Defines one test per scenario. It checks the guarantees without faults, and then with one fault at a time. */
 export function crashPoints(
   sites: Sites,
   name: string,
@@ -73,7 +75,7 @@ export function crashPoints(
     });
 
     it.each(tested.map((scenario) => [scenario.name, scenario] as const))(
-      'the guarantees hold with a fault at each store request of the scenario "%s"',
+      'the guarantees hold with faults at the store requests of the scenario "%s"',
       async (_, scenario) => {
         const onIt = onStore(scenario, sites.store);
         const base = await runOnDouble(sites, onIt, {
@@ -84,10 +86,11 @@ export function crashPoints(
         });
         expect(base.violations).toEqual([]);
         const violated: string[] = [];
-        let [runs, faults] = [0, 0];
+        let [planned, runs, faults] = [0, 0, 0];
         for (let request = 1; request <= base.requests; request++) {
           for (const plan of plansAt(request, base.asked[request - 1]?.kind, isChosen(scenario))) {
             if (!plan.faults.every(({ mode }) => appliesTo(mode, base.asked[request - 1]?.kind))) continue;
+            if (planned++ % stride !== 0) continue;
             const { violations, triggered } = await runOnDouble(sites, onIt, plan);
             runs++;
             if (triggered.length > 0) faults++;

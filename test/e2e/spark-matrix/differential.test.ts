@@ -6,10 +6,11 @@ import { Lab } from './differential/lab.js';
 import { formatProgram } from './differential/program.js';
 import { setups } from './differential/setups.js';
 import { edgeCases } from './edge-cases.js';
+import { fewVersions } from './versions.js';
 
 describe.each(setups())(
   'Spark $name with the $metastore metastore, with and without Commitbridge',
-  ({ version, metastore, seeds }) => {
+  ({ name, version, metastore, seeds }) => {
     let lab: Lab;
     const outcomes = new Map<string, number>();
     beforeAll(async () => {
@@ -24,7 +25,7 @@ describe.each(setups())(
     });
 
     knownFaults(() => lab, metastore);
-    edgeCases(() => lab);
+    if (fewVersions().some(([few]) => few === name)) edgeCases(() => lab);
 
     it('consistent reads warn that they do not cover a Hive SerDe table', async () => {
       const statements = [

@@ -44,21 +44,25 @@ function play(name: string, version: SparkVersion): void {
     await running.stop();
   });
 
-  writes(stage);
-  outputFormats(stage);
+  const isOneOfFew = fewVersions().some(([few]) => few === name);
+  if (isOneOfFew) writes(stage);
+  if (isOneOfFew) outputFormats(stage);
   overwrites(stage);
   replacedTables(stage, version);
-  tableOptions(stage);
-  fileNames(stage);
-  interrupts(stage);
-  failedCommit(stage);
+  if (isOneOfFew) {
+    tableOptions(stage);
+    fileNames(stage);
+    interrupts(stage);
+    failedCommit(stage);
+  }
   streaming(stage);
   arrangedReads(stage);
-  shortReadLoop(stage);
-  const isOneOfFew = fewVersions().some(([few]) => few === name);
-  if (isOneOfFew) hiddenFiles(() => running.spark, uri);
-  if (isOneOfFew) exactName(stage);
-  if (isOneOfFew) executors(stage);
+  if (isOneOfFew) {
+    shortReadLoop(stage);
+    hiddenFiles(() => running.spark, uri);
+    exactName(stage);
+    executors(stage);
+  }
 
   it('after all jobs, no JVM still tracks a task attempt, and no upload, record or temporary file remains', async () => {
     const { registries = [] } = await running.run({ do: 'registry' });

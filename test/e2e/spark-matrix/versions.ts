@@ -45,10 +45,7 @@ export function versions(): [name: string, version: SparkVersion][] {
   return named(chosen());
 }
 
-/**
- * The versions for slow tests, which start or kill their own application: the newest, or all with
- * COMMITBRIDGE_TEST_ALL=1.
- */
+/** The versions for slow tests: the newest, or all with COMMITBRIDGE_TEST_ALL=1. */
 export function fewVersions(): [name: string, version: SparkVersion][] {
   return process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? versions() : versions().slice(-1);
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { cacheDir, installOnce, runTool } from '../servers/index.js';
+import { cacheDir, installOnce, runTool, smallJvm } from '../servers/index.js';
 
 export interface Sources {
   /** The name of the output directory below `.cache`. */
@@ -39,7 +39,7 @@ export async function compileJar(sources: Sources): Promise<string> {
     const paths = files.map((name) => join(directory, name));
     const options = ['-nowarn', '-proc:none', '-encoding', 'UTF-8', '-cp', classPath, '-d', classes];
     if (sources.release !== undefined) options.push('--release', String(sources.release));
-    await runTool('javac', [...options, ...paths], { purpose });
+    await runTool('javac', [...smallJvm.map((option) => `-J${option}`), ...options, ...paths], { purpose });
     await runTool('jar', ['--create', '--file', join(workDir, 'jobs.jar'), '-C', classes, '.'], { purpose });
   });
   return join(built, 'jobs.jar');

@@ -1,2 +1,11 @@
 /** C1 and the serial collector halve the CPU time of a short-lived JVM. Do not use these options in benchmarks. */
-export const smallJvm: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+export const smallJvm: readonly string[] = [
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  // The option above shrinks the code cache to 48 MB, which is little for Spark's generated code.
+  '-XX:ReservedCodeCacheSize=240m',
+  // Avoids a full collection each time that the loaded classes outgrow their space.
+  '-XX:MetaspaceSize=256m',
+  // Page faults are slow in virtual machines.
+  ...(process.platform === 'linux' ? ['-XX:+UseTransparentHugePages'] : []),
+];

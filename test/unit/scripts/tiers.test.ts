@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { needsOf } from '../../../scripts/lib/run-suites.mjs';
 import { suites } from '../../../scripts/lib/suites.mjs';
-import { quickTier, restTier } from '../../../scripts/lib/tiers.mjs';
+import { leftOutOfCi, notInCi, quickTier, restTier } from '../../../scripts/lib/tiers.mjs';
 import { scenarios } from '../../proof/scenarios/index.js';
 
 describe('the test tiers', () => {
@@ -13,13 +13,14 @@ describe('the test tiers', () => {
   });
 
   it.each(Object.keys(suites).filter((name) => suites[name]!.onlyWithAll !== true))(
-    'CI runs every test of the suite %s exactly once',
+    'CI runs every test of the suite %s exactly once, or reports it as not run',
     (name) => {
       const parts = [...quickTier(), ...restTier()]
         .filter((each) => each.name === name)
         .map(({ part }) => part);
-      const sample = parts[0]?.only;
-      expect(parts).toEqual(sample === undefined ? [undefined] : [{ only: sample }, { except: sample }]);
+      const [sample, excluded] = [parts[0]?.only, parts.at(-1)?.except ?? []];
+      expect(parts).toHaveLength(sample === undefined ? 1 : 2);
+      expect(excluded.filter((test) => !notInCi().includes(test))).toEqual(sample ?? []);
     },
   );
 
@@ -28,6 +29,6 @@ describe('the test tiers', () => {
       scenarios.some(({ name }) => name === test) || existsSync(new URL(`../../../${test}`, import.meta.url));
     const tests = quickTier().flatMap(({ part }) => part?.only ?? []);
     expect(tests).not.toEqual([]);
-    expect(tests.filter((test) => !exists(test))).toEqual([]);
+    expect([...tests, ...Object.values(leftOutOfCi).flat()].filter((test) => !exists(test))).toEqual([]);
   });
 });

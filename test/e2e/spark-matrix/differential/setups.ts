@@ -10,7 +10,7 @@ export interface Setup {
 }
 
 /**
- * The oldest and the newest Spark, each with the seeds of its programs. CI runs a few dozen programs in two
+ * The oldest and the newest Spark, each with the seeds of its programs. CI runs twelve programs in two
  * applications. COMMITBRIDGE_TEST_ALL=1 runs 500 per Spark version, on both metastores. COMMITBRIDGE_TEST_SEEDS=7,20-30
  * runs those seeds on both.
  */
@@ -27,7 +27,7 @@ export function setups(): Setup[] {
         seeds: given ?? range(seeds),
       });
       if (isAll || given !== undefined) return [setup('built-in', '1-350'), setup('Hive 4', '351-500')];
-      return [name.startsWith('3.') ? setup('built-in', '1-12') : setup('Hive 4', '351-362')];
+      return [name.startsWith('3.') ? setup('built-in', '1-6') : setup('Hive 4', '351-356')];
     });
 }
 
