@@ -3,12 +3,15 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.SparkApplication;
+import io.commitbridge.internal.engine.Threads;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -177,11 +180,13 @@ final class HadoopWorkPaths {
     String prefix = job.toString().replaceFirst("^job", "attempt") + "_";
     try {
       FileSystem fs = destination.getFileSystem(conf);
+      List<Path> leftovers = new ArrayList<>();
       for (FileStatus attempt : fs.listStatus(attempts)) {
         if (attempt.getPath().getName().startsWith(prefix)) {
-          fs.delete(attempt.getPath(), true);
+          leftovers.add(attempt.getPath());
         }
       }
+      Threads.forEach(leftovers, attempt -> fs.delete(attempt, true));
       deleteEmpty(fs, attempts);
     } catch (FileNotFoundException e) {
       LOG.debug("No task wrote to {}", attempts);

@@ -3,6 +3,7 @@ package io.commitbridge.internal.protocol;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Threads;
 import io.commitbridge.internal.settings.Settings;
 import java.io.IOException;
 import java.io.Serializable;
@@ -146,12 +147,14 @@ public final class StreamingBatch implements Serializable {
       Path directory = new Path(path);
       FileSystem fs = directory.getFileSystem(conf);
       RemoteIterator<LocatedFileStatus> files = fs.listFiles(directory, true);
+      List<Path> leftovers = new ArrayList<>();
       while (files.hasNext()) {
         Path file = files.next().getPath();
         if (published.stream().anyMatch(file.getName()::contains)) {
-          fs.delete(file, false);
+          leftovers.add(file);
         }
       }
+      Threads.forEach(leftovers, file -> fs.delete(file, false));
     } catch (IOException | RuntimeException e) {
       LOG.warn("Could not delete the files from an earlier run of a batch. Readers that use the"
           + " sink's log ignore them: destination={} names=*{}* error={}", path,

@@ -1,22 +1,19 @@
 package io.commitbridge.internal.rules;
 
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Threads;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -31,9 +28,6 @@ import scala.Option;
  * such as {@code day=1/city=Oslo}. A name with only the first columns selects several partitions.
  */
 final class HiveTable {
-  /** As many as Hive uses to load dynamic partitions. */
-  private static final int LISTING_THREADS = 15;
-
   private final ExternalCatalog catalog;
   private final CatalogTable table;
   private final Configuration conf;
@@ -107,23 +101,18 @@ final class HiveTable {
   }
 
   /** Returns those of the named partitions whose default directory has data. */
-  Set<String> withData(Collection<String> names) throws IOException, InterruptedException {
-    ExecutorService pool = Threads.pool(LISTING_THREADS);
+  Set<String> withData(Collection<String> names) throws IOException {
+    Set<String> found = new ConcurrentSkipListSet<>();
     try {
-      Map<String, Future<Boolean>> listings = new HashMap<>();
-      names.forEach(name -> listings.put(name, pool.submit(() -> hasData(defaultLocation(name)))));
-      Set<String> found = new TreeSet<>();
-      for (String name : names) {
-        if (listings.get(name).get()) {
+      Threads.forEach(names, name -> {
+        if (hasData(defaultLocation(name))) {
           found.add(name);
         }
-      }
-      return found;
-    } catch (ExecutionException e) {
-      throw new IOException("Cannot list a partition of " + this + ": " + e.getCause(), e);
-    } finally {
-      pool.shutdownNow();
+      });
+    } catch (IOException e) {
+      throw new IOException("Cannot list a partition of " + this + ": " + e.getMessage(), e);
     }
+    return found;
   }
 
   /** Whether a directory holds anything that readers of a table do not skip. */

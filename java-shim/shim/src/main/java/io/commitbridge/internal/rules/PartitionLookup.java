@@ -1,5 +1,6 @@
 package io.commitbridge.internal.rules;
 
+import io.commitbridge.internal.engine.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
