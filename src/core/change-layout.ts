@@ -1,5 +1,6 @@
 import { isToken } from './ids.js';
 import { everywhere, intentFor, type QueueName } from './queue/layout.js';
+import { changesDirectory } from './staging-layout.js';
 import { joinKey, type StoreUri } from './uri.js';
 
 /** A change record is kept for at least this long, and until its job has ended. */
@@ -25,7 +26,7 @@ export function areaOf(directory: StoreUri): string {
  *     .changes/in-<area>/<token>.<jobAttempt>.<plan>
  */
 export function changesPrefix(stagingKey: string, area: string = everywhere): string {
-  return joinKey(stagingKey, `.changes/in-${area}`);
+  return joinKey(stagingKey, `${changesDirectory}/in-${area}`);
 }
 
 export function changeKey(stagingKey: string, { area, token, jobAttempt, plan }: ChangeName): string {

@@ -40,9 +40,19 @@ export const uploadsDirectory = '.uploads';
  */
 export const metadataDirectory = '.metadata';
 
+export const queueDirectory = '.queue';
+export const changesDirectory = '.changes';
+
 /** Whether a relative path shows that its directory is a staging root, and not its parent or some other directory. */
 export function isStagingEntry(path: string): boolean {
-  const names = ['.changes/', '.queue/', stagingMarkerName, probePrefix, uploadsDirectory, metadataDirectory];
+  const names = [
+    `${changesDirectory}/`,
+    `${queueDirectory}/`,
+    stagingMarkerName,
+    probePrefix,
+    uploadsDirectory,
+    metadataDirectory,
+  ];
   return names.some((name) => path.startsWith(name)) || /^[^/]+\/\d+\/(decision|job)\.json$/.test(path);
 }
 

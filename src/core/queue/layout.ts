@@ -1,5 +1,6 @@
 import { sha256Hex } from '../canonical-json.js';
 import { isToken, type JobToken } from '../ids.js';
+import { queueDirectory } from '../staging-layout.js';
 import { formatUri, joinKey, type StoreUri } from '../uri.js';
 import { parseCaller, type Caller } from './caller.js';
 
@@ -12,7 +13,7 @@ import { parseCaller, type Caller } from './caller.js';
  *     .queue/.gc-<roots>-<start of the period>
  */
 export function queuePrefix(stagingKey: string): string {
-  return `${joinKey(stagingKey, '.queue')}/`;
+  return `${joinKey(stagingKey, queueDirectory)}/`;
 }
 
 export interface QueueName {
