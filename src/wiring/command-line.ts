@@ -12,7 +12,11 @@ const idleHelperMs = 120_000;
 export async function main(): Promise<void> {
   // Ignore EPIPE: a reader such as `head` may close the pipe before the output ends.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code === 'EPIPE') return;
+    process.stderr.write(
+      `Cannot write to standard output: ${error.message}. Redirect it to another place.\n`,
+    );
+    process.exit(exitCodes.failed);
   });
   // Keep serving jobs even if the log cannot be written, for example because its pipe is closed or its disk is full.
   process.stderr.on('error', () => undefined);

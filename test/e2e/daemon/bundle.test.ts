@@ -1,4 +1,5 @@
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { spawnSync } from 'node:child_process';
+import { cp, mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -21,4 +22,16 @@ it('the bundled daemon starts without node_modules', async () => {
   } finally {
     await rm(folder, { recursive: true });
   }
+});
+
+it('a command whose output cannot be written fails with one line that names the cause', async () => {
+  const main = join(repoRoot, 'dist/main.js');
+  const readOnly = await open(main, 'r');
+  const { status, stderr } = spawnSync(process.execPath, [main, '--help'], {
+    stdio: ['ignore', readOnly.fd, 'pipe'],
+    encoding: 'utf8',
+  });
+  await readOnly.close();
+  expect(stderr).toMatch(/^Cannot write to standard output: EBADF.*\n$/);
+  expect(status).toBe(1);
 });
