@@ -11,6 +11,7 @@ import { batchDeleteProbe } from './batch-delete-probe.js';
 import { partsNeedMd5, verifiesPartCrc32 } from './part-probes.js';
 import {
   cleanup,
+  discard,
   likeOutput,
   otherEtag,
   otherText,
@@ -187,7 +188,7 @@ export async function writeParts(
       parts.push(await store.uploadPart(upload, index + 1, body, call));
     await store.complete(upload, parts, options, call);
   } catch (error) {
-    await store.abort(upload, cleanup).catch(() => 'absent');
+    await discard(store, upload);
     throw error;
   }
 }

@@ -28,8 +28,6 @@ export const otherText = Buffer.from('Overwritten by commitbridge to see what th
 export const otherEtag = '"00000000000000000000000000000000"';
 /** Options for cleanup requests. They run even if the caller has cancelled, but have a short deadline. */
 export const cleanup: CallOptions = { withinMs: 5_000 };
-/** A forgotten upload is invisible and costs money, so its abort gets more time. */
-const forUpload: CallOptions = { withinMs: 30_000 };
 
 export const signedSeconds = 60;
 
@@ -81,6 +79,11 @@ export async function withUpload<T>(
   try {
     return await use(upload);
   } finally {
-    await store.abort(upload, forUpload).catch(() => 'absent');
+    await discard(store, upload);
   }
+}
+
+/** A forgotten upload is invisible and costs money, so its abort gets more time than other cleanup requests. */
+export async function discard(store: ObjectStore, upload: UploadRef): Promise<void> {
+  await store.abort(upload, { withinMs: 30_000 }).catch(() => 'absent');
 }
