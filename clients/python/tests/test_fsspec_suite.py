@@ -16,6 +16,7 @@ from fsspec.tests import abstract
 import commitbridge
 
 
+@pytest.mark.full
 class TestFileSystem(
     abstract.AbstractFixtures,  # type: ignore[misc]
     abstract.AbstractCopyTests,  # type: ignore[misc]

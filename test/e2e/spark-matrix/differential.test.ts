@@ -24,8 +24,10 @@ describe.each(setups())(
       console.info(['How the compared writes ended:', ...counts].join('\n'));
     });
 
-    knownFaults(() => lab, metastore);
-    if (fewVersions().some(([few]) => few === name)) edgeCases(() => lab);
+    if (fewVersions().some(([few]) => few === name)) {
+      knownFaults(() => lab, metastore);
+      edgeCases(() => lab);
+    }
 
     it('consistent reads warn that they do not cover a Hive SerDe table', async () => {
       const statements = [

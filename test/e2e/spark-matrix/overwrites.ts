@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { isAll } from '../../../scripts/lib/extent.mjs';
 import { taskRecordKey, errorBody, type RequestMatch } from '../../support/observer/index.js';
 import { bindings, uploads } from './bindings.js';
 import { Gate } from '../spark/gate.js';
@@ -116,7 +117,7 @@ export function overwrites(stage: () => Stage): void {
       failingSince,
     ).length >= 2;
   let failingSince = 0;
-  it.each<[point: string, refused: RequestMatch | undefined]>([
+  const failures: [point: string, refused: RequestMatch | undefined][] = [
     ['a row throws', undefined],
     ['setupJob is refused', put('job\\.json$')],
     ['uploads are refused', { kind: 'initiate' }],
@@ -128,37 +129,44 @@ export function overwrites(stage: () => Stage): void {
     ['the second file is not published', { kind: 'complete', key: /^failing\//, nth: 2 }],
     ['no file is published', { kind: 'complete', key: /^failing\// }],
     ['‘published’ is refused', put('outcome\\.json$')],
-  ])('a failed dynamic partition overwrite keeps every old row if %s', async (point, refused) => {
-    const directory = `failing/${point.replace(/\W+/g, '-')}`;
-    const write = { do: 'save', format: 'parquet', path: uri(directory), partition_by: 'p' } as const;
-    await stage().run({ ...write, query: thirty });
-    const before = await stage().exactFiles(directory);
-    const old = await stage().parquetIds(directory);
-    const own = { ...uploads.protocol, 'commitbridge.job.token': `${token}-${point.replace(/\W+/g, '-')}` };
-    const query =
-      refused === undefined ? six.replace('id,', `if(id = 104, raise_error('on purpose'), id) id,`) : six;
-    failingSince = stage().observer.lastSeq;
-    let rule;
-    if (refused !== undefined)
-      rule = stage().observer.on(refused, () => ({
-        do: 'respond',
-        status: 403,
-        body: errorBody('AccessDenied', 'refused by the test'),
-      }));
-    const error = await stage().fails({ ...write, query, ...dynamic, conf: own });
-    rule?.remove();
+  ];
+  const tested = failures.filter((_, index) => isAll() || index % 4 === 0);
+  it.each(tested)(
+    'a failed dynamic partition overwrite keeps every old row if %s',
+    async (point, refused) => {
+      const directory = `failing/${point.replace(/\W+/g, '-')}`;
+      const write = { do: 'save', format: 'parquet', path: uri(directory), partition_by: 'p' } as const;
+      await stage().run({ ...write, query: thirty });
+      const before = await stage().exactFiles(directory);
+      const old = await stage().parquetIds(directory);
+      const own = { ...uploads.protocol, 'commitbridge.job.token': `${token}-${point.replace(/\W+/g, '-')}` };
+      const query =
+        refused === undefined ? six.replace('id,', `if(id = 104, raise_error('on purpose'), id) id,`) : six;
+      failingSince = stage().observer.lastSeq;
+      let rule;
+      if (refused !== undefined)
+        rule = stage().observer.on(refused, () => ({
+          do: 'respond',
+          status: 403,
+          body: errorBody('AccessDenied', 'refused by the test'),
+        }));
+      const error = await stage().fails({ ...write, query, ...dynamic, conf: own });
+      rule?.remove();
 
-    expect(error).toMatch(refused === undefined ? /on purpose/ : /refuse|AccessDenied|403/);
-    const left = (await stage().exactFiles(directory)).filter((file) => before.includes(file));
-    expect(left.filter((file) => file !== '_SUCCESS')).toEqual(before.filter((file) => file !== '_SUCCESS'));
-    expect(await stage().parquetIds(directory)).toEqual(expect.arrayContaining(old));
-    // A commit decision stays in effect until the job is published or rolled back, so end the job manually.
-    await stage().daemon.command('jobs', 'abort', own['commitbridge.job.token'], '--json');
-    const rows = await stage().parquetIds(directory);
-    expect([old, replacedIds]).toContainEqual(rows);
-    // `jobs abort` exits before the delayed recheck of its rollback, so gc has to delete the job's records.
-    await stage().command('gc', '--prefix', uri(directory), '--older-than', '0s', '--yes');
-  });
+      expect(error).toMatch(refused === undefined ? /on purpose/ : /refuse|AccessDenied|403/);
+      const left = (await stage().exactFiles(directory)).filter((file) => before.includes(file));
+      expect(left.filter((file) => file !== '_SUCCESS')).toEqual(
+        before.filter((file) => file !== '_SUCCESS'),
+      );
+      expect(await stage().parquetIds(directory)).toEqual(expect.arrayContaining(old));
+      // A commit decision stays in effect until the job is published or rolled back, so end the job manually.
+      await stage().daemon.command('jobs', 'abort', own['commitbridge.job.token'], '--json');
+      const rows = await stage().parquetIds(directory);
+      expect([old, replacedIds]).toContainEqual(rows);
+      // `jobs abort` exits before the delayed recheck of its rollback, so gc has to delete the job's records.
+      await stage().command('gc', '--prefix', uri(directory), '--older-than', '0s', '--yes');
+    },
+  );
 
   it('after a dynamic overwrite, the manifest lists the table’s files and Spark still reads the table', async () => {
     const conf = { 'commitbridge.publish-manifest': 'true' };
