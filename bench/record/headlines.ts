@@ -10,8 +10,6 @@ type Times = Readonly<Record<string, { readonly wall_s: number }>>;
 
 const labels: Readonly<Record<string, string>> = {
   commitbridge: 'Commitbridge',
-  commitbridge_inline: 'Commitbridge, inline files',
-  commitbridge_protocol: 'Commitbridge, uploaded files',
   magic: 'S3A magic committer',
   directory: 'S3A directory committer',
   partitioned: 'S3A partitioned committer',
@@ -28,20 +26,6 @@ export function factTable(result: unknown): Headline {
     title: `Spark loads ${partitions.toLocaleString('en-US')} partitions at ${latency_ms} ms per request (less is better)`,
     sentence: `On a simulated store and with default settings, Commitbridge loaded a fact table in ${percentOfBestPeer(cases.load)}% of the time of the fastest tuned S3A committer:`,
     bars: barsOf(cases.load),
-  };
-}
-
-export function smallFiles(result: unknown): Headline {
-  const { files, latency_ms, committers } = result as {
-    files: number;
-    latency_ms: number;
-    committers: Times;
-  };
-  return {
-    file: 'small-files.svg',
-    title: `Spark writes ${files} small files at ${latency_ms} ms per request (less is better)`,
-    sentence: `On a simulated store, with files small enough to send inline, Commitbridge took ${percentOfBestPeer(committers)}% of the time of the fastest S3A committer:`,
-    bars: barsOf(committers),
   };
 }
 

@@ -7,7 +7,7 @@ export interface Recording {
   readonly command: string;
   readonly machine: string;
   readonly versions: Readonly<Record<string, string>>;
-  readonly result: { readonly table: readonly (readonly string[])[] };
+  readonly result: { readonly table: readonly (readonly string[])[]; readonly stolen_percent: number };
 }
 
 /** The Spark tables continue with a column for each kind of request, which is too wide for the page. */
@@ -59,5 +59,5 @@ function section({ title, benchmark, headline }: Entry, { command, machine, resu
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
   const chart = headline?.(result);
   const image = chart === undefined ? '' : `![${chart.title}](${chart.file})\n\n`;
-  return `### ${title}\n\n${image}\`${command}\`, on ${machine}.\n\n${table.join('\n')}\n`;
+  return `### ${title}\n\n${image}\`${command}\`, on ${machine}, ${result.stolen_percent}% steal time.\n\n${table.join('\n')}\n`;
 }

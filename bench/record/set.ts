@@ -1,4 +1,4 @@
-import { factTable, smallFiles, type Headline } from './headlines.js';
+import { factTable, type Headline } from './headlines.js';
 
 export interface Entry {
   readonly title: string;
@@ -31,7 +31,6 @@ export const entries: Readonly<Record<string, Entry>> = {
     title: 'Spark, one small file per task',
     benchmark: 'spark',
     args: '--files 200 --rounds 3 --committers magic,directory,commitbridge_protocol,commitbridge_inline',
-    headline: smallFiles,
   },
   commit: {
     title: 'Commit of 10,000 files',
