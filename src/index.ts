@@ -10,7 +10,7 @@ import { runTaskOn } from './client/task.js';
 import { ConfigError } from './config/config.js';
 import { chosenStaging, parseDestination, spellDestination } from './config/destination/destination.js';
 import { isCommitterError } from './core/errors.js';
-import { fileList } from './core/file-list.js';
+import { fileList } from './core/destination/file-list.js';
 
 export type * from './client/api.js';
 

@@ -13,7 +13,7 @@ import { TaskCommit } from '../app/task/commit-task.js';
 import { openFile } from '../app/task/open-file.js';
 import { setupTask } from '../app/task/setup-task.js';
 import { uploadPart } from '../app/task/upload-part.js';
-import { isDataObject } from '../core/data-objects.js';
+import { isDataObject } from '../core/destination/data-objects.js';
 import { isCommitterError } from '../core/errors.js';
 import { parseUri } from '../core/uri.js';
 import { isStoreError } from '../ports/object-store.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { eachLimit } from '../app/support/map-limit.js';
-import { isDataObject } from '../core/data-objects.js';
+import { isDataObject } from '../core/destination/data-objects.js';
 import { failure } from './errors.js';
 import type { Session } from './session.js';
 

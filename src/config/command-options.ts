@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { defaultStagingKey } from '../core/staging-layout.js';
+import { defaultStagingKey } from '../core/layout/staging-layout.js';
 import { formatUri } from '../core/uri.js';
 import type { Config } from './config.js';
 

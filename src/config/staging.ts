@@ -1,4 +1,4 @@
-import { defaultStagingIn } from '../core/staging-layout.js';
+import { defaultStagingIn } from '../core/layout/staging-layout.js';
 import { isWithin, type StoreUri } from '../core/uri.js';
 import type { RootConfig } from './config.js';
 import { isDirectory, isSameMount } from './destination/local-paths.js';

@@ -1,6 +1,6 @@
 import { canonicalBucket, localBucket, unfitBucket } from './bucket-name.js';
 import { CommitterError } from './errors.js';
-import { utf8Length } from './utf8.js';
+import { utf8Length } from './text/utf8.js';
 
 /**
  * A location in a store: `scheme://bucket/key`, without percent-encoding. The key has no leading or trailing

@@ -1,4 +1,4 @@
-import type { ChecksumAlgorithm } from '../core/part-checksum.js';
+import type { ChecksumAlgorithm } from '../core/uploads/part-checksum.js';
 import type { AttributeRules } from '../core/records/object-attributes.js';
 
 export interface StoreCapabilities {

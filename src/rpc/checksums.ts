@@ -1,6 +1,6 @@
 // Converts the checksums of parts to and from their wire messages.
 import { CommitterError } from '../core/errors.js';
-import { checksumBytes, type ChecksumAlgorithm, type PartChecksum } from '../core/part-checksum.js';
+import { checksumBytes, type ChecksumAlgorithm, type PartChecksum } from '../core/uploads/part-checksum.js';
 import type { ChecksumAlgorithm as WireAlgorithm } from './generated/commitbridge/v1/ChecksumAlgorithm.js';
 import type { PartChecksum__Output } from './generated/commitbridge/v1/PartChecksum.js';
 

@@ -5,7 +5,7 @@ import { chosenStaging, parseDestination, spellDestination } from '../config/des
 import { libraryConfig } from '../config/destination/library-config.js';
 import { UnwritableError } from '../config/destination/local-root.js';
 import { isCommitterError } from '../core/errors.js';
-import { fileList } from '../core/file-list.js';
+import { fileList } from '../core/destination/file-list.js';
 import { formatUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import { OtherStagings } from './other-stagings.js';

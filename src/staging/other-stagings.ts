@@ -1,6 +1,6 @@
 import type { RootConfig } from '../config/config.js';
 import { isDirectory } from '../config/destination/local-paths.js';
-import { defaultStagingIn } from '../core/staging-layout.js';
+import { defaultStagingIn } from '../core/layout/staging-layout.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
 import { isStoreError, type ObjectStore } from '../ports/object-store.js';
 import { ancestorsOf, holdsObjects } from './search.js';

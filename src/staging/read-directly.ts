@@ -5,7 +5,7 @@ import { toError } from '../app/support/store-errors.js';
 import type { Config } from '../config/config.js';
 import { directoriesOnMount } from '../config/destination/local-root.js';
 import { hasIgnoredStaging, stagingIn } from '../config/destination/shared-staging.js';
-import { isStagingEntry } from '../core/staging-layout.js';
+import { isStagingEntry } from '../core/layout/staging-layout.js';
 import { formatUri, type StoreUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';

@@ -1,6 +1,6 @@
 import { probeKey } from '../adapters/probe/probe-key.js';
 import type { RootConfig } from '../config/config.js';
-import { defaultStagingIn, stagingMarkerName } from '../core/staging-layout.js';
+import { defaultStagingIn, stagingMarkerName } from '../core/layout/staging-layout.js';
 import { joinKey, parentKey, type StoreUri } from '../core/uri.js';
 import type { Random } from '../ports/clock.js';
 import { isStoreError, type CallOptions, type ObjectStore } from '../ports/object-store.js';

@@ -5,7 +5,7 @@ import { withTeamStaging } from '../app/uploads/team-stagings.js';
 import { CommitterError } from '../core/errors.js';
 import { intentFor } from '../core/queue/layout.js';
 import { areasOverlap } from '../core/queue/order.js';
-import { defaultStagingIn } from '../core/staging-layout.js';
+import { defaultStagingIn } from '../core/layout/staging-layout.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
 import { isStoreError } from '../ports/object-store.js';
 import { ancestorsOf, type Found, type Search } from './search.js';

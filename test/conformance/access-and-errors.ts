@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { describe, expect } from 'vitest';
-import { checksumOf } from '../../src/core/part-checksum.js';
+import { checksumOf } from '../../src/core/uploads/part-checksum.js';
 import { signsParts, type UploadRef } from '../../src/ports/object-store.js';
 import { bare, bytes, expectKind, kindOf } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect } from 'vitest';
-import { compareUtf8 } from '../../src/core/utf8.js';
+import { compareUtf8 } from '../../src/core/text/utf8.js';
 import { bytes, times } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';
 

@@ -1,4 +1,4 @@
-import { compareUtf8 } from '../../src/core/utf8.js';
+import { compareUtf8 } from '../../src/core/text/utf8.js';
 import type {
   ListedUpload,
   ObjectRef,

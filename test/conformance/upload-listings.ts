@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { compareUtf8 } from '../../src/core/utf8.js';
+import { compareUtf8 } from '../../src/core/text/utf8.js';
 import { bare, bytes, expectKind, times } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';
 

@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleJar } from '../support/java/bundle-jar.js';
 import { countTable, Stack, withoutUpkeep } from '../support/stack.js';
-import { probePrefix, recordsInGroup } from '../../src/core/staging-layout.js';
+import { probePrefix, recordsInGroup } from '../../src/core/layout/staging-layout.js';
 import { countByKind, type ObservedRequest, type RequestCounts } from '../support/observer/index.js';
 import {
   runSpark,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { probePrefix } from '../../src/core/staging-layout.js';
+import { probePrefix } from '../../src/core/layout/staging-layout.js';
 import { runJob } from '../../src/index.js';
 import { prefixPolicy, S3Double } from '../support/s3-double/index.js';
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { headerOf, LeanTransport } from '../../src/adapters/http/lean-transport.js';
 import { loadConfig } from '../../src/config/load.js';
-import { uploadsDirectory } from '../../src/core/staging-layout.js';
+import { uploadsDirectory } from '../../src/core/layout/staging-layout.js';
 import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../../src/core/uri.js';
 import { transportOf } from '../../src/wiring/store-access.js';
 import { buildApp } from '../../src/wiring/build-app.js';

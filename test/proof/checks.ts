@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { decodeDecision } from '../../src/core/records/decision.js';
 import { decodeOutcome } from '../../src/core/records/outcome.js';
 import { decodePlan, type Plan } from '../../src/core/records/plan.js';
-import { JobLayout } from '../../src/core/staging-layout.js';
+import { JobLayout } from '../../src/core/layout/staging-layout.js';
 import type { JobToken } from '../../src/core/ids.js';
 import { contentOf, type Driver } from './driver.js';
 import { isStoreError } from '../../src/ports/object-store.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isBeingWritten } from '../../src/core/staging-layout.js';
+import { isBeingWritten } from '../../src/core/layout/staging-layout.js';
 import { Daemon } from '../support/daemon/daemon.js';
 import { DaemonClient } from '../support/memory-daemon/client.js';
 import { RpcError } from '../support/memory-daemon/rpc-error.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../src/adapters/memory/memory-object-store.js';
 import { collectGarbage } from '../../src/app/gc/collect-garbage.js';
-import { areaOf, changeKey, changeLifeMs } from '../../src/core/change-layout.js';
+import { areaOf, changeKey, changeLifeMs } from '../../src/core/layout/change-layout.js';
 import { parseToken } from '../../src/core/ids.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
 import type { StoreCall } from '../support/memory-daemon/faulty-store.js';

@@ -1,4 +1,4 @@
-import { probeResultPrefix } from '../../src/core/staging-layout.js';
+import { probeResultPrefix } from '../../src/core/layout/staging-layout.js';
 
 /** Leaves out the one object that a daemon stores even if it runs no job. */
 export function withoutProbeResults<T extends { readonly key: string }>(objects: readonly T[]): T[] {

@@ -10,7 +10,7 @@ import { OssDouble, OssReader } from './oss-double/index.js';
 import { startS3Proxy, type S3Access } from './servers/index.js';
 import { Daemon } from './daemon/daemon.js';
 
-/** The key prefix for job state; see `src/core/staging-layout.ts`. */
+/** The key prefix for job state; see `src/core/layout/staging-layout.ts`. */
 export const stagingPrefix = '.commitbridge/jobs/';
 /** Matches the keys that background cleanup deletes: task records, ledger segments, closed-file records and claims. */
 const removedAtTheEnd = /\/(tasks|opened|files|claims)\//;

@@ -1,4 +1,4 @@
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 import {
   StoreError,
   type CallOptions,

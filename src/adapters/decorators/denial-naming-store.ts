@@ -1,4 +1,4 @@
-import { defaultStagingKey, stagingOptions } from '../../core/staging-layout.js';
+import { defaultStagingKey, stagingOptions } from '../../core/layout/staging-layout.js';
 import { isStoreError, StoreError, type CallOptions } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from './intercepted-store.js';
 

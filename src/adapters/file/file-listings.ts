@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
-import { metadataDirectory, uploadsDirectory } from '../../core/staging-layout.js';
+import { metadataDirectory, uploadsDirectory } from '../../core/layout/staging-layout.js';
 import { joinKey, parentKey } from '../../core/uri.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 import type { ListedObject, ListPageOptions, ObjectPage } from '../../ports/object-store.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
 import { headFromStats } from './disk.js';

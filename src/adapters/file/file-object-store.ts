@@ -1,6 +1,6 @@
 import { unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { probePrefix } from '../../core/staging-layout.js';
+import { probePrefix } from '../../core/layout/staging-layout.js';
 import type { Clock, Random } from '../../ports/clock.js';
 import {
   isStoreError,

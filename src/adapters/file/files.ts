@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
 import { link, lstat, open, readlink, rename, symlink, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { metadataDirectory } from '../../core/staging-layout.js';
+import { metadataDirectory } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import {
   StoreError,

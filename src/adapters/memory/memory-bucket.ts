@@ -4,7 +4,7 @@ import type { CompletedPart, StoreCapabilities } from '../../ports/object-store.
 import { StoreError } from '../../ports/object-store.js';
 import type { MemoryStoreOptions } from './memory-options.js';
 import { SortedMap } from './sorted-map.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 
 /** What a client stores with an object in addition to its bytes. */
 export interface Description {

@@ -1,7 +1,7 @@
 import type { ListPageOptions, ObjectPage, UploadPage, UploadPageOptions } from '../../ports/object-store.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
 import { MemoryBucket } from './memory-bucket.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 
 const MAX_PAGE = 1_000;
 

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../../core/canonical-json.js';
+import { canonicalJson } from '../../core/records/canonical-json.js';
 import type { KeyValue, ObjectAttributes } from '../../core/records/object-attributes.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import type { Random } from '../../ports/clock.js';

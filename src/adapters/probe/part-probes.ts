@@ -1,4 +1,4 @@
-import { checksumOf, type PartChecksum } from '../../core/part-checksum.js';
+import { checksumOf, type PartChecksum } from '../../core/uploads/part-checksum.js';
 import {
   isStoreError,
   signsParts,

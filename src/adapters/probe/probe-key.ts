@@ -1,4 +1,4 @@
-import { checkPrefix } from '../../core/staging-layout.js';
+import { checkPrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import type { Random } from '../../ports/clock.js';
 

@@ -1,7 +1,7 @@
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import { isCommitterError } from '../../core/errors.js';
 import { decodeProbeResult, encodeProbeResult, type ProbeResult } from '../../core/records/probe-result.js';
-import { probeLifeMs, probeResultPrefix } from '../../core/staging-layout.js';
+import { probeLifeMs, probeResultPrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import type { Clock } from '../../ports/clock.js';
 import {

@@ -1,4 +1,4 @@
-import type { PartChecksum } from '../../core/part-checksum.js';
+import type { PartChecksum } from '../../core/uploads/part-checksum.js';
 
 const names = { crc32: 'x-amz-checksum-crc32', md5: 'content-md5' } as const;
 

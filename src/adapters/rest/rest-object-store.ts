@@ -1,4 +1,4 @@
-import type { PartChecksum } from '../../core/part-checksum.js';
+import type { PartChecksum } from '../../core/uploads/part-checksum.js';
 import {
   isStoreError,
   StoreError,

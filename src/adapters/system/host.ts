@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, readlinkSync, statfsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { Host, ProcessId } from '../../ports/host.js';
 
 /** The `statfs` types of ext4, XFS, Btrfs, ZFS, F2FS, tmpfs and overlayfs. */

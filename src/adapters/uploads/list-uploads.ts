@@ -1,4 +1,4 @@
-import { uploadsDirectory } from '../../core/staging-layout.js';
+import { uploadsDirectory } from '../../core/layout/staging-layout.js';
 import type {
   ListedUpload,
   ListPageOptions,

@@ -1,4 +1,4 @@
-import { uploadsDirectory } from '../../core/staging-layout.js';
+import { uploadsDirectory } from '../../core/layout/staging-layout.js';
 import { isKeyWithin, joinKey } from '../../core/uri.js';
 import { StoreError, type ObjectRef, type UploadRef } from '../../ports/object-store.js';
 

@@ -3,7 +3,7 @@ import type { AppContext } from '../context.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
 
-/** The caller must make sure that these uploads may be aborted. The rules are in `src/core/abort-rule.ts`. */
+/** The caller must make sure that these uploads may be aborted. The rules are in `src/core/uploads/abort-rule.ts`. */
 export async function abortUploads(
   ctx: Pick<AppContext, 'roots' | 'options'>,
   uploads: readonly UploadIdentity[],

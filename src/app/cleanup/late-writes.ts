@@ -1,7 +1,7 @@
-import { nothingToPublish, Published } from '../../core/abort-rule.js';
+import { nothingToPublish, Published } from '../../core/uploads/abort-rule.js';
 import type { TaskAttempt } from '../../core/ids.js';
-import { jobStep } from '../../core/job-rules.js';
-import { hasEnded, jobState, type JobState } from '../../core/job-state.js';
+import { jobStep } from '../../core/job/job-rules.js';
+import { hasEnded, jobState, type JobState } from '../../core/job/job-state.js';
 import type { AttemptRecord, PendingSet } from '../../core/records/attempt-record.js';
 import type { Decision } from '../../core/records/decision.js';
 import type { AppContext } from '../context.js';

@@ -4,7 +4,7 @@ import {
   UploadSet,
   type RecordContent,
   type SweepPlan,
-} from '../../core/abort-rule.js';
+} from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { readContent, scanRecords } from '../task-records/scan.js';

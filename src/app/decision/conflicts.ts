@@ -1,6 +1,6 @@
-import { isDataFile } from '../../core/data-objects.js';
+import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
-import { Partitions } from '../../core/partitions.js';
+import { Partitions } from '../../core/destination/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
 import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';

@@ -1,5 +1,5 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import type { JobState } from '../../core/job-state.js';
+import type { JobState } from '../../core/job/job-state.js';
 import type { Plan } from '../../core/records/plan.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';

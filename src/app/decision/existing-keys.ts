@@ -1,5 +1,5 @@
 import { pushAll } from '../../core/collections/push-all.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 import { isStoreError, type ListedObject, type ObjectStore } from '../../ports/object-store.js';
 import type { AppOptions } from '../context.js';
 import { Limit } from '../support/limit.js';

@@ -1,11 +1,11 @@
-import { isDataObject } from '../../core/data-objects.js';
+import { isDataObject } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
 import { formatUri, isWithin, parentKey, type StoreUri } from '../../core/uri.js';
-import { compareUtf8 } from '../../core/utf8.js';
-import { isWorkInProgress } from '../../core/work-in-progress.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
+import { isWorkInProgress } from '../../core/destination/work-in-progress.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';

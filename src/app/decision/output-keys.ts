@@ -1,4 +1,4 @@
-import { KeyClash } from '../../core/key-clash.js';
+import { KeyClash } from '../../core/destination/key-clash.js';
 import type { StoreUri } from '../../core/uri.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 import type { Roots } from '../records/roots.js';

@@ -1,8 +1,8 @@
-import { isDataFile } from '../../core/data-objects.js';
+import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf, type PendingFile } from '../../core/records/attempt-record.js';
 import { forbidsOverwrites } from '../../core/records/job-record.js';
-import { latestStart, startOfObject, startOfUpload } from '../../core/upload-order.js';
+import { latestStart, startOfObject, startOfUpload } from '../../core/uploads/upload-order.js';
 import { parseUri } from '../../core/uri.js';
 import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';

@@ -1,5 +1,5 @@
 import type { StoreUri } from '../../core/uri.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 import type { OutputKeys } from './output-keys.js';
 import type { SortedKeys } from './sorted-keys.js';
 

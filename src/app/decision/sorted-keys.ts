@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
-import { compareUtf8, sortUtf8 } from '../../core/utf8.js';
+import { compareUtf8, sortUtf8 } from '../../core/text/utf8.js';
 
 const pack = promisify(deflateRaw);
 const unpack = promisify(inflateRaw);

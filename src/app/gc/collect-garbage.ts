@@ -1,8 +1,8 @@
-import { changeLifeMs } from '../../core/change-layout.js';
-import type { Ending } from '../../core/dead-job.js';
+import { changeLifeMs } from '../../core/layout/change-layout.js';
+import type { Ending } from '../../core/job/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { probeLifeMs } from '../../core/staging-layout.js';
+import { probeLifeMs } from '../../core/layout/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { ListedObject } from '../../ports/object-store.js';

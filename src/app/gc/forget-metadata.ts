@@ -1,4 +1,4 @@
-import { metadataDirectory } from '../../core/staging-layout.js';
+import { metadataDirectory } from '../../core/layout/staging-layout.js';
 import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';

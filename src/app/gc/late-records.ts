@@ -1,6 +1,6 @@
-import { Published } from '../../core/abort-rule.js';
+import { Published } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
-import { isUndone } from '../../core/job-state.js';
+import { isUndone } from '../../core/job/job-state.js';
 import type { Plan } from '../../core/records/plan.js';
 import { Sweep } from '../cleanup/sweep.js';
 import type { AppContext } from '../context.js';

@@ -1,4 +1,4 @@
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import { gcLeaseKey, type GcLease } from '../../core/queue/layout.js';
 import { queueEntryBody } from '../../core/records/ticket.js';
 import { formatUri } from '../../core/uri.js';

@@ -1,4 +1,4 @@
-import { isRecordName, tokenPrefix } from '../../core/staging-layout.js';
+import { isRecordName, tokenPrefix } from '../../core/layout/staging-layout.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';

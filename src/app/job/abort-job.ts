@@ -1,7 +1,7 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import { tokenPrefix } from '../../core/staging-layout.js';
+import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import { tokenPrefix } from '../../core/layout/staging-layout.js';
 import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';

@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/removals.js';
+import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/job/removals.js';
 import { inTime, type AppContext } from '../context.js';
 import { readCurrentJob } from '../records/current-job.js';
 import type { JobRef } from '../records/job-directory.js';

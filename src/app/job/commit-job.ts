@@ -1,8 +1,8 @@
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
-import { jobStep } from '../../core/job-rules.js';
-import { hasEnded, type JobState } from '../../core/job-state.js';
+import { jobStep } from '../../core/job/job-rules.js';
+import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';

@@ -1,7 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
-import { refuseTwoOfOneTask } from '../../core/winners.js';
+import { refuseTwoOfOneTask } from '../../core/task/winners.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { DriverPendingset } from '../task-records/claims.js';
 import { openSubmitted } from '../task-records/driver-records.js';

@@ -1,5 +1,5 @@
 import type { JobOptions } from '../../core/records/job-record.js';
-import { noRemovals, type Removals } from '../../core/removals.js';
+import { noRemovals, type Removals } from '../../core/job/removals.js';
 import type { AppContext } from '../context.js';
 import { readCurrentJob } from '../records/current-job.js';
 import type { JobRef } from '../records/job-directory.js';

@@ -1,4 +1,4 @@
-import { sha256Hex } from '../../core/canonical-json.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { JobToken } from '../../core/ids.js';
 import { isoNow, type AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';

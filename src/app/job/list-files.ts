@@ -1,6 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
-import { isOwnState } from '../../core/work-in-progress.js';
+import { isOwnState } from '../../core/destination/work-in-progress.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';

@@ -1,6 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobOptions } from '../../core/records/job-record.js';
-import { probePrefix } from '../../core/staging-layout.js';
+import { probePrefix } from '../../core/layout/staging-layout.js';
 import { formatUri, joinKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';

@@ -7,8 +7,8 @@ import {
   type JobRecord,
 } from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
-import { setupWarnings } from '../../core/setup-warnings.js';
-import { stagingOptions } from '../../core/staging-layout.js';
+import { setupWarnings } from '../../core/job/setup-warnings.js';
+import { stagingOptions } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
 import { inTime, isoNow, protocolVersion, type AppContext } from '../context.js';
 import { markerOf } from '../publication/success-marker.js';

@@ -1,4 +1,4 @@
-import { jobStep } from '../../core/job-rules.js';
+import { jobStep } from '../../core/job/job-rules.js';
 import { isoNow, type AppContext } from '../context.js';
 import { finishRollback } from '../publication/rollback.js';
 import type { JobAttempt } from '../records/job-attempt.js';

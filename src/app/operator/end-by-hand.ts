@@ -1,4 +1,4 @@
-import type { Wish } from '../../core/dead-job.js';
+import type { Wish } from '../../core/job/dead-job.js';
 import { isCommitterError, type CommitterError } from '../../core/errors.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { abortLosers } from '../cleanup/sweep.js';

@@ -2,7 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { parseToken, type JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import { parseTokens } from '../../core/staging-layout.js';
+import { parseTokens } from '../../core/layout/staging-layout.js';
 import type { AppContext } from '../context.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
 import { findBlocker } from '../queue/blockers.js';

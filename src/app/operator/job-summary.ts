@@ -1,6 +1,6 @@
 import { isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { hasEnded, type JobState } from '../../core/job-state.js';
+import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { stagingName } from '../records/roots.js';

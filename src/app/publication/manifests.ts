@@ -1,4 +1,4 @@
-import { isDataFile } from '../../core/data-objects.js';
+import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
 import type { Plan } from '../../core/records/plan.js';

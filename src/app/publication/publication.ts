@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import { isUndone, type JobState } from '../../core/job-state.js';
+import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import { isUndone, type JobState } from '../../core/job/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { forbidsOverwrites, type JobRecord } from '../../core/records/job-record.js';

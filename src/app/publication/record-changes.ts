@@ -1,4 +1,4 @@
-import { areaOf, changeKey, changeLifeMs } from '../../core/change-layout.js';
+import { areaOf, changeKey, changeLifeMs } from '../../core/layout/change-layout.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { everywhere } from '../../core/queue/layout.js';
 import { encodeChanges, type Change } from '../../core/records/change-record.js';

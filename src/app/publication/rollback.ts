@@ -1,4 +1,4 @@
-import { isUndone } from '../../core/job-state.js';
+import { isUndone } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingSet } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';

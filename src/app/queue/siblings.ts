@@ -1,5 +1,5 @@
 import { isCommitterError } from '../../core/errors.js';
-import { jobRefusal } from '../../core/job-rules.js';
+import { jobRefusal } from '../../core/job/job-rules.js';
 import type { AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';

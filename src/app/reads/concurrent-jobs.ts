@@ -1,6 +1,6 @@
-import { changesPrefix } from '../../core/change-layout.js';
-import { hasEnded, type JobState } from '../../core/job-state.js';
-import type { ListedDirectories } from '../../core/listed-directories.js';
+import { changesPrefix } from '../../core/layout/change-layout.js';
+import { hasEnded, type JobState } from '../../core/job/job-state.js';
+import type { ListedDirectories } from '../../core/destination/listed-directories.js';
 import { idOf, listQueue } from '../queue/list-queue.js';
 import { changesAmong, listChanges, type ListedChange } from '../records/change-records.js';
 import { readDecidingState } from '../records/deciding-states.js';

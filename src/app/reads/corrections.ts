@@ -1,9 +1,9 @@
 import { PackedList } from '../../core/collections/packed-list.js';
 import { TextSet } from '../../core/collections/text-set.js';
-import type { ListedDirectories } from '../../core/listed-directories.js';
+import type { ListedDirectories } from '../../core/destination/listed-directories.js';
 import { respelledUri } from '../../core/queue/spellings.js';
 import { decodeChanges, type Change } from '../../core/records/change-record.js';
-import { isBeingWritten } from '../../core/staging-layout.js';
+import { isBeingWritten } from '../../core/layout/staging-layout.js';
 import type { AppContext } from '../context.js';
 import type { ListedChange } from '../records/change-records.js';
 import { eachLimit } from '../support/map-limit.js';

@@ -1,8 +1,8 @@
-import { maxListingMs } from '../../core/change-layout.js';
+import { maxListingMs } from '../../core/layout/change-layout.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { CommitterError } from '../../core/errors.js';
-import { ListedDirectories, type Position } from '../../core/listed-directories.js';
-import { defaultStagingKey } from '../../core/staging-layout.js';
+import { ListedDirectories, type Position } from '../../core/destination/listed-directories.js';
+import { defaultStagingKey } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { AppContext } from '../context.js';

@@ -1,4 +1,4 @@
-import { changesPrefix, parseChangeKey, type ChangeName } from '../../core/change-layout.js';
+import { changesPrefix, parseChangeKey, type ChangeName } from '../../core/layout/change-layout.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import type { Root } from './roots.js';

@@ -1,4 +1,4 @@
-import { hasEnded, type JobState } from '../../core/job-state.js';
+import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import type { JobAttempt } from './job-attempt.js';
 
 /** The job attempt whose decision applies to a given attempt, and the state of that deciding attempt. */

@@ -1,5 +1,5 @@
 import type { TaskName, JobToken } from '../../core/ids.js';
-import { jobState, type JobState } from '../../core/job-state.js';
+import { jobState, type JobState } from '../../core/job/job-state.js';
 import {
   decodeAttemptRecord,
   decodeDigested,
@@ -28,7 +28,7 @@ import {
 } from '../../core/records/ledger-segment.js';
 import { decodeOutcome, encodeOutcome, type Outcome } from '../../core/records/outcome.js';
 import { decodePlan, encodePlan, type Plan, type Winner } from '../../core/records/plan.js';
-import { isBeingWritten, JobLayout } from '../../core/staging-layout.js';
+import { isBeingWritten, JobLayout } from '../../core/layout/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import { RecordStore, type Creation, type Stored } from './record-store.js';

@@ -1,10 +1,10 @@
 import { CommitterError } from '../../core/errors.js';
 import { parseJobAttempt, parseToken, type JobToken } from '../../core/ids.js';
-import { hasEnded } from '../../core/job-state.js';
+import { hasEnded } from '../../core/job/job-state.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import { parseJobAttempts, tokenPrefix } from '../../core/staging-layout.js';
+import { parseJobAttempts, tokenPrefix } from '../../core/layout/staging-layout.js';
 import { formatUri, parseUri, type StoreUri } from '../../core/uri.js';
-import { utf8Length } from '../../core/utf8.js';
+import { utf8Length } from '../../core/text/utf8.js';
 import type { Clock } from '../../ports/clock.js';
 import { listPrefixes } from '../support/list-all.js';
 import { SingleFlight } from '../support/single-flight.js';

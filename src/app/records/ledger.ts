@@ -1,5 +1,5 @@
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
-import { uploadName } from '../../core/abort-rule.js';
+import { uploadName } from '../../core/uploads/abort-rule.js';
 import type { Clock, Random } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Job } from './job.js';

@@ -1,6 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import type { JobState } from '../../core/job-state.js';
+import type { JobState } from '../../core/job/job-state.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { JobToken } from '../../core/ids.js';
-import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import type { JobState } from '../../core/job-state.js';
+import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import type { JobState } from '../../core/job/job-state.js';
 import { refuseOperatorsDecision } from './operator-decision.js';
 
 /**

@@ -6,7 +6,7 @@ import {
   probePrefix,
   recordsInGroup,
   tokenPrefix,
-} from '../../core/staging-layout.js';
+} from '../../core/layout/staging-layout.js';
 import type { CallOptions, ListedObject } from '../../ports/object-store.js';
 import { listAll } from '../support/list-all.js';
 import type { JobAttempt } from './job-attempt.js';

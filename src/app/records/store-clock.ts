@@ -1,4 +1,4 @@
-import { probePrefix } from '../../core/staging-layout.js';
+import { probePrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { randomHex, type AppContext } from '../context.js';

@@ -1,4 +1,4 @@
-import { UploadSet } from '../../core/abort-rule.js';
+import { UploadSet } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { TaskName } from '../../core/ids.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';

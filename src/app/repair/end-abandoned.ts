@@ -1,6 +1,6 @@
-import { decideEnding, type Ending, type Wish } from '../../core/dead-job.js';
+import { decideEnding, type Ending, type Wish } from '../../core/job/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import type { JobState } from '../../core/job-state.js';
+import type { JobState } from '../../core/job/job-state.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { isoNow, type AppContext } from '../context.js';

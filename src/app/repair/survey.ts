@@ -1,5 +1,5 @@
-import { noFindings, type Findings } from '../../core/dead-job.js';
-import type { JobState } from '../../core/job-state.js';
+import { noFindings, type Findings } from '../../core/job/dead-job.js';
+import type { JobState } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';

@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import { verifyHandle } from '../../core/handle.js';
+import { verifyHandle } from '../../core/task/handle.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { manifestFormats } from '../../core/records/manifest.js';
@@ -14,7 +14,7 @@ import {
   unfitKey,
   type StoreUri,
 } from '../../core/uri.js';
-import { utf8Length } from '../../core/utf8.js';
+import { utf8Length } from '../../core/text/utf8.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 import type { Job } from '../records/job.js';
 import type { Roots } from '../records/roots.js';

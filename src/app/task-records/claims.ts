@@ -2,7 +2,7 @@ import type { TaskAttempt } from '../../core/ids.js';
 import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/records/attempt-record.js';
 import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { unreadable } from '../../core/records/codec.js';
-import { notCommitted } from '../../core/winners.js';
+import { notCommitted } from '../../core/task/winners.js';
 import type { AppContext } from '../context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';

@@ -1,6 +1,6 @@
-import { includesUpload } from '../../core/abort-rule.js';
+import { includesUpload } from '../../core/uploads/abort-rule.js';
 import { CommitterError } from '../../core/errors.js';
-import { openDriverRecord, sealDriverRecord } from '../../core/handle.js';
+import { openDriverRecord, sealDriverRecord } from '../../core/task/handle.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
 import {
   decodeAttemptRecord,

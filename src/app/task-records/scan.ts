@@ -1,7 +1,7 @@
-import type { RecordContent } from '../../core/abort-rule.js';
+import type { RecordContent } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { CommitterError } from '../../core/errors.js';
-import type { JobState } from '../../core/job-state.js';
+import type { JobState } from '../../core/job/job-state.js';
 import { pendingSetIn } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { JobRecord } from '../../core/records/job-record.js';
@@ -11,7 +11,7 @@ import {
   parseJobAttempts,
   recordsInGroup,
   tokenPrefix,
-} from '../../core/staging-layout.js';
+} from '../../core/layout/staging-layout.js';
 import { leaveOutUnreadable, type AppContext } from '../context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { loadRecord } from '../records/load-records.js';

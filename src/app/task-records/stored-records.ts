@@ -1,5 +1,5 @@
-import { includesUpload } from '../../core/abort-rule.js';
-import { attemptStep } from '../../core/attempt-rules.js';
+import { includesUpload } from '../../core/uploads/abort-rule.js';
+import { attemptStep } from '../../core/task/attempt-rules.js';
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import {
@@ -10,7 +10,7 @@ import {
   type UploadIdentity,
 } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
-import { WinnerChoice } from '../../core/winners.js';
+import { WinnerChoice } from '../../core/task/winners.js';
 import type { AppContext } from '../context.js';
 import type { ListedRecord } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';

@@ -1,8 +1,8 @@
-import { abortableBeforeDecision, uploadName } from '../../core/abort-rule.js';
-import { attemptStep } from '../../core/attempt-rules.js';
+import { abortableBeforeDecision, uploadName } from '../../core/uploads/abort-rule.js';
+import { attemptStep } from '../../core/task/attempt-rules.js';
 import type { TaskAttempt } from '../../core/ids.js';
-import { jobStep } from '../../core/job-rules.js';
-import { hasEnded, type JobState } from '../../core/job-state.js';
+import { jobStep } from '../../core/job/job-rules.js';
+import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import {
   uploadsIn,
   type AttemptRecord,

@@ -1,8 +1,8 @@
-import { includesUpload } from '../../core/abort-rule.js';
-import { attemptStep, type AttemptStep } from '../../core/attempt-rules.js';
+import { includesUpload } from '../../core/uploads/abort-rule.js';
+import { attemptStep, type AttemptStep } from '../../core/task/attempt-rules.js';
 import { CommitterError } from '../../core/errors.js';
-import { jobRefusal, jobStep } from '../../core/job-rules.js';
-import { jobState } from '../../core/job-state.js';
+import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import { jobState } from '../../core/job/job-state.js';
 import { uploadsIn } from '../../core/records/attempt-record.js';
 import type { ClosedFileRecord } from '../../core/records/closed-file.js';
 import { quote } from '../../core/uri.js';

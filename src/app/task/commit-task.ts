@@ -1,9 +1,9 @@
-import { uploadName } from '../../core/abort-rule.js';
-import { sha256Hex } from '../../core/canonical-json.js';
+import { uploadName } from '../../core/uploads/abort-rule.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
-import { signHandle } from '../../core/handle.js';
+import { signHandle } from '../../core/task/handle.js';
 import type { TaskAttempt } from '../../core/ids.js';
-import { refuseDuplicateKeys } from '../../core/key-clash.js';
+import { refuseDuplicateKeys } from '../../core/destination/key-clash.js';
 import {
   uriOf,
   type InlineFile,
@@ -11,7 +11,7 @@ import {
   type PendingSet,
 } from '../../core/records/attempt-record.js';
 import { formatUri, quote } from '../../core/uri.js';
-import { compareUtf8 } from '../../core/utf8.js';
+import { compareUtf8 } from '../../core/text/utf8.js';
 import type { AppContext } from '../context.js';
 import { byteCount, fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';

@@ -1,8 +1,8 @@
 import { CommitterError } from '../../core/errors.js';
-import { signHandle } from '../../core/handle.js';
-import type { PartChecksum } from '../../core/part-checksum.js';
+import { signHandle } from '../../core/task/handle.js';
+import type { PartChecksum } from '../../core/uploads/part-checksum.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
-import { datedId, randomIdBytes } from '../../core/upload-order.js';
+import { datedId, randomIdBytes } from '../../core/uploads/upload-order.js';
 import { formatUri } from '../../core/uri.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, randomHex, type AppContext } from '../context.js';

@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
+import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { formatUri } from '../../core/uri.js';
 import { partChecksumOf } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';

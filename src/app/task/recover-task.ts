@@ -1,5 +1,5 @@
-import { attemptStep } from '../../core/attempt-rules.js';
-import { canonicalJson } from '../../core/canonical-json.js';
+import { attemptStep } from '../../core/task/attempt-rules.js';
+import { canonicalJson } from '../../core/records/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { isListed } from '../../core/records/plan.js';

@@ -1,7 +1,7 @@
-import { nothingToPublish } from '../../core/abort-rule.js';
+import { nothingToPublish } from '../../core/uploads/abort-rule.js';
 import { CommitterError } from '../../core/errors.js';
-import { jobRefusal } from '../../core/job-rules.js';
-import { hasEnded, jobState } from '../../core/job-state.js';
+import { jobRefusal } from '../../core/job/job-rules.js';
+import { hasEnded, jobState } from '../../core/job/job-state.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import { readPublished, sweepTaskRecords } from '../cleanup/late-writes.js';
 import type { AppContext } from '../context.js';

@@ -1,4 +1,4 @@
-import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
+import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { partChecksumOf } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import type { AppContext } from '../context.js';

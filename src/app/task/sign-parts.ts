@@ -1,6 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
-import type { ChecksumAlgorithm, PartChecksum } from '../../core/part-checksum.js';
-import { PartPlan } from '../../core/part-planning.js';
+import type { ChecksumAlgorithm, PartChecksum } from '../../core/uploads/part-checksum.js';
+import { PartPlan } from '../../core/uploads/part-planning.js';
 import type { ObjectStore, UploadRef } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, type AppContext } from '../context.js';

@@ -1,7 +1,7 @@
-import { uploadName } from '../../core/abort-rule.js';
+import { uploadName } from '../../core/uploads/abort-rule.js';
 import { CommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { defaultStagingIn } from '../../core/staging-layout.js';
+import { defaultStagingIn } from '../../core/layout/staging-layout.js';
 import { formatUri, isKeyWithin, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedUpload, type StoreError } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';

@@ -1,4 +1,4 @@
-import { defaultStagingIn, stagingMarkerName } from '../../core/staging-layout.js';
+import { defaultStagingIn, stagingMarkerName } from '../../core/layout/staging-layout.js';
 import { joinKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
 import { mapLimit } from '../support/map-limit.js';

@@ -1,4 +1,4 @@
-import { uploadName } from '../../core/abort-rule.js';
+import { uploadName } from '../../core/uploads/abort-rule.js';
 import { isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import type { AppContext } from '../context.js';

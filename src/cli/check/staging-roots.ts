@@ -2,7 +2,7 @@ import type { ProbedCapability } from '../../adapters/probe/capability-probes.js
 import type { StagingProperty } from '../../adapters/probe/staging-probes.js';
 import type { RootConfig } from '../../config/config.js';
 import { stagingSideOf } from '../../config/staging.js';
-import { stagingOptions } from '../../core/staging-layout.js';
+import { stagingOptions } from '../../core/layout/staging-layout.js';
 import { formatUri, isKeyWithin } from '../../core/uri.js';
 import { ok, type Outcome } from './findings.js';
 

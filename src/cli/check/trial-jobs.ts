@@ -8,7 +8,7 @@ import { listAll } from '../../app/support/list-all.js';
 import { TaskCommit, type ClosedFileRef } from '../../app/task/commit-task.js';
 import { openFile } from '../../app/task/open-file.js';
 import { setupTask } from '../../app/task/setup-task.js';
-import { checksumOf, type ChecksumAlgorithm } from '../../core/part-checksum.js';
+import { checksumOf, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { ObjectStore } from '../../ports/object-store.js';
 

@@ -1,5 +1,5 @@
 import { showAge } from '../../core/text/amounts.js';
-import type { JobState } from '../../core/job-state.js';
+import type { JobState } from '../../core/job/job-state.js';
 import { isWithin, parseUri } from '../../core/uri.js';
 import { printable } from '../../core/text/printable.js';
 import { parseAge } from '../age.js';

@@ -3,7 +3,7 @@ import { CommitbridgeError } from '../../client/errors.js';
 import { ConfigError } from '../../config/config.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
 import { isCommitterError } from '../../core/errors.js';
-import { fileList, type FileListEntry, type RelativeFile } from '../../core/file-list.js';
+import { fileList, type FileListEntry, type RelativeFile } from '../../core/destination/file-list.js';
 import type { StoreUri } from '../../core/uri.js';
 import { readDirectly } from '../../staging/read-directly.js';
 import { daemonOf, exitCodeOf } from '../client-commands.js';

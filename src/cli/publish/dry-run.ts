@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import type { JobOptions } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { existingData } from '../../client/job.js';
-import { Partitions } from '../../core/partitions.js';
+import { Partitions } from '../../core/destination/partitions.js';
 import { formatUri } from '../../core/uri.js';
 import { sourceFiles, type Source } from './source.js';
 

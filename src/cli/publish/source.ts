@@ -10,11 +10,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
-import { isDataFile } from '../../core/data-objects.js';
+import { isDataFile } from '../../core/destination/data-objects.js';
 import { isCommitterError } from '../../core/errors.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
 import { formatUri, isKeyWithin, parseUri, quote, unfitKey, type StoreUri } from '../../core/uri.js';
-import { isOwnState } from '../../core/work-in-progress.js';
+import { isOwnState } from '../../core/destination/work-in-progress.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
 
 export interface Source {

@@ -2,7 +2,7 @@ import { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { SystemClock } from '../../adapters/system/clock.js';
 import { caBundlesOf } from '../../config/stores/ca-variables.js';
 import type { Environment } from '../../config/credentials.js';
-import type { ChecksumAlgorithm } from '../../core/part-checksum.js';
+import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { decodeAlgorithm } from '../../rpc/checksums.js';
 import type { Daemon } from '../api.js';
 import type { Connection, Limits, Totals } from '../connection.js';

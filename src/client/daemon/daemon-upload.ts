@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { LeanTransport } from '../../adapters/http/lean-transport.js';
-import { checksumOf, type ChecksumAlgorithm } from '../../core/part-checksum.js';
+import { checksumOf, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { canonicalScheme, schemeOf } from '../../core/uri.js';
 import { decodeAlgorithm, encodeAlgorithm } from '../../rpc/checksums.js';
 import type { PartChecksum } from '../../rpc/generated/commitbridge/v1/PartChecksum.js';

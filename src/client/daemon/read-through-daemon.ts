@@ -1,4 +1,4 @@
-import type { RelativeFile } from '../../core/file-list.js';
+import type { RelativeFile } from '../../core/destination/file-list.js';
 import type { Daemon } from '../api.js';
 import { retry } from '../retry.js';
 import { Channels } from './channels.js';

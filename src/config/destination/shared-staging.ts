@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, rmdirSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { defaultStagingKey, probePrefix } from '../../core/staging-layout.js';
+import { defaultStagingKey, probePrefix } from '../../core/layout/staging-layout.js';
 import { ancestry, isDirectory, mayRead, mayWrite } from './local-paths.js';
 
 /** Staging roots on a disk that every writer below them can find (docs/decisions/0039). */

@@ -1,5 +1,5 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 
 /** How much JSON is compressed or decompressed at a time. One block takes a fraction of a millisecond. */
 const blockLength = 32 * 1024;

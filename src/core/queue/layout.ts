@@ -1,6 +1,6 @@
-import { sha256Hex } from '../canonical-json.js';
+import { sha256Hex } from '../records/canonical-json.js';
 import { isToken, type JobToken } from '../ids.js';
-import { queueDirectory } from '../staging-layout.js';
+import { queueDirectory } from '../layout/staging-layout.js';
 import { formatUri, joinKey, type StoreUri } from '../uri.js';
 import { parseCaller, type Caller } from './caller.js';
 

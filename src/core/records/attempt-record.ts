@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { canonicalJson, sha256Hex, type Json } from '../canonical-json.js';
+import { canonicalJson, sha256Hex, type Json } from './canonical-json.js';
 import type { JobToken, TaskAttempt, TaskName } from '../ids.js';
 import { decodeJson, encodeJson, unreadable, utf8Text } from './codec.js';
 import {

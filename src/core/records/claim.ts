@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { canonicalJson, sha256Hex } from '../canonical-json.js';
+import { canonicalJson, sha256Hex } from './canonical-json.js';
 import type { JobToken, TaskAttempt } from '../ids.js';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 import { decodeAttemptRecord, type PendingSet } from './attempt-record.js';
 import { decodeJson, unreadable } from './codec.js';
 import { splitLines } from './lines.js';

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import { canonicalJson, type Json } from '../canonical-json.js';
+import { canonicalJson, type Json } from './canonical-json.js';
 import { CommitterError } from '../errors.js';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 

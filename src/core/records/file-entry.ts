@@ -1,6 +1,6 @@
 // How the stored records describe one file of a job.
 import * as z from 'zod';
-import type { Json } from '../canonical-json.js';
+import type { Json } from './canonical-json.js';
 import { canonicalScheme, formatUri } from '../uri.js';
 
 /**

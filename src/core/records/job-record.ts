@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { canonicalJson, sha256Hex, type Json } from '../canonical-json.js';
+import { canonicalJson, sha256Hex, type Json } from './canonical-json.js';
 import type { JobToken } from '../ids.js';
 import { protocolVersionOf, type ObjectAttributes } from './object-attributes.js';
-import type { Removals } from '../removals.js';
+import type { Removals } from '../job/removals.js';
 import { decodeJson, encodeJson } from './codec.js';
 
 export const conflictModes = ['append', 'fail', 'replace'] as const;

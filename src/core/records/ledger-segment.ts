@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 import { identityJson, identitySchema, type UploadIdentity } from './attempt-record.js';
 import { decodeJson, encodeJson } from './codec.js';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { isCommitterError } from '../errors.js';
 import { textOf } from '../text/text-file.js';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 import { decodeJson, encodeJson, unreadable } from './codec.js';
 
 export interface ManifestEntry {

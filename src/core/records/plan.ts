@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { canonicalJson, sha256Hex, type Json } from '../canonical-json.js';
+import { canonicalJson, sha256Hex, type Json } from './canonical-json.js';
 import type { JobToken, TaskAttempt, TaskName } from '../ids.js';
 import { PackedList } from '../collections/packed-list.js';
-import { utf8Bytes } from '../utf8.js';
+import { utf8Bytes } from '../text/utf8.js';
 import { decodeJson, encodeJson, unreadable } from './codec.js';
 import { splitLines } from './lines.js';
 

@@ -5,7 +5,7 @@ function mutation(name: string, file: string, find: string, replace: string): Mu
   return { name: `dead job: ${name}`, edits: [edit(file, find, replace)], tryFirst: [impatientName] };
 }
 
-const decision = 'core/dead-job.ts';
+const decision = 'core/job/dead-job.ts';
 const first = 'app/repair/repair-first.ts';
 
 export const deadJobMutations: readonly Mutation[] = [
@@ -49,7 +49,7 @@ export const deadJobMutations: readonly Mutation[] = [
   ),
   mutation(
     'the cleanup deletes files that were kept',
-    'core/job-state.ts',
+    'core/job/job-state.ts',
     ' && state.outcome.keepsFiles !== true',
     '',
   ),

@@ -79,7 +79,7 @@ export const driverRecordMutations: readonly Mutation[] = [
     name: 'the signature of a pendingset is not verified',
     edits: [
       edit(
-        'core/handle.ts',
+        'core/task/handle.ts',
         'return timingSafeEqual(signDriverRecord(hmacKey, kind, record), signature) ? record : undefined;',
         'return record;',
       ),
@@ -163,7 +163,7 @@ export const driverRecordMutations: readonly Mutation[] = [
   },
   {
     name: 'the cleanup of late record groups aborts winners',
-    edits: [edit('core/abort-rule.ts', 'winners.push(set)', 'pushAll(losers, set.files)')],
+    edits: [edit('core/uploads/abort-rule.ts', 'winners.push(set)', 'pushAll(losers, set.files)')],
     tryFirst: ['grouped, tasks at once'],
   },
 ];

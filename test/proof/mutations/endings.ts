@@ -76,7 +76,7 @@ export const endingMutations: readonly Mutation[] = [
     name: 'any handle is accepted',
     edits: [
       edit(
-        'core/handle.ts',
+        'core/task/handle.ts',
         'return handle.length === expected.length && timingSafeEqual(expected, handle);',
         'return handle.length === expected.length || timingSafeEqual(expected, handle);',
       ),
@@ -112,7 +112,7 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'rollback although keys were overwritten',
-    edits: [edit('core/job-rules.ts', "abortJob: 'OVERWROTE_OBJECTS',", "abortJob: 'roll back',")],
+    edits: [edit('core/job/job-rules.ts', "abortJob: 'OVERWROTE_OBJECTS',", "abortJob: 'roll back',")],
     tryFirst: ['abort after an object was overwritten'],
   },
   {

@@ -79,7 +79,7 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'uploads of a tombstone over a pendingset aborted before the decision',
     edits: [
       edit(
-        'core/abort-rule.ts',
+        'core/uploads/abort-rule.ts',
         'record.replaced !== undefined || lowerPendingSetExists',
         'lowerPendingSetExists',
       ),
@@ -105,7 +105,7 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'the first attempt wins',
     edits: [
-      edit('core/winners.ts', 'b.attemptNumber - a.attemptNumber', 'a.attemptNumber - b.attemptNumber'),
+      edit('core/task/winners.ts', 'b.attemptNumber - a.attemptNumber', 'a.attemptNumber - b.attemptNumber'),
     ],
     tryFirst: ['two attempts of a task'],
   },

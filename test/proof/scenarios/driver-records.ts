@@ -1,4 +1,4 @@
-import { openDriverRecord, sealDriverRecord } from '../../../src/core/handle.js';
+import { openDriverRecord, sealDriverRecord } from '../../../src/core/task/handle.js';
 import { isCommitterError } from '../../../src/core/errors.js';
 import { decodeAttemptRecord, encodeAttemptRecord } from '../../../src/core/records/attempt-record.js';
 import type { Scenario } from '../stage.js';

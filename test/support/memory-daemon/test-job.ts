@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { checksumOf } from '../../../src/core/part-checksum.js';
+import { checksumOf } from '../../../src/core/uploads/part-checksum.js';
 import { decodeAlgorithm } from '../../../src/rpc/checksums.js';
 import type { DaemonClient } from './client.js';
 import { bucket, staging } from './memory-daemon.js';

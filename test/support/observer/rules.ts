@@ -1,4 +1,4 @@
-import { probePrefix } from '../../../src/core/staging-layout.js';
+import { probePrefix } from '../../../src/core/layout/staging-layout.js';
 import type { RequestKind } from './request-kind.js';
 import type { ObservedRequest } from './observed-request.js';
 

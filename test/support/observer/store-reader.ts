@@ -11,7 +11,7 @@ import {
   type ListMultipartUploadsCommandOutput,
   type S3Client,
 } from '@aws-sdk/client-s3';
-import { checkPrefix } from '../../../src/core/staging-layout.js';
+import { checkPrefix } from '../../../src/core/layout/staging-layout.js';
 import { TableReader, type ListedObject, type ListedUpload } from './table-reader.js';
 import { s3Client, type S3Access } from '../servers/s3-server.js';
 

@@ -1,7 +1,7 @@
 import { pageSize } from '../../../src/adapters/memory/memory-listing.js';
 import type { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
 import { decodeContinuation, encodeContinuation } from '../../../src/adapters/requests/continuation.js';
-import { compareUtf8 } from '../../../src/core/utf8.js';
+import { compareUtf8 } from '../../../src/core/text/utf8.js';
 import type {
   DeleteOptions,
   ListPageOptions,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compareUtf8 } from '../../../src/core/utf8.js';
+import { compareUtf8 } from '../../../src/core/text/utf8.js';
 import { xmlDocument } from '../oss-double/xml.js';
 import type { KnownCall, S3Answer } from '../aws-rules/index.js';
 

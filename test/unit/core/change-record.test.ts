@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { areaOf, changeKey, parseChangeKey } from '../../../src/core/change-layout.js';
+import { areaOf, changeKey, parseChangeKey } from '../../../src/core/layout/change-layout.js';
 import { PackedList } from '../../../src/core/collections/packed-list.js';
 import { parseToken } from '../../../src/core/ids.js';
 import { decodeChanges, encodeChanges, type Change } from '../../../src/core/records/change-record.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { canonicalJson } from '../../../src/core/canonical-json.js';
-import { signHandle, verifyHandle, type HandleClaims } from '../../../src/core/handle.js';
+import { canonicalJson } from '../../../src/core/records/canonical-json.js';
+import { signHandle, verifyHandle, type HandleClaims } from '../../../src/core/task/handle.js';
 import {
   parseAttemptId,
   parseAttemptNumber,
@@ -11,15 +11,15 @@ import {
   type JobToken,
   type TaskName,
 } from '../../../src/core/ids.js';
-import { PartPlan, type PartLimits } from '../../../src/core/part-planning.js';
+import { PartPlan, type PartLimits } from '../../../src/core/uploads/part-planning.js';
 import {
   isBeingWritten,
   JobLayout,
   parseJobAttempts,
   parseTokens,
-} from '../../../src/core/staging-layout.js';
+} from '../../../src/core/layout/staging-layout.js';
 import { formatPlace, formatUri, isWithin, parentKey, parseUri } from '../../../src/core/uri.js';
-import { compareUtf8, sortUtf8, utf8Length } from '../../../src/core/utf8.js';
+import { compareUtf8, sortUtf8, utf8Length } from '../../../src/core/text/utf8.js';
 import { reasonOf } from '../../support/reason-of.js';
 import fc from '../../support/fast-check.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { sha256Hex } from '../../../src/core/canonical-json.js';
+import { sha256Hex } from '../../../src/core/records/canonical-json.js';
 import type { JobToken, TaskAttempt, TaskName } from '../../../src/core/ids.js';
 import {
   decodeDigested,

@@ -5,9 +5,9 @@ import {
   Published,
   UploadSet,
   type RecordContent,
-} from '../../../src/core/abort-rule.js';
+} from '../../../src/core/uploads/abort-rule.js';
 import type { JobToken, TaskAttempt, TaskName } from '../../../src/core/ids.js';
-import { refuseDuplicateKeys } from '../../../src/core/key-clash.js';
+import { refuseDuplicateKeys } from '../../../src/core/destination/key-clash.js';
 import {
   pendingSetDigest,
   type AttemptRecord,
@@ -15,7 +15,7 @@ import {
   type UploadIdentity,
 } from '../../../src/core/records/attempt-record.js';
 import { WinnerList } from '../../../src/core/records/plan.js';
-import { WinnerChoice } from '../../../src/core/winners.js';
+import { WinnerChoice } from '../../../src/core/task/winners.js';
 import { reasonOf } from '../../support/reason-of.js';
 import fc from '../../support/fast-check.js';
 

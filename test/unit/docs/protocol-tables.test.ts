@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { attemptRules } from '../../../src/core/attempt-rules.js';
-import { jobRules } from '../../../src/core/job-rules.js';
+import { attemptRules } from '../../../src/core/task/attempt-rules.js';
+import { jobRules } from '../../../src/core/job/job-rules.js';
 
 const protocol = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
 

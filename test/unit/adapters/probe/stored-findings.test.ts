@@ -4,7 +4,7 @@ import { RecentProbes } from '../../../../src/adapters/probe/recent-probes.js';
 import { StoreProbe, type StoreProbeOptions } from '../../../../src/adapters/probe/store-probe.js';
 import { StoredFindings } from '../../../../src/adapters/probe/stored-findings.js';
 import { SystemRandom } from '../../../../src/adapters/system/random.js';
-import { probeResultPrefix } from '../../../../src/core/staging-layout.js';
+import { probeResultPrefix } from '../../../../src/core/layout/staging-layout.js';
 import { StoreError } from '../../../../src/ports/object-store.js';
 import { FaultyStore } from '../../../support/memory-daemon/index.js';
 import { silent } from '../../../support/silent.js';

@@ -1,5 +1,5 @@
-import type { TaskAttempt } from './ids.js';
-import type { AttemptRecord, PendingSet, Tombstone } from './records/attempt-record.js';
+import type { TaskAttempt } from '../ids.js';
+import type { AttemptRecord, PendingSet, Tombstone } from '../records/attempt-record.js';
 
 /**
  * The state of a task attempt, according to the record stored under its attempt number. Only one attempt can

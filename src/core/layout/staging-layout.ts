@@ -1,5 +1,5 @@
-import { isToken, type JobToken, type TaskName } from './ids.js';
-import { joinKey, type StoreUri } from './uri.js';
+import { isToken, type JobToken, type TaskName } from '../ids.js';
+import { joinKey, type StoreUri } from '../uri.js';
 
 /** The name under which writers look for a staging root in each directory above their destination. */
 export const defaultStagingKey = '.commitbridge/jobs';

@@ -1,5 +1,5 @@
 import { isDataFile } from './data-objects.js';
-import { parentKey } from './uri.js';
+import { parentKey } from '../uri.js';
 
 /**
  * The directories of one bucket that the conflict scope `partitions` covers: those that get a data file. A side file

@@ -1,7 +1,7 @@
-import { CommitterError } from './errors.js';
-import { uriOf } from './records/attempt-record.js';
-import type { StoreUri } from './uri.js';
-import { sortUtf8 } from './utf8.js';
+import { CommitterError } from '../errors.js';
+import { uriOf } from '../records/attempt-record.js';
+import type { StoreUri } from '../uri.js';
+import { sortUtf8 } from '../text/utf8.js';
 
 /**
  * Detects two kinds of clash between output keys. If two files have the same key, the last Complete would

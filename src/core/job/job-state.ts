@@ -1,5 +1,5 @@
-import type { CommitDecision, Decision } from './records/decision.js';
-import type { Outcome, Rollback } from './records/outcome.js';
+import type { CommitDecision, Decision } from '../records/decision.js';
+import type { Outcome, Rollback } from '../records/outcome.js';
 
 /** The state of a job attempt, derived from its decision.json and outcome.json. */
 export type JobState =

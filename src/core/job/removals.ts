@@ -1,5 +1,5 @@
-import { CommitterError } from './errors.js';
-import { compareUtf8, utf8Length } from './utf8.js';
+import { CommitterError } from '../errors.js';
+import { compareUtf8, utf8Length } from '../text/utf8.js';
 
 /** What a job deletes at its commit in any conflict mode. All paths are relative to the job's destination. */
 export interface Removals {

@@ -1,7 +1,7 @@
-import { isToken } from './ids.js';
-import { everywhere, intentFor, type QueueName } from './queue/layout.js';
+import { isToken } from '../ids.js';
+import { everywhere, intentFor, type QueueName } from '../queue/layout.js';
 import { changesDirectory } from './staging-layout.js';
-import { joinKey, type StoreUri } from './uri.js';
+import { joinKey, type StoreUri } from '../uri.js';
 
 /** A change record is kept for at least this long, and until its job has ended. */
 export const changeLifeMs = 15 * 60_000;

@@ -1,4 +1,4 @@
-import { isoTime } from './text/iso-time.js';
+import { isoTime } from '../text/iso-time.js';
 
 /** A file with a path that is relative to a listed directory. */
 export interface RelativeFile {

@@ -1,5 +1,5 @@
-import type { JobOptions } from './records/job-record.js';
-import { formatUri, type StoreUri } from './uri.js';
+import type { JobOptions } from '../records/job-record.js';
+import { formatUri, type StoreUri } from '../uri.js';
 
 /** Describes likely mistakes in a job's settings. A refusal would break programs that mean what they say. */
 export function setupWarnings(destination: StoreUri, { conflictMode, conflictScope }: JobOptions): string[] {

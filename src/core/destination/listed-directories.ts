@@ -1,6 +1,6 @@
-import { areaOf } from './change-layout.js';
+import { areaOf } from '../layout/change-layout.js';
 import { isDataFile } from './data-objects.js';
-import { formatUri, type StoreUri } from './uri.js';
+import { formatUri, type StoreUri } from '../uri.js';
 
 /** Where a file is within one of the directories. */
 export interface Position {

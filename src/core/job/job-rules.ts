@@ -1,5 +1,5 @@
-import { CommitterError } from './errors.js';
-import type { JobToken } from './ids.js';
+import { CommitterError } from '../errors.js';
+import type { JobToken } from '../ids.js';
 import type { JobState } from './job-state.js';
 
 /** The error reason that the client receives if the call is rejected. */

@@ -1,13 +1,13 @@
-import { pushAll } from './collections/push-all.js';
-import { nameOfAttempt, type TaskAttempt } from './ids.js';
+import { pushAll } from '../collections/push-all.js';
+import { nameOfAttempt, type TaskAttempt } from '../ids.js';
 import {
   pendingSetDigest,
   type AttemptRecord,
   type PendingSet,
   type UploadIdentity,
-} from './records/attempt-record.js';
-import { TextSet } from './collections/text-set.js';
-import type { Plan } from './records/plan.js';
+} from '../records/attempt-record.js';
+import { TextSet } from '../collections/text-set.js';
+import type { Plan } from '../records/plan.js';
 
 /**
  * Returns the uploads that can be aborted before the job is decided. The attempt's tombstone must have been

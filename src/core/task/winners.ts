@@ -1,6 +1,6 @@
-import { CommitterError } from './errors.js';
-import type { TaskAttempt, TaskName } from './ids.js';
-import type { AttemptRecord, PendingSet } from './records/attempt-record.js';
+import { CommitterError } from '../errors.js';
+import type { TaskAttempt, TaskName } from '../ids.js';
+import type { AttemptRecord, PendingSet } from '../records/attempt-record.js';
 
 /**
  * Chooses which attempt of each task to publish. By default it is the highest-numbered attempt without a

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { TaskAttempt, JobToken } from './ids.js';
+import type { TaskAttempt, JobToken } from '../ids.js';
 
 /** The fields that a file's handle authenticates. */
 export interface HandleClaims {
