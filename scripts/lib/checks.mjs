@@ -7,15 +7,15 @@ import { bin, root } from './setup.mjs';
 import { versionsAgree } from './versions.mjs';
 
 const caches = join(root, '.cache/checks');
-/** The native TypeScript 7 compiler is ten times faster. ESLint's type-aware rules still need the older compiler. */
+/** The native TypeScript 7 compiler is ten times faster. The older compiler only tests the published types. */
 const tsc = join(root, 'node_modules/typescript-7/bin/tsc');
 const incremental = ['--incremental', '--tsBuildInfoFile', join(caches, 'tsc.tsbuildinfo')];
 
 const checks = {
   'versions agree': async () => versionsAgree(root),
   types: () => run(tsc, ['-p', 'tsconfig.json', '--noEmit', ...incremental], { cwd: root }),
-  eslint: () => run(bin('eslint'), ['.', ...cached('eslint')], { cwd: root }),
-  prettier: () => run(bin('prettier'), ['--check', '.', ...cached('prettier')], { cwd: root }),
+  oxlint: () => run(bin('oxlint'), [], { cwd: root }),
+  oxfmt: () => run(bin('oxfmt'), ['--check'], { cwd: root }),
   checkstyle: lintJava,
   'checkstyle finds faults': requireLintFindsFaults,
   'buf lint': () => run(bin('buf'), ['lint'], { cwd: root }),
@@ -23,12 +23,6 @@ const checks = {
   'buf breaking': () => run(bin('buf'), ['breaking', '--against', 'proto/baseline.binpb'], { cwd: root }),
   'generated types': () => run(process.execPath, ['scripts/gen.mjs', '--check'], { cwd: root }),
 };
-
-/** Local runs skip unchanged files. CI checks every file, because a rule's result may depend on another file. */
-function cached(tool) {
-  if (process.env.CI !== undefined) return [];
-  return ['--cache', '--cache-location', join(caches, tool), '--cache-strategy', 'content'];
-}
 
 export function runChecks() {
   return countedChecks(checks);

@@ -60,7 +60,11 @@ export interface PageConfig {
 }
 
 export type StoreConfig =
-  S3StoreConfig | OssStoreConfig | GcsStoreConfig | AzureStoreConfig | FileStoreConfig;
+  | S3StoreConfig
+  | OssStoreConfig
+  | GcsStoreConfig
+  | AzureStoreConfig
+  | FileStoreConfig;
 
 export interface CommonStoreConfig {
   readonly name: string;

@@ -12,7 +12,8 @@ export type S3EncryptionConfig =
     };
 
 export type OssEncryptionConfig =
-  { readonly mode: 'AES256' } | { readonly mode: 'KMS'; readonly kmsKeyId: string | undefined };
+  | { readonly mode: 'AES256' }
+  | { readonly mode: 'KMS'; readonly kmsKeyId: string | undefined };
 
 export function s3EncryptionOf(
   path: string,

@@ -14,10 +14,20 @@ interface Rule {
   /** What SetupJob of a later job attempt does, after it has marked an undecided attempt as superseded. */
   readonly takeOver: 'nothing' | 'adopt the commit' | 'finish the rollback';
   readonly commitJob:
-    'decide' | 'publish' | 'finish' | 'return the result' | 'finish the rollback, then reject' | Refusal;
+    | 'decide'
+    | 'publish'
+    | 'finish'
+    | 'return the result'
+    | 'finish the rollback, then reject'
+    | Refusal;
   /** What AbortJob does, after it has written an `abort` decision if the job was undecided. */
   readonly abortJob:
-    'clean up' | 'roll back' | 'finish' | 'report as published' | 'finish the rollback' | Refusal;
+    | 'clean up'
+    | 'roll back'
+    | 'finish'
+    | 'report as published'
+    | 'finish the rollback'
+    | Refusal;
   /** The usual ending of a dead job. `decideEnding` departs from it according to what the table holds. */
   readonly abandoned: 'abort' | 'roll back' | 'finish' | 'finish the rollback' | 'nothing';
   /**

@@ -1,7 +1,12 @@
 import { createHash } from 'node:crypto';
 
 export type Json =
-  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json | undefined };
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [key: string]: Json | undefined };
 
 /** Serializes with sorted keys and without `undefined` fields, so that equal records have identical bytes. */
 export function canonicalJson(value: Json): string {

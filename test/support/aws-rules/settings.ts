@@ -2,7 +2,12 @@ import type { Statement } from './policy.js';
 
 /** Rules that a test can turn off, to imitate a more lenient server. */
 export type AwsRule =
-  'signed-headers' | 'verified-crc' | 'start-order' | 'ended-uploads' | 'write-conflicts' | 'response-forms';
+  | 'signed-headers'
+  | 'verified-crc'
+  | 'start-order'
+  | 'ended-uploads'
+  | 'write-conflicts'
+  | 'response-forms';
 
 /** The settings of a bucket and its account. They are read for each request, so a test may change them at any time. */
 export interface AwsSettings {

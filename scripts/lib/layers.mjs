@@ -1,0 +1,88 @@
+// Which files may import which folders and packages. The linter enforces these rules.
+
+/** For each folder of src, the other folders that it may import. All other imports are forbidden. */
+const layers = {
+  core: [],
+  ports: ['core'],
+  app: ['core', 'ports'],
+  adapters: ['core', 'ports'],
+  config: ['core'],
+  observability: ['core', 'ports'],
+  rpc: ['core', 'ports', 'app', 'config', 'adapters/system'],
+  page: ['core', 'ports', 'app', 'config', 'observability', 'rpc'],
+  staging: ['core', 'ports', 'app', 'adapters', 'config'],
+  client: ['core', 'ports', 'app', 'adapters', 'config', 'rpc'],
+};
+/** The modules of src/app. Each may import only the modules that follow it in this list. */
+const appModules = [
+  'reads',
+  'operator',
+  'gc',
+  'job',
+  'decision',
+  'repair',
+  'publication',
+  'queue',
+  'task',
+  'cleanup',
+  'uploads',
+  'requests',
+  'task-records',
+  'records',
+  'support',
+];
+
+/** Within src, only the listed paths may import these packages. */
+const confinedPackages = [
+  {
+    name: /^(@grpc\/|grpc-health-check)/,
+    paths: [
+      'rpc/',
+      'cli/',
+      'client/',
+      'index.ts',
+      'main.ts',
+      'wiring/build-app.ts',
+      'wiring/command-line.ts',
+    ],
+  },
+  // rest-answers.ts uses the SDK's XML parser.
+  { name: /^@(aws-sdk|smithy)\//, paths: ['adapters/s3/', 'adapters/sdk/', 'adapters/rest/rest-answers.ts'] },
+  { name: /^ali-oss/, paths: ['adapters/oss/', 'adapters/sdk/'] },
+  { name: /^google-auth-library/, paths: ['adapters/gcs/'] },
+  { name: /^@azure\//, paths: ['adapters/azure/'] },
+  { name: /^(winston|prom-client|@opentelemetry\/)/, paths: ['observability/'] },
+];
+
+/**
+ * @param {string} file the importing file, relative to the repository
+ * @param {string} target a package, or a file relative to the repository
+ * @returns {string | undefined} why the import is forbidden
+ */
+export function importProblem(file, target) {
+  if (file.startsWith('scripts/') && /^(test|bench)\//.test(target))
+    return 'Tests import scripts. A script starts test code as a program.';
+  if (!file.startsWith('src/')) return undefined;
+  if (target.startsWith('src/')) return layerProblem(file, target) ?? appModuleProblem(file, target);
+  const paths = confinedPackages.find(({ name }) => name.test(target))?.paths;
+  if (paths === undefined || paths.some((path) => file.startsWith(`src/${path}`))) return undefined;
+  return `Only these paths of src may import ${target}: ${paths.join(', ')}.`;
+}
+
+/** @type {typeof importProblem} */
+function layerProblem(file, target) {
+  const [, folder] = file.split('/');
+  const allowed = layers[folder];
+  if (allowed === undefined || [folder, ...allowed].some((each) => target.startsWith(`src/${each}/`)))
+    return undefined;
+  return `src/${folder} may import ${allowed.length === 0 ? 'no other folder of src' : `only ${allowed.join(', ')}`}.`;
+}
+
+/** @type {typeof importProblem} */
+function appModuleProblem(file, target) {
+  const index = appModules.findIndex((name) => file.startsWith(`src/app/${name}/`));
+  if (index === -1) return undefined;
+  const above = ['app.js', ...appModules.slice(0, index).map((name) => `${name}/`)];
+  if (!above.some((path) => target.startsWith(`src/app/${path}`))) return undefined;
+  return `src/app/${appModules[index]} may import only these modules of src/app: ${appModules.slice(index + 1).join(', ')}.`;
+}

@@ -1,0 +1,47 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { beforeAll, expect, it } from 'vitest';
+import { bin, root } from '../../../scripts/lib/setup.mjs';
+
+const faults = [
+  ['imports', 'src/core/layer.ts', "export * from '../ports/clock.js';"],
+  ['imports', 'src/app/records/module.ts', "await import('../job/commit-job.js');"],
+  ['imports', 'src/app/package.ts', "import '@aws-sdk/client-s3';"],
+  ['imports', 'scripts/test-code.mjs', "import '../test/fetch.js';"],
+  ['no-cycle', 'src/core/one.ts', "export * from './other.js';"],
+  ['no-cycle', 'src/core/other.ts', "export * from './one.js';"],
+  ['no-system-clock', 'src/app/clock.ts', 'export const now = Date.now();'],
+  ['no-restricted-globals', 'src/app/timer.ts', 'setTimeout(String, 1);'],
+  ['no-restricted-properties', 'src/app/random.ts', 'export const n = Math.random();'],
+  ['no-restricted-imports', 'src/app/uuid.ts', "export { randomUUID } from 'node:crypto';"],
+  ['no-push-spread', 'src/app/push.ts', 'export const f = (a: number[]) => a.push(...a);'],
+  ['no-leading-spread', 'src/app/task/open-file.ts', 'export const f = (a: object) => ({ ...a, b: 1 });'],
+  ['no-literal-spread', 'bench/spread.ts', 'export const a = [...[1]];'],
+  ['no-vacuous-match', 'test/match.ts', 'expect({}).toMatchObject({ a: /b/ });'],
+  ['no-floating-promises', 'test/floating.ts', 'Promise.resolve();'],
+  ['no-misused-promises', 'src/app/misused.ts', '[1].forEach(async () => 1);'],
+  ['no-undef', 'scripts/undefined.mjs', 'missing();'],
+] as const;
+
+let findings: { filename: string; code: string }[];
+beforeAll(() => {
+  const home = realpathSync(mkdtempSync(join(tmpdir(), 'commitbridge-lint-')));
+  for (const path of ['.oxlintrc.json', 'tsconfig.json', 'package.json', 'scripts/lib'])
+    cpSync(join(root, path), join(home, path), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
+  for (const [, file, text] of faults) {
+    mkdirSync(dirname(join(home, file)), { recursive: true });
+    writeFileSync(join(home, file), text);
+  }
+  const args = ['--format=json', ...faults.map(([, file]) => file)];
+  const { stdout } = spawnSync(bin('oxlint'), args, { cwd: home, encoding: 'utf8', timeout: 300_000 });
+  findings = (JSON.parse(stdout) as { diagnostics: typeof findings }).diagnostics;
+  return () => rmSync(home, { recursive: true });
+});
+
+it.each(faults)('the lint rule %s reports the fault in %s', (rule, file) => {
+  const codes = findings.filter(({ filename }) => filename === file).map(({ code }) => code);
+  expect(codes).toContainEqual(expect.stringContaining(`(${rule})`));
+});
