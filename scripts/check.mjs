@@ -1,8 +1,8 @@
 // npm run check: the static checks and the unit tests, which are the quickest part of npm test.
-import { report } from './lib/report.mjs';
+import { printSummary } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
-import { wholeSuites } from './lib/tiers.mjs';
+import { named } from './lib/selection.mjs';
 
 stopOnSignals();
-report(await runSuites(wholeSuites(['check', 'unit']), 'npm run check'));
+printSummary(await runSuites(named('check', 'unit'), 'npm run check'));

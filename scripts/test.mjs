@@ -1,85 +1,84 @@
-// npm test: sets up what a fresh clone lacks and runs a tier of tests. It has no dependencies, because it installs them.
-import { mkdirSync, readFileSync, rmSync, writeFileSync, existsSync } from 'node:fs';
-import { join } from 'node:path';
+// npm test: sets up what a fresh clone lacks and runs test suites. It has no dependencies, because it installs them.
 import { parseArgs } from 'node:util';
-import { isAll } from './lib/extent.mjs';
-import { report } from './lib/report.mjs';
+import { printSummary } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
-import { resultsDir, suites } from './lib/suites.mjs';
-import { notInCi, quickTier, restTier, wholeSuites } from './lib/tiers.mjs';
+import { testSeed } from './lib/seed.mjs';
+import { inTiers, named, notRun, shardOf } from './lib/selection.mjs';
+import { shards, suites } from './lib/suites.mjs';
 
 const usage = `Usage: npm test [-- OPTION …]
 
-Without options, it runs the quick tier, which needs only Node.js, a JDK and Maven.
+Without options, it runs the tier "quick", which needs only Node.js, a JDK and Maven.
 
-  --only A,B     run these suites whole
-  --rest         run the CI tests that the quick tier leaves out; the summary includes the last quick run
-  --all          run every suite with the full matrices and more seeds (npm run test:all)
-  -h, --help     show this text
+  --ci           run the tiers "quick" and "ci", and one shard
+  --shard N      run this shard; with --ci, in place of the shard that the seed selects
+  --only A,B     run these suites; "spark" selects every suite that starts with "spark/"
+  --all          run every suite, which takes hours (npm run test:all)
+  --seed N       rotate the samples with this seed (default: COMMITBRIDGE_TEST_SEED, or the commit's hash)
+  -h, --help     show this text and the suites`;
 
-Suites:
-${Object.entries(suites)
-  .map(([name, { about }]) => `  ${name.padEnd(14)} ${about}`)
-  .join('\n')}`;
-
-/** The quick tier leaves its results here, so that CI can end with one total for both of its commands. */
-const quickResults = join(resultsDir, 'quick-tier.json');
-
-const options = parseOptions();
-if (options.all) process.env.COMMITBRIDGE_TEST_ALL = '1';
+const { chosen, args } = parseCommandLine();
+const command = `npm test -- ${args.join(' ')}`;
 // Maven starts many times and never runs long, so its optimizing compiler costs more CPU time than it saves.
 process.env.MAVEN_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.MAVEN_OPTS ?? ''}`;
 stopOnSignals();
-if (options.only.length > 0) report(await runSuites(wholeSuites(options.only), 'npm test'));
-else if (isAll()) report(await runSuites(wholeSuites(Object.keys(suites)), 'npm run test:all'));
-else if (options.rest) await runRest();
-else await runQuick();
+console.log(`Running ${command}`);
+const results = await runSuites(chosen, 'npm test');
+printSummary(results, [
+  'Not run (see npm test -- --help):',
+  ...notRun(results.map(({ name }) => name)).map((line) => `  ${line}`),
+  `This run took ${(process.uptime() / 60).toFixed(1)} minutes. To repeat it: ${command}`,
+]);
 
-async function runQuick() {
-  rmSync(quickResults, { force: true });
-  const results = await runSuites(quickTier(), 'npm test');
-  mkdirSync(resultsDir, { recursive: true });
-  writeFileSync(quickResults, JSON.stringify(results));
-  const names = restTier().map(({ name, part }) => (part === undefined ? name : `the rest of ${name}`));
-  report(results, [
-    `Not run: ${names.join(', ')}.`,
-    'Run one of them with `npm test -- --only NAME`, all of them with `npm test -- --rest`,',
-    'or the full matrices with `npm run test:all`. CONTRIBUTING.md lists the tools that they need.',
-  ]);
-}
-
-async function runRest() {
-  const quick = existsSync(quickResults) ? JSON.parse(readFileSync(quickResults, 'utf8')) : [];
-  const rest = await runSuites(restTier(), 'npm test -- --rest');
-  report(
-    [...quick, ...rest],
-    [`Not run: the full matrices, ${notInCi().join(', ')}.`, 'Run them with `npm run test:all`.'],
-  );
-}
-
-function parseOptions() {
-  const flag = { type: 'boolean', default: false };
-  let values;
+/** @returns {Selection} */
+function parseCommandLine() {
+  const [flag, text] = [{ type: 'boolean' }, { type: 'string' }];
+  const options = {
+    ci: flag,
+    all: flag,
+    shard: text,
+    seed: text,
+    only: { ...text, multiple: true },
+    help: { ...flag, short: 'h' },
+  };
   try {
-    const only = { type: 'string', multiple: true, default: [] };
-    ({ values } = parseArgs({ options: { only, rest: flag, all: flag, help: { ...flag, short: 'h' } } }));
+    const { values } = parseArgs({ options });
+    if (values.help) {
+      console.log(`${usage}\n\nSuites (scripts/lib/suites.mjs):\n  ${notRun([]).join('\n  ')}`);
+      process.exit(0);
+    }
+    if (values.seed !== undefined) process.env.COMMITBRIDGE_TEST_SEED = values.seed;
+    const selection = select(values);
+    return { ...selection, args: [...selection.args, `--seed ${testSeed()}`] };
   } catch (error) {
-    refuse(error.message);
+    console.error(`${error.message}\n\n${usage}`);
+    process.exit(2);
   }
-  if (values.help) {
-    console.log(usage);
-    process.exit(0);
-  }
-  const only = values.only.flatMap((list) => list.split(','));
-  const unknown = only.find((name) => !Object.hasOwn(suites, name));
-  if (unknown !== undefined) refuse(`There is no suite '${unknown}'.`);
-  if (values.rest && (values.all || only.length > 0))
-    refuse('--rest cannot be combined with --all or --only.');
-  return { ...values, only };
 }
 
-function refuse(message) {
-  console.error(`${message}\n\n${usage}`);
-  process.exit(2);
+/**
+ * @typedef {{ chosen: import('./lib/suites.mjs').Suite[], args: string[] }} Selection suites, and options that select them
+ * @param {{ ci?: boolean, all?: boolean, shard?: string, only?: string[] }} options
+ * @returns {Selection}
+ */
+function select({ ci, all, shard, only }) {
+  if ([ci ?? shard, all, only].filter((given) => given !== undefined).length > 1)
+    throw new Error('--all and --only cannot be combined with each other, with --ci or with --shard.');
+  if (all) return { chosen: suites, args: ['--all'] };
+  if (only !== undefined) {
+    const names = only.flatMap((list) => list.split(','));
+    const unknown = names.find((name) => named(name).length === 0);
+    if (unknown !== undefined) throw new Error(`There is no suite '${unknown}'.`);
+    return { chosen: named(...names), args: [`--only ${names.join(',')}`] };
+  }
+  if (!ci && shard === undefined) return { chosen: inTiers('quick'), args: [] };
+  const number = Number(shard ?? shardOf(testSeed()));
+  if (!shards.includes(number)) throw new Error(`There is no shard '${shard}'. Use 1 to ${shards.length}.`);
+  if (!ci) return { chosen: inTiers(number), args: [`--shard ${number}`] };
+  // A shard has the longest suites, so it starts before the tier "ci".
+  return {
+    chosen: ['quick', number, 'ci'].flatMap((tier) => inTiers(tier)),
+    args: [`--ci --shard ${number}`],
+  };
 }

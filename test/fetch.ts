@@ -25,7 +25,6 @@ import { setups } from './e2e/spark-matrix/differential/setups.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
-  newest,
   otherJdks,
   pipVersions,
   versions,
@@ -42,10 +41,11 @@ import {
   installPipSpark,
   installSparkJars,
   installTableFormatJars,
+  tableFormatSpark,
 } from './support/spark/index.js';
+import { buildLastRelease } from './support/daemon/last-release.js';
 import { bundleJar } from './support/java/bundle-jar.js';
 import { installCheckstyle } from './support/java/checkstyle.js';
-import { isAll } from '../scripts/lib/extent.mjs';
 
 const fetchers: Record<string, () => Promise<unknown>> = {
   checkstyle: installCheckstyle,
@@ -90,22 +90,29 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   matrix: async () => {
     for (const [, version] of versions()) {
       await buildSparkJobs(version, bundleJar);
+      await archiveSparkClasses(version);
       await installParquetAvroJars(version);
-      if (version === newest) await archiveSparkClasses(version);
-    }
-    for (const [, version] of hiveVersions()) await buildSparkJobs(version, bundleJar);
-    for (const { version, metastore } of setups()) {
-      await buildSparkJobs(version, bundleJar);
-      if (metastore === 'Hive 4') await installHive4(version);
     }
     for (const [, version] of hadoopCloudVersions()) await installHadoopCloudJar(version);
-    if (isAll()) for (const [, version] of pipVersions()) await installPipSpark(version);
-    for (const version of isAll() ? otherJdks : []) {
+  },
+  hive: async () => {
+    for (const [, version] of hiveVersions()) await buildSparkJobs(version, bundleJar);
+    for (const { version, metastore } of setups()) if (metastore === 'Hive 4') await installHive4(version);
+  },
+  'pip-spark': async () => {
+    for (const [, version] of pipVersions()) await installPipSpark(version);
+  },
+  'other-jdks': async () => {
+    for (const version of otherJdks) {
       await installJdk(version.jdk);
       await buildSparkJobs(version, bundleJar);
     }
-    if (isAll()) await installTableFormatJars();
   },
+  'table-formats': async () => {
+    await buildSparkJobs(tableFormatSpark, bundleJar);
+    await installTableFormatJars();
+  },
+  'last-release': buildLastRelease,
 };
 
 for (const name of process.argv.slice(2)) {

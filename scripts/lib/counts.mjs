@@ -9,11 +9,12 @@ import { stripVTControlCharacters } from 'node:util';
  * @property {number} failed
  * @property {number} skipped
  * @property {string[]} failures a line for each failure
+ * @property {string[]} notes what the numbers would hide, such as skipped tests, retries and the size of a sample
  */
 
 /** @returns {Counts} */
 export function noCounts() {
-  return { passed: 0, failed: 0, skipped: 0, failures: [] };
+  return { passed: 0, failed: 0, skipped: 0, failures: [], notes: [] };
 }
 
 /**
@@ -26,7 +27,7 @@ export function withRunFailure(counts, exitCode) {
   if (counts.failed > 0) return counts;
   if (exitCode !== 0)
     return withFailure(counts, `the runner exited with code ${exitCode}; see its output above`);
-  if (counts.passed === 0 && counts.skipped === 0) return withFailure(counts, 'the runner ran no tests');
+  if (counts.passed === 0) return withFailure(counts, 'the runner ran no tests');
   return counts;
 }
 
@@ -41,7 +42,7 @@ export function withFailure(counts, line) {
 
 /**
  * Parses output whose last line is a total such as `12 passed, 0 failed`. Lines that start with FAIL are repeated in
- * the summary, because a truncated CI log may keep nothing else.
+ * the summary, because a truncated CI log may keep nothing else. A line of JSON becomes a note.
  * @param {string} output
  * @returns {Counts}
  */
@@ -55,7 +56,13 @@ export function closingLineCounts(output) {
     failed > 0
       ? [`${failed} failed; see the output above`, ...lines.filter((line) => line.startsWith('FAIL'))]
       : [];
-  return { passed, failed, skipped: skipped || 0, failures };
+  return {
+    passed,
+    failed,
+    skipped: skipped || 0,
+    failures,
+    notes: lines.filter((line) => line.startsWith('{"')),
+  };
 }
 
 /**
@@ -67,16 +74,24 @@ export function closingLineCounts(output) {
 export function vitestCounts(file, root) {
   if (!existsSync(file)) return withFailure(noCounts(), 'vitest could not start');
   const counts = noCounts();
+  let knownGaps = 0;
   for (const { name: path, status, message, assertionResults } of JSON.parse(readFileSync(file, 'utf8'))
     .testResults) {
     const name = relative(root, path);
     let failedHere = 0;
     for (const test of assertionResults) {
-      if (test.status === 'passed') counts.passed += 1;
-      else if (test.status === 'failed') {
+      if (test.title.includes('[known gap: ')) knownGaps += 1;
+      if (test.status === 'passed') {
+        counts.passed += 1;
+        if (test.failureMessages?.length > 0) counts.notes.push(`passed only on a retry: ${test.fullName}`);
+      } else if (test.status === 'failed') {
         failedHere += 1;
         counts.failures.push(`${name}: ${test.fullName}: ${firstLine(test.failureMessages?.[0])}`);
-      } else counts.skipped += 1;
+      } else {
+        counts.skipped += 1;
+        // If a file's set-up fails, all its tests are skipped, and the failure is reported instead.
+        if (status !== 'failed') counts.notes.push(`skipped: ${test.fullName}`);
+      }
     }
     if (status === 'failed' && failedHere === 0) {
       failedHere = 1;
@@ -84,6 +99,10 @@ export function vitestCounts(file, root) {
     }
     counts.failed += failedHere;
   }
+  if (knownGaps > 0)
+    counts.notes.push(
+      `${knownGaps} tests expect a known gap of a server, which their titles in ${relative(root, file)} name`,
+    );
   return counts;
 }
 
@@ -105,6 +124,7 @@ export function sumOf(one, other) {
     failed: one.failed + other.failed,
     skipped: one.skipped + other.skipped,
     failures: [...one.failures, ...other.failures],
+    notes: [...one.notes, ...other.notes],
   };
 }
 
@@ -132,11 +152,11 @@ export function junitCounts(files) {
     counts.failed += failed;
     counts.skipped += number('skipped');
     counts.passed += number('tests') - failed - number('skipped');
-    if (failed === 0) continue;
-    for (const [, attributes, body] of xml.matchAll(/<testcase\b([^>]*[^/])>([\s\S]*?)<\/testcase>/g)) {
-      if (!/<(failure|error)\b/.test(body)) continue;
+    for (const [, attributes, body] of xml.matchAll(/<testcase\b([^>]*[^/>])>([\s\S]*?)<\/testcase>/g)) {
       const attribute = (name) => new RegExp(`\\b${name}="([^"]*)"`).exec(attributes)?.[1] ?? '?';
-      counts.failures.push(`${attribute('classname')}: ${attribute('name')}`);
+      const test = `${attribute('classname')}: ${attribute('name')}`;
+      if (/<(failure|error)\b/.test(body)) counts.failures.push(test);
+      else if (body.includes('<skipped')) counts.notes.push(`skipped: ${test}`);
     }
   }
   return counts;

@@ -1,63 +1,69 @@
 // What test suites need before they can run: builds and downloads.
 import { installChromium } from './chromium.mjs';
-import { isAll } from './extent.mjs';
-import { run, step } from './run.mjs';
+import { run } from './run.mjs';
 import { buildBundle, buildDaemon, fetchPrograms, installDependencies, root } from './setup.mjs';
 
 /**
- * Preparations start in this order. `tools` must be on the PATH, and the preparations in `after` must have finished.
- * @type {Record<string, { tools: string[], after?: string[], make: () => unknown }>}
+ * @typedef {object} Preparation
+ * @property {string[]} tools must be on the PATH
+ * @property {string[]} [after] preparations that must have finished
+ * @property {boolean} [isPerVersion] whether the result depends on the versions that a suite selects
+ * @property {() => unknown} make
  */
+
+const maven = ['jdk', 'java', 'maven'];
+
+/** @type {(tools: string[], ...programs: string[]) => Preparation} */
+const fetching = (tools, ...programs) => ({ tools, make: () => fetchPrograms(programs) });
+/** @type {(...programs: string[]) => Preparation} */
+const withJar = (...programs) => ({ ...fetching(maven, ...programs), after: ['bundle'] });
+
+/** @type {Record<string, Preparation>} */
 export const preparations = {
   dependencies: { tools: ['node'], make: installDependencies },
   // These two only require a tool on the PATH.
-  python: { tools: ['python'], make: () => undefined },
-  cargo: { tools: ['cargo'], make: () => undefined },
+  python: fetching(['python']),
+  cargo: fetching(['cargo']),
   daemon: { tools: [], make: buildDaemon },
-  versitygw: { tools: ['go'], make: () => fetchPrograms(['versitygw']) },
-  minio: { tools: ['go'], make: () => fetchPrograms(['minio']) },
-  promtool: { tools: ['go'], make: () => fetchPrograms(['promtool']) },
-  'platform-tools': { tools: [], make: () => fetchPrograms(['platform-tools']) },
+  bundle: { tools: maven, make: buildBundle },
+  'last-release': fetching([], 'last-release'),
+  s3proxy: fetching(maven, 's3proxy'),
+  versitygw: fetching(['go'], 'versitygw'),
+  minio: fetching(['go'], 'minio'),
+  's3-servers': fetching([...maven, 'python'], 's3-servers'),
+  azurite: fetching([], 'azurite'),
+  promtool: fetching([], 'promtool'),
+  'platform-tools': fetching([], 'platform-tools'),
   chromium: { tools: [], make: installChromium },
-  // Only one Maven process runs at a time, so the preparations for the longest suites come first.
-  s3proxy: { tools: ['java', 'maven'], make: () => fetchPrograms(['s3proxy']) },
-  bundle: { tools: ['jdk', 'java', 'maven'], make: buildBundle },
-  spark: {
-    tools: ['jdk', 'java', 'maven'],
-    after: ['bundle'],
-    make: () => fetchPrograms(['spark', 'jobs', 'classes']),
-  },
-  matrix: {
-    // The full matrix also has the Spark that pip installs.
-    get tools() {
-      return ['jdk', 'java', 'maven', ...(isAll() ? ['python'] : [])];
-    },
-    after: ['bundle'],
-    make: () => fetchPrograms(['matrix']),
-  },
-  's3-servers': { tools: ['java', 'maven', 'python'], make: () => fetchPrograms(['s3-servers']) },
-  checkstyle: { tools: ['java', 'maven'], make: () => fetchPrograms(['checkstyle']) },
-  'python-package': { tools: ['python'], make: () => fetchPrograms(['python-package']) },
-  pyspark: { tools: ['python'], make: () => fetchPrograms(['pyspark']) },
-  aliyun: { tools: ['java', 'maven'], make: () => fetchPrograms(['aliyun']) },
-  'gcs-connector': { tools: ['java', 'maven'], make: () => fetchPrograms(['gcs-connector']) },
-  'azure-connector': { tools: ['java', 'maven'], make: () => fetchPrograms(['azure-connector']) },
-  azurite: { tools: [], make: () => fetchPrograms(['azurite']) },
-  'oss-clients': {
-    tools: ['python', 'go', 'jdk', 'java', 'maven'],
-    make: () => fetchPrograms(['oss-clients']),
-  },
+  checkstyle: fetching(maven, 'checkstyle'),
+  'python-package': fetching(['python'], 'python-package'),
+  'python-build': fetching(['python'], 'python-build'),
+  pyspark: fetching(['python'], 'pyspark'),
+  aliyun: fetching(maven, 'aliyun'),
+  'gcs-connector': fetching(maven, 'gcs-connector'),
+  'azure-connector': fetching(maven, 'azure-connector'),
+  'oss-clients': fetching([...maven, 'python', 'go'], 'oss-clients'),
+  spark: withJar('spark', 'jobs', 'classes'),
+  matrix: { ...withJar('matrix'), isPerVersion: true },
+  hive: { ...withJar('hive'), isPerVersion: true },
+  'pip-spark': { ...withJar('pip-spark'), after: ['bundle', 'python'], isPerVersion: true },
+  'other-jdks': withJar('other-jdks'),
+  'table-formats': withJar('table-formats'),
+  hadoop: { ...withJar('hadoop', 'mapreduce'), isPerVersion: true },
+  formats: { ...fetching(maven, 'formats'), after: ['hadoop'], isPerVersion: true },
+  engines: { ...fetching(maven, 'engines'), after: ['hadoop'] },
   release: {
-    tools: ['jdk', 'java', 'maven', 'python'],
+    tools: [...maven, 'python'],
     after: ['bundle'],
-    make: () =>
-      step('Building the release files', () => run(process.execPath, ['scripts/release.mjs'], { cwd: root })),
+    make: () => run(process.execPath, ['scripts/release.mjs'], { cwd: root }),
   },
-  hadoop: {
-    tools: ['jdk', 'java', 'maven'],
-    after: ['bundle'],
-    make: () => fetchPrograms(['hadoop', 'mapreduce']),
-  },
-  formats: { tools: ['jdk', 'java', 'maven'], after: ['hadoop'], make: () => fetchPrograms(['formats']) },
-  engines: { tools: ['jdk', 'java', 'maven'], after: ['hadoop'], make: () => fetchPrograms(['engines']) },
 };
+
+/**
+ * @param {string[]} names
+ * @returns {string[]} these preparations, each after everything that it needs
+ */
+export function withPrerequisites(names) {
+  const all = names.flatMap((name) => [...withPrerequisites(preparations[name].after ?? []), name]);
+  return [...new Set(['dependencies', ...all])];
+}

@@ -4,9 +4,8 @@ import { basename, join } from 'node:path';
 import { bundleDaemon } from './python-bundle.mjs';
 import { countedChecks } from './checks.mjs';
 import { withRunFailure, junitCounts, sumOf } from './counts.mjs';
-import { isAll } from './extent.mjs';
 import { requireUpToDate } from './generated.mjs';
-import { passThrough, run } from './run.mjs';
+import { logFile, passThrough, run } from './run.mjs';
 import { bundleJar, root } from './setup.mjs';
 
 export const home = join(root, 'clients/python');
@@ -14,7 +13,6 @@ const generated = 'src/commitbridge/v1';
 const caches = join(root, '.cache/python-package-caches');
 /** The output directory for the sdist and the wheel. */
 export const dist = join(root, '.cache/python-package-dist');
-const installed = join(root, '.cache/python-package-installed');
 const env = {
   MYPY_CACHE_DIR: join(caches, 'mypy'),
   RUFF_CACHE_DIR: join(caches, 'ruff'),
@@ -32,7 +30,6 @@ const checks = {
   'ruff check': () => run(tool('ruff'), ['check', '.'], { cwd: home, env }),
   'ruff format': () => run(tool('ruff'), ['format', '--check', '.'], { cwd: home, env }),
   mypy: () => run(tool('mypy'), [], { cwd: home, env }),
-  wheel: installWheel,
 };
 
 /** Generates the protobuf modules. The `__init__.py` in their folder is not generated. */
@@ -68,25 +65,32 @@ export async function buildPackage(outDir = dist, jar, python = buildPython) {
 /**
  * Builds and installs the wheel, so that the tests run on what users get. The pinned dependencies are already
  * installed.
+ * @param {string} installed the directory to install into
+ * @param {string} [jar]
  */
-async function installWheel() {
-  await buildPackage(dist, isAll() ? bundleJar : undefined, tool('python'));
+async function installWheel(installed, jar) {
+  const built = `${installed}-dist`;
+  await buildPackage(built, jar, tool('python'));
   rmSync(installed, { recursive: true, force: true });
-  const wheels = readdirSync(dist).filter((name) => name.endsWith('.whl'));
-  const files = wheels.map((name) => join(dist, name));
+  const wheels = readdirSync(built).filter((name) => name.endsWith('.whl'));
+  const files = wheels.map((name) => join(built, name));
   const install = ['-m', 'pip', 'install', '-q', '--disable-pip-version-check', '--no-deps'];
   await run(tool('python'), [...install, '--target', installed, ...files], { env });
 }
 
-/** @param {string} resultsDir */
-export async function testPythonPackage(resultsDir) {
-  const checked = await countedChecks(checks);
-  const report = join(resultsDir, 'python.xml');
-  mkdirSync(resultsDir, { recursive: true });
+/**
+ * @param {'full' | 'not full'} marks selects the tests; those marked `full` need the jar
+ * @returns {Promise<import('./counts.mjs').Counts>}
+ */
+export async function testPythonPackage(marks) {
+  const isFull = marks === 'full';
+  // Both selections may run at the same time, so each has its own directory.
+  const installed = join(root, `.cache/python-package-installed${isFull ? '-with-jar' : ''}`);
+  const wheel = () => installWheel(installed, isFull ? bundleJar : undefined);
+  const checked = await countedChecks(isFull ? { wheel } : { ...checks, wheel });
+  const report = logFile().replace(/log$/, 'xml');
   rmSync(report, { force: true });
-  const options = ['-o', `cache_dir=${join(caches, 'pytest')}`, `--junitxml=${report}`];
-  // The tests that start Dask, Ray and Spark clusters take longer than all other tests together.
-  if (!isAll()) options.push('-m', 'not full');
+  const options = ['-m', marks, '-o', `cache_dir=${join(caches, 'pytest')}`, `--junitxml=${report}`];
   const exitCode = await passThrough(tool('python'), ['-m', 'pytest', ...options], {
     cwd: home,
     env: { ...env, PYTHONPATH: installed },

@@ -63,17 +63,6 @@ const versionsFound = new Map();
 export const forQuickstart = ['node', 'jdk', 'java', 'maven'];
 
 /**
- * Formats the requirements as a comma-separated list with their minimum versions.
- * @param {string[]} names
- */
-export function requirementText(names) {
-  return names
-    .filter((name) => name !== 'java') // comes with the JDK
-    .map((name) => `${known[name].name} ${known[name].atLeast} or later`)
-    .join(', ');
-}
-
-/**
  * Returns an error message for each named tool that is missing or too old.
  * @param {string[]} names
  * @returns {string[]}

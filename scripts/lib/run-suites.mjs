@@ -1,133 +1,129 @@
 // Prepares and runs test suites, several at a time.
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { availableParallelism, totalmem } from 'node:os';
 import { noCounts, withFailure } from './counts.mjs';
-import { preparations } from './preparations.mjs';
-import { requirementText, requireTools } from './requirements.mjs';
-import { say, step, withSink } from './run.mjs';
+import { Log } from './log.mjs';
+import { preparations, withPrerequisites } from './preparations.mjs';
+import { printHeader, printResult } from './report.mjs';
+import { requireTools } from './requirements.mjs';
+import { runJava, runVitest } from './runners.mjs';
 import { runConcurrently } from './schedule.mjs';
-import { capacity, resultsDir, suites } from './suites.mjs';
+import { filesOf } from './selection.mjs';
 
-const maxLinesUnfinished = 60;
+/** @typedef {import('./suites.mjs').Suite} Suite */
+
+/** How much of each resource the running suites and preparations may take together. */
+const capacity = {
+  // Many tests wait for real timers, so there are more suites than cores.
+  suites: availableParallelism() + 1,
+  // A cluster is up to three busy JVMs. With more clusters than this, they make each other miss their timeouts.
+  clusters: Math.max(2, Math.floor(Math.min(availableParallelism() / 2, totalmem() / 2 ** 32))),
+  // Maven's local repository is not safe for concurrent use.
+  maven: 1,
+};
+
+/** Tests have their own timeouts. This one ends a runner or a download that hangs outside of a test. */
+const limitMinutes = 60;
 
 /**
- * @param {import('./tiers.mjs').Planned[]} planned
+ * Prints a line for each suite when it ends.
+ * @param {Suite[]} suites
  * @param {string} command the name of this run in messages
  * @returns {Promise<import('./report.mjs').Result[]>}
  */
-export async function runSuites(planned, command) {
-  const { needed, tools } = needsOf(planned);
-  const runs = planned.map((each) => new Run(each, planned.length === 1));
-  const labels = runs.map(({ label }) => label).join(', ');
+export async function runSuites(suites, command) {
+  requireTools(toolsOf(suites), command);
   console.log(
-    `${command} runs: ${labels}. It needs ${requirementText(tools)}, and access to package registries.`,
+    'A first run downloads and builds for some minutes. The output of each step is in test-results/.',
   );
-  requireTools(tools, command);
+  printHeader();
   const failed = new Set();
-  await prepare('dependencies', failed);
-  // No other preparation works without the dependencies.
-  const preparing = (failed.size > 0 ? [] : needed).map((name) => ({
-    name,
-    after: preparations[name].after ?? [],
-    takes: preparations[name].tools.includes('maven') ? { maven: 1 } : {},
-    run: () => prepare(name, failed),
-  }));
-  // The suites with clusters take longest. Other foreground suites wait until the first cluster suite is prepared, so
-  // that they do not slow down its preparation.
-  const first = runs.find(({ suite }) => suite.takes.clusters !== undefined)?.needs ?? [];
-  const running = runs.map((run) => ({
-    name: `suite ${run.name}`,
-    after: run.suite.inTheBackground ? run.needs : [...run.needs, ...first],
-    takes: run.suite.takes,
-    run: () => run.run(failed),
-  }));
-  await runConcurrently([...preparing, ...running], capacity);
-  return runs.map(({ label, counts, seconds, cpuSeconds }) => ({ label, counts, seconds, cpuSeconds }));
+  const results = [];
+  const preparing = suites.flatMap(({ needs, env }) =>
+    withPrerequisites(needs).map((name) => preparation(name, env, failed)),
+  );
+  const running = suites.map((suite) => {
+    const after = withPrerequisites(suite.needs).map((name) => idOf(name, suite.env));
+    const run = async () => {
+      results.push(
+        await runSuite(
+          suite,
+          after.filter((id) => failed.has(id)),
+        ),
+      );
+    };
+    return { name: suite.name, after, takes: resourcesOf(suite), run };
+  });
+  await runConcurrently(
+    [...new Map(preparing.map((task) => [task.name, task])).values(), ...running],
+    capacity,
+  );
+  return results;
 }
 
-/**
- * Returns the preparations that the suites need, in order, and the tools that must be on the PATH.
- * @param {import('./tiers.mjs').Planned[]} planned
- */
-export function needsOf(planned) {
-  const wanted = new Set(planned.flatMap(({ needs }) => needs));
-  const needed = Object.keys(preparations).filter((name) => wanted.has(name));
-  const tools = ['dependencies', ...needed].flatMap((name) => preparations[name].tools);
-  return { needed, tools: [...new Set(tools)] };
+/** @type {(suites: Suite[]) => string[]} */
+export function toolsOf(suites) {
+  const needed = withPrerequisites(suites.flatMap(({ needs }) => needs));
+  return [...new Set(needed.flatMap((name) => preparations[name].tools))];
 }
 
-async function prepare(name, failed) {
-  try {
-    await preparations[name].make();
-  } catch (error) {
-    failed.add(name);
-    process.stderr.write(`${error.message}\n`);
-  }
+/** @type {(name: string, env: Suite['env']) => string} */
+function idOf(name, env) {
+  return ['prepare', name, ...(preparations[name].isPerVersion ? Object.values(env) : [])].join('-');
 }
 
-/** The suites with clusters get the CPU first, because they take longest and have real timeouts. */
-function nicenessOf({ inTheBackground, takes }) {
-  if (inTheBackground) return 10;
-  return takes.clusters === undefined ? 4 : 0;
-}
-
-/** One suite in this run. Its output is printed in one piece when it ends, unless it is the only suite. */
-class Run {
-  cpuSeconds = 0;
-  seconds = 0;
-  counts = noCounts();
-  text = '';
-
-  constructor({ name, needs, part }, isAlone) {
-    this.name = name;
-    this.needs = needs;
-    this.part = part;
-    this.label = part === undefined ? name : `${name} (${part.only === undefined ? 'rest' : 'sample'})`;
-    this.suite = suites[name];
-    this.niceness = isAlone ? 0 : nicenessOf(this.suite);
-    this.isAlone = isAlone;
-    this.log = join(resultsDir, `${name}.log`);
-  }
-
-  async run(failedPreparations) {
-    mkdirSync(resultsDir, { recursive: true });
-    writeFileSync(this.log, '');
-    unfinished.add(this);
-    const started = performance.now();
-    const title = `${this.label}: ${this.suite.about}`;
-    if (this.isAlone) console.log(`\n=== ${title}`);
-    const work = () => withSink(this, () => this.count(failedPreparations));
-    this.counts = await (this.isAlone ? work() : step(`Suite ${title}`, work));
-    this.seconds = (performance.now() - started) / 1000;
-    unfinished.delete(this);
-    if (!this.isAlone) process.stdout.write(`\n=== ${title}\n${this.text}`);
-    this.text = '';
-  }
-
-  /** Receives the output of every command that the suite runs. */
-  write(text) {
-    appendFileSync(this.log, text);
-    if (this.isAlone) process.stdout.write(text);
-    else this.text += text;
-  }
-
-  async count(failedPreparations) {
+/** @type {(name: string, env: Suite['env'], failed: Set<string>) => import('./schedule.mjs').Task} */
+function preparation(name, env, failed) {
+  const { tools, make } = preparations[name];
+  const id = idOf(name, env);
+  const after = withPrerequisites([name])
+    .filter((other) => other !== name)
+    .map((other) => idOf(other, env));
+  const run = async () => {
+    if (after.some((other) => failed.has(other))) return;
     try {
-      const missing = ['dependencies', ...this.needs].filter((need) => failedPreparations.has(need));
-      if (missing.length > 0) throw new Error(`preparing ${missing.join(', ')} failed (see above)`);
-      return await this.suite.run(this.part);
+      await new Log(id, env).record(make, limitMinutes);
     } catch (error) {
-      say(error.message);
-      return withFailure(noCounts(), `the suite could not start: ${error.message.split('\n')[0]}`);
+      failed.add(id);
+      console.log(`${id} failed: ${error.message}`);
     }
-  }
+  };
+  return { name: id, after, takes: tools.includes('maven') ? { maven: 1 } : {}, run };
 }
 
-/** If the run is interrupted, the last lines of these suites show what hung. */
-const unfinished = new Set();
-process.on('exit', () => {
-  for (const { label, text } of unfinished) {
-    const lines = text.trimEnd().split('\n').slice(-maxLinesUnfinished).join('\n');
-    process.stdout.write(`\n=== ${label} did not finish. Its last lines:\n${lines}\n`);
+/** @type {(suite: Suite) => Record<string, number>} */
+function resourcesOf({ tests, needs }) {
+  if (tests === runJava) return { maven: 1 };
+  return withPrerequisites(needs).includes('bundle') ? { clusters: 1 } : { suites: 1 };
+}
+
+/** @type {(suite: Suite, failedPreparations: string[]) => Promise<import('./report.mjs').Result>} */
+async function runSuite(suite, failedPreparations) {
+  const log = new Log(suite.name, suite.env);
+  const started = performance.now();
+  let counts;
+  try {
+    if (failedPreparations.length > 0) throw new Error(`${failedPreparations.join(', ')} failed (see above)`);
+    counts = await log.record(() => runTests(suite), limitMinutes);
+  } catch (error) {
+    counts = withFailure(noCounts(), error.message);
   }
-});
+  const seconds = (performance.now() - started) / 1000;
+  const result = { name: suite.name, counts, seconds, cpuSeconds: log.cpuSeconds };
+  if (counts.failed > 0) log.printEnd();
+  printResult(result);
+  return result;
+}
+
+/** @type {(suite: Suite) => Promise<import('./counts.mjs').Counts>} */
+function runTests(suite) {
+  if (!Array.isArray(suite.tests)) return suite.tests();
+  const files = filesOf(suite.tests).map((file) => `test/${file}`);
+  // Without a file, Vitest would run every test.
+  if (files.length === 0) throw new Error(`no test file starts with ${suite.tests.join(' or ')}`);
+  // By default Vitest leaves one core idle, which is half of a two-core machine.
+  return runVitest([
+    ...files,
+    '--project=!oss-protocol',
+    `--maxWorkers=${resourcesOf(suite).clusters ?? '100%'}`,
+  ]);
+}

@@ -3,7 +3,6 @@
 import { spawn } from 'node:child_process';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
-import { setPriority } from 'node:os';
 
 const beatMs = 30_000;
 /** The child processes that are running. */
@@ -19,7 +18,9 @@ let beat;
  * @typedef {object} Sink
  * @property {(text: string) => void} write
  * @property {number} cpuSeconds the CPU time of the commands that have exited, if the system reports it
- * @property {number} [niceness] the commands' nice value; a higher value means a lower CPU priority
+ * @property {string} file where the output goes
+ * @property {Record<string, string>} env variables for the commands
+ * @property {AbortSignal} [signal] kills the commands
  */
 
 /** @type {AsyncLocalStorage<Sink>} */
@@ -36,19 +37,28 @@ export function withSink(sink, work) {
   return sinks.run(sink, work);
 }
 
+/** @returns {string} the file of the current sink */
+export function logFile() {
+  return sinks.getStore().file;
+}
+
 /** Writes a line to the current sink, or to stdout if there is none. */
 export function say(line) {
   (sinks.getStore() ?? process.stdout).write(`${line}\n`);
 }
 
 /**
- * Runs `work` as a step. Prints its start, a periodic progress line, and its duration.
+ * Runs `work` as a step. Prints its start, a periodic progress line, and its duration. A sink gets only the start.
  * @template T
  * @param {string} title
  * @param {() => Promise<T>} work
  * @returns {Promise<T>}
  */
 export async function step(title, work) {
+  if (sinks.getStore() !== undefined) {
+    say(title);
+    return work();
+  }
   const started = performance.now();
   const seconds = () => `${((performance.now() - started) / 1000).toFixed(1)} s`;
   process.stderr.write(`> ${title} …\n`);
@@ -180,23 +190,22 @@ export function passThroughKeepingTail(command, args, options = {}) {
 function start(command, args, options, stdio) {
   // After a signal, a caller whose command was killed would start its next command while others are still exiting.
   if (stoppedBy !== undefined) throw new Error(`stopped by ${stoppedBy}`);
-  const env = { ...process.env, ...options.env };
+  const sink = sinks.getStore();
+  sink?.signal?.throwIfAborted();
+  const env = { ...process.env, ...sink?.env, ...options.env };
   // `detached` gives the child its own process group, which `signalGroup` needs.
   const child = spawn(command, args, { cwd: options.cwd, env, stdio, detached: true });
   running.add(child);
-  const sink = sinks.getStore();
-  if (sink?.niceness > 0 && child.pid !== undefined) {
-    try {
-      setPriority(child.pid, sink.niceness);
-    } catch {
-      // The child has already exited, or the system does not allow the change.
-    }
-  }
+  const kill = () => signalGroup(child, 'SIGKILL');
+  sink?.signal?.addEventListener('abort', kill);
   child.on('exit', () => {
     const seconds = cpuSecondsOfExitedChildren();
     if (sink !== undefined) sink.cpuSeconds += seconds;
   });
-  child.on('close', () => running.delete(child));
+  child.on('close', () => {
+    running.delete(child);
+    sink?.signal?.removeEventListener('abort', kill);
+  });
   return child;
 }
 

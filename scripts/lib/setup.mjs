@@ -120,7 +120,12 @@ const fetched = {
   formats: 'Getting HBase and HCatalog, and compiling their jobs (Maven)',
   's3-servers': 'Getting Ceph, SeaweedFS, Ozone, Garage and Swift (Debian, conda-forge, Maven)',
   engines: 'Getting Flink, Tez and Pig, and compiling their jobs (Maven; about 80 MB the first time)',
-  matrix: 'Getting the other versions of Spark to test with (Maven; about 600 MB each the first time)',
+  matrix: 'Getting the selected versions of Spark (Maven; about 600 MB each the first time)',
+  hive: 'Getting Spark with Hive support (Maven)',
+  'pip-spark': 'Getting PySpark with its servers (pip)',
+  'other-jdks': 'Getting JDK 8, 11 and 21, and a Spark for each (micromamba, Maven)',
+  'table-formats': 'Getting Delta Lake and Iceberg (Maven)',
+  'last-release': 'Building the daemon of the last release (git, npm)',
 };
 
 /**

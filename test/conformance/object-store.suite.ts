@@ -32,12 +32,13 @@ export function objectStoreSuite(target: ConformanceTarget): void {
       return;
     }
     const isRace = typeof gap !== 'string';
-    it(`${name} [known gap: ${isRace ? gap.sometimes : gap}]`, options, async () => {
+    it(`${name} [known gap: ${isRace ? gap.sometimes : gap}]`, options, async ({ skip }) => {
       const failed = await body().then(
         () => false,
         () => true,
       );
-      if (!isRace) expect(failed, 'this test now passes: remove it from knownGaps').toBe(true);
+      if (isRace) skip(failed);
+      else expect(failed, 'this test now passes: remove it from knownGaps').toBe(true);
     });
   };
 

@@ -11,8 +11,6 @@ import { fakeClouds, fakeS3 } from '../support/fake-clouds.js';
 import { repoRoot } from '../support/servers/index.js';
 import { silent, unmeasured } from '../support/silent.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-
 function testStore(args: readonly string[], env: Settings): Promise<{ code: unknown; output: string }> {
   const options = { env: { PATH: process.env['PATH'], NO_COLOR: '1', ...env } };
   return new Promise((resolve) => {
@@ -25,8 +23,7 @@ function testStore(args: readonly string[], env: Settings): Promise<{ code: unkn
   });
 }
 
-/** By default only Azure is tested, because its cleanup is the most complex. */
-const clouds = [fakeS3(['object-lock']), ...fakeClouds].filter(({ name }) => isAll || name === 'Azure');
+const clouds = [fakeS3(['object-lock']), ...fakeClouds];
 
 it.each(clouds)(
   'npm run test:store passes against the fake $name server and leaves the bucket unchanged',
@@ -59,31 +56,29 @@ it('npm run test:store prints its usage and exits with code 2 if no URI is given
   });
 });
 
-if (isAll) {
-  it('npm run test:store passes on a local directory from a configuration file, and rejects a URI outside the configured roots', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'commitbridge-own-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
-    const file = join(directory, 'config.yaml');
-    await writeFile(
-      file,
-      `stores: { main: { type: file } }\nroots: [{ uri: "file://${directory}", store: main }]\n`,
-    );
+it('npm run test:store passes on a local directory from a configuration file, and rejects a URI outside the configured roots', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'commitbridge-own-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const file = join(directory, 'config.yaml');
+  await writeFile(
+    file,
+    `stores: { main: { type: file } }\nroots: [{ uri: "file://${directory}", store: main }]\n`,
+  );
 
-    const { code, output } = await testStore(['--config', file, `file://${directory}`], {});
-    expect(code, output).toBe(0);
-    expect(await readdir(directory)).toEqual(['config.yaml']);
-    expect(await testStore(['--config', file, 'gs://lake'], {})).toMatchObject({
-      code: 1,
-      output: expect.stringContaining('is in no root of the configuration') as string,
-    });
+  const { code, output } = await testStore(['--config', file, `file://${directory}`], {});
+  expect(code, output).toBe(0);
+  expect(await readdir(directory)).toEqual(['config.yaml']);
+  expect(await testStore(['--config', file, 'gs://lake'], {})).toMatchObject({
+    code: 1,
+    output: expect.stringContaining('is in no root of the configuration') as string,
   });
+});
 
-  it('npm run test:store fails if the store misbehaves, and still deletes its test data', async () => {
-    const { root, settings, contents, stop } = await fakeS3(['key-disabled']).start();
-    onTestFinished(stop);
-    const { code, output } = await testStore([root], settings);
-    expect(code).toBe(1);
-    expect(output).toContain('KMS key is not enabled');
-    expect(contents()).toEqual([]);
-  });
-}
+it('npm run test:store fails if the store misbehaves, and still deletes its test data', async () => {
+  const { root, settings, contents, stop } = await fakeS3(['key-disabled']).start();
+  onTestFinished(stop);
+  const { code, output } = await testStore([root], settings);
+  expect(code).toBe(1);
+  expect(output).toContain('KMS key is not enabled');
+  expect(contents()).toEqual([]);
+});

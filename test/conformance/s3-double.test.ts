@@ -1,4 +1,3 @@
-import { isAll } from '../../scripts/lib/extent.mjs';
 import { S3Double, type Oddity } from '../support/s3-double/index.js';
 import type { S3StoreOptions } from '../../src/adapters/s3/s3-options.js';
 import type { StoreCapabilities } from '../../src/ports/object-store.js';
@@ -33,11 +32,7 @@ const conflicts: KnownGaps = {
   'conditional complete: exactly one of 8 concurrent requests succeeds': 'responds with 409 to all of them',
 };
 
-/** Each quirk repeats the whole suite, so only `npm run test:all` runs them all. */
-const isChosen = (oddity: Oddity | 'none'): boolean =>
-  isAll() || ['none', 'object-lock', 'conflicts-once'].includes(oddity);
-
-for (const oddity of conflicting.filter(isChosen)) {
+for (const oddity of conflicting) {
   objectStoreSuite(
     s3Target({
       name: `s3 adapter on a fake server, quirk: ${oddity}`,
@@ -47,7 +42,7 @@ for (const oddity of conflicting.filter(isChosen)) {
   );
 }
 
-for (const [oddity, capabilities, options = {}] of rows.filter(([each]) => isChosen(each))) {
+for (const [oddity, capabilities, options = {}] of rows) {
   objectStoreSuite(
     s3Target({
       name: `s3 adapter on a fake server, quirk: ${oddity}`,

@@ -155,9 +155,7 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
     },
   );
 
-  // These runs spend minutes copying files and their figures never change, so they run only with the full
-  // test matrix.
-  it.each(process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? ['1', '2'] : [])(
+  it.each(['1', '2'])(
     'FileOutputCommitter v%s, for comparison, sends more than 10 requests per file',
     async (algorithm) => {
       const conf = { 'spark.hadoop.mapreduce.fileoutputcommitter.algorithm.version': algorithm };

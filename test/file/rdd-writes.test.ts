@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { bundleJar } from '../support/java/bundle-jar.js';
 import { Daemon } from '../support/daemon/daemon.js';
-import { isAll } from '../../scripts/lib/extent.mjs';
 import { runSpark, type SparkOptions } from '../support/spark/index.js';
 import { newDirectory, removeDirectory } from './adapter-at.js';
 
@@ -31,7 +30,7 @@ const applications: [string, Partial<SparkOptions>][] = [
   ['a SparkSession', {}],
 ];
 
-it.each(isAll() ? applications : applications.slice(0, 1))(
+it.each(applications)(
   'each RDD write from %s either commits through the daemon or logs how to enable that',
   async (_name, options) => {
     const directory = mkdtempSync(join(top, 't'));

@@ -7,10 +7,7 @@ import { Bucket, digests, Disk, startCommand, type Lake } from './lakes.js';
 
 const disk = new Disk();
 const bucket = new Bucket();
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-const rounds = isAll ? 6 : 2;
-/** After a kill on S3, a rollback of inline files waits for their PUTs, so only `npm run test:all` has such files here. */
-const inlineFlags = isAll ? [] : ['--set', 'upload.inlineLimit=0B'];
+const rounds = 6;
 
 const filesOf = (name: string, count: number) =>
   Object.fromEntries(
@@ -34,7 +31,7 @@ async function startOverwrite(lake: Lake) {
   const table = lake.newTable();
   await run(lake, 'publish', oldSource, table);
   const { child, result } = startCommand(
-    ['publish', newSource, table, '--mode', 'overwrite', '--log-level', 'debug', ...inlineFlags],
+    ['publish', newSource, table, '--mode', 'overwrite', '--log-level', 'debug'],
     lake.env,
   );
   await new Promise<void>((resolve) => {
@@ -98,10 +95,7 @@ it.each([
   const table = bucket.newTable();
   await run(bucket, 'publish', existing, table);
   const hold = bucket.observer.holdAfter({ kind: 'complete', key: /new-1$/ });
-  const { child, result } = startCommand(
-    ['publish', newSource, table, '--mode', 'overwrite', ...inlineFlags],
-    bucket.env,
-  );
+  const { child, result } = startCommand(['publish', newSource, table, '--mode', 'overwrite'], bucket.env);
   await hold.held;
   const interrupted = bucket.observer.lastSeq;
   // The store must have the rollback's outcome before the commit goes on, or the commit's outcome could overtake it.

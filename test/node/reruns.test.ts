@@ -9,7 +9,7 @@ import { tableOnDisk, tableOnS3, type Kill, type Table } from './reruns/tables.j
 
 /** Kills a real job in its commit, lets an impatient user act, and runs the job again at once with default settings. */
 
-const roundsPerStore = process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? 25 : 2;
+const roundsPerStore = 25;
 const disk = new Disk();
 const pythonPath = join(disk.home, 'python');
 cpSync(join(repoRoot, 'clients/python/src'), pythonPath, {

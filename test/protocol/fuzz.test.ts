@@ -27,7 +27,7 @@ beforeAll(async () => {
   daemon = await startMemoryDaemon({ ledgerIntervalMs: 50 });
   known = new TestJob(daemon.client, daemon.memory, { token: 'known' });
   await known.setup();
-  process.stderr.write(`fuzz seed: COMMITBRIDGE_SEED=${seed}\n`);
+  process.stderr.write(`fuzz seed: COMMITBRIDGE_TEST_SEED=${seed}\n`);
 });
 afterAll(closeAllDaemons);
 
@@ -278,7 +278,7 @@ describe(`${messages} fuzzed messages`, () => {
       if (improper >= 0) throw new Error(`${answers[improper]} to ${briefly(batch[improper]!)}`);
     });
     const result = await fc.check(property, { seed, numRuns: messages / 20, endOnFailure: true });
-    expect(result.failed ? `COMMITBRIDGE_SEED=${seed}: ${String(result.errorInstance)}` : '').toBe('');
+    expect(result.failed ? `COMMITBRIDGE_TEST_SEED=${seed}: ${String(result.errorInstance)}` : '').toBe('');
     // Both results must be frequent, or the messages are not getting past the first validation.
     expect(seen.get('OK')).toBeGreaterThan(messages / 100);
     expect(seen.get('INVALID_ARGUMENT')).toBeGreaterThan(messages / 100);

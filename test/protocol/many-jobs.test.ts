@@ -50,7 +50,7 @@ async function requestsPerCommit(count: number): Promise<number> {
 }
 
 it('ten times as many simultaneous overwrites on one daemon cost at most twice as much per job', async () => {
-  const few = process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? 20 : 6;
+  const few = 20;
   expect((await requestsPerCommit(10 * few)) / (await requestsPerCommit(few))).toBeLessThanOrEqual(2);
 });
 

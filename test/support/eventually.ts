@@ -1,7 +1,7 @@
 import { vi } from 'vitest';
-import { patienceMs } from './patience.js';
+import { pollingMs } from './patience.js';
 
 /** Retries the checks until they pass. Vitest's default of one second is too short on a busy machine. */
 export function eventually<T>(checks: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(checks, { timeout: patienceMs, interval: 20 });
+  return vi.waitFor(checks, { timeout: pollingMs, interval: 20 });
 }

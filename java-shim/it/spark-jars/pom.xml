@@ -30,6 +30,25 @@
       <version>${hadoop.version}</version>
     </dependency>
   </dependencies>
+  <profiles>
+    <!-- For this version Maven resolves slf4j-api 1.7, which finds no binding, so Spark would log nothing. -->
+    <profile>
+      <id>spark-4.0</id>
+      <activation>
+        <property>
+          <name>spark.version</name>
+          <value>4.0.2</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+          <version>2.0.17</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
   <build>
     <plugins>
       <plugin>

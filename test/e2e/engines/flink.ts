@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repoRoot, runTool } from '../../support/servers/index.js';
 import { uri, type Conf } from '../mapreduce/stage.js';
-import { everyRow } from '../mapreduce/versions.js';
 import { range, type Engines, type Job } from './engines.js';
 
 const apis = ['mapreduce', 'mapred'];
@@ -21,32 +20,27 @@ export function flinkTests(engines: () => Engines): void {
     },
   );
 
-  it.each(everyRow ? apis : ['mapred'])(
-    '%s API: a later Flink run does not publish files left by a failed run',
-    async (api) => {
-      const { stage } = engines();
-      const directory = `flink/${api}/failed`;
-      // The third subtask commits five rows when it fails. The later run has no third subtask.
-      const failing = job(api, { 'it.parallelism': 3, 'it.failures': 1 });
-      expect(await engines().run('flink', failing([uri(directory)]))).toContain('The task fails on purpose');
-      expect(await stage.files(directory)).toEqual([]);
-      const [token = ''] = await stage.tokens(directory);
+  it.each(apis)('%s API: a later Flink run does not publish files left by a failed run', async (api) => {
+    const { stage } = engines();
+    const directory = `flink/${api}/failed`;
+    // The third subtask commits five rows when it fails. The later run has no third subtask.
+    const failing = job(api, { 'it.parallelism': 3, 'it.failures': 1 });
+    expect(await engines().run('flink', failing([uri(directory)]))).toContain('The task fails on purpose');
+    expect(await stage.files(directory)).toEqual([]);
+    const [token = ''] = await stage.tokens(directory);
 
-      await engines().succeeds('flink', job(api, { 'it.first': 100, 'it.last': 199 })([uri(directory)]));
-      expect(await engines().rows(directory)).toEqual(range(100, 199));
+    await engines().succeeds('flink', job(api, { 'it.first': 100, 'it.last': 199 })([uri(directory)]));
+    expect(await engines().rows(directory)).toEqual(range(100, 199));
 
-      // Flink never calls abortJob, so the operator or gc has to end the failed run.
-      expect(await stage.reader.listUploads(`${directory}/`)).not.toEqual([]);
-      const abort = [join(repoRoot, 'dist/main.js'), 'jobs', 'abort', token];
-      await runTool(process.execPath, [...abort, '--config', stage.daemon.configFile], {
-        purpose: 'the CLI',
-      });
-      await stage.expectNothingLeft(directory);
-      expect(await engines().rows(directory)).toEqual(range(100, 199));
-    },
-  );
-
-  if (!everyRow) return;
+    // Flink never calls abortJob, so the operator or gc has to end the failed run.
+    expect(await stage.reader.listUploads(`${directory}/`)).not.toEqual([]);
+    const abort = [join(repoRoot, 'dist/main.js'), 'jobs', 'abort', token];
+    await runTool(process.execPath, [...abort, '--config', stage.daemon.configFile], {
+      purpose: 'the CLI',
+    });
+    await stage.expectNothingLeft(directory);
+    expect(await engines().rows(directory)).toEqual(range(100, 199));
+  });
 
   it.each(apis)(
     '%s API: two consecutive jobs on one directory write the same rows as Hadoop’s committer',

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe } from 'vitest';
-import { everyRow } from '../mapreduce/versions.js';
 import { Engines } from './engines.js';
 import { flinkTests } from './flink.js';
 import { pigFetchTest, pigTests } from './pig.js';
@@ -21,11 +20,9 @@ describe('Pig on LocalJobRunner', () => {
   pigTests(() => engines, 'mapreduce');
 });
 
-if (everyRow) {
-  describe('Pig on Tez', () => {
-    pigTests(() => engines, 'tez_local');
-  });
-}
+describe('Pig on Tez', () => {
+  pigTests(() => engines, 'tez_local');
+});
 
 // Pig remembers the default filesystem of this test, so its other tests come first.
 describe('Pig without a job', () => {

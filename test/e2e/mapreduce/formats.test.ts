@@ -1,11 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  buildFormatProgram,
-  formatPrograms,
-  type FormatProgram,
-} from '../../support/hadoop/format-programs.js';
+import { buildFormatProgram, type FormatProgram } from '../../support/hadoop/format-programs.js';
 import { Program } from '../../support/hadoop/program.js';
 import { errorBody } from '../../support/observer/index.js';
 import { smallJvm } from '../../support/servers/index.js';
@@ -191,12 +187,11 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     });
   });
 
-  if (formatPrograms.includes('BeamWrite'))
-    it('Beam’s HadoopFormatIO commits the files of two reducers, although each calls setupJob', async () => {
-      await expectAsStock(await runProgram('BeamWrite'), 'rows', rowsIn('row'));
-      expect(await stage.files('BeamWrite/bridged/rows')).toHaveLength(1 + 2);
-      expect(stage.copiesBelow('BeamWrite/bridged/rows')).toEqual([]);
-    });
+  it('Beam’s HadoopFormatIO commits the files of two reducers, although each calls setupJob', async () => {
+    await expectAsStock(await runProgram('BeamWrite'), 'rows', rowsIn('row'));
+    expect(await stage.files('BeamWrite/bridged/rows')).toHaveLength(1 + 2);
+    expect(stage.copiesBelow('BeamWrite/bridged/rows')).toEqual([]);
+  });
 
   describe('the wrapper around the destination’s FileSystem', () => {
     it('passes every method of FileSystem to the connector, but never with a work path', async () => {
@@ -226,15 +221,14 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
       });
     });
 
-    if (formatPrograms.includes('WrapperContract'))
-      it('gives the same results as S3A in Hadoop’s contract tests', async () => {
-        const { plain = {}, wrapped } = (await runProgram<Record<string, string>>('WrapperContract')).jobs;
-        const passed = Object.values(plain).filter((result) => result === 'SUCCESSFUL');
-        console.info(
-          `S3A passes ${passed.length} of ${Object.keys(plain).length} contract tests on this server`,
-        );
-        expect(passed.length).toBeGreaterThan(60);
-        expect(wrapped).toEqual(plain);
-      });
+    it('gives the same results as S3A in Hadoop’s contract tests', async () => {
+      const { plain = {}, wrapped } = (await runProgram<Record<string, string>>('WrapperContract')).jobs;
+      const passed = Object.values(plain).filter((result) => result === 'SUCCESSFUL');
+      console.info(
+        `S3A passes ${passed.length} of ${Object.keys(plain).length} contract tests on this server`,
+      );
+      expect(passed.length).toBeGreaterThan(60);
+      expect(wrapped).toEqual(plain);
+    });
   });
 });

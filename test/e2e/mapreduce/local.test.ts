@@ -1,9 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { formats, writesFormat } from './outputs.js';
 import { Stage, uri } from './stage.js';
-import { everyRow, versions } from './versions.js';
+import { versions } from './versions.js';
 
 // Jobs in the client's own JVM (LocalJobRunner).
 describe.each(versions())('Hadoop %s, LocalJobRunner', (version) => {
@@ -78,9 +77,5 @@ describe.each(versions())('Hadoop %s, LocalJobRunner', (version) => {
       await stage.write(api, `${directory}/${api}`, { 'mapreduce.job.reduces': 2 });
       expect(await stage.calls('SetupJob')).toBe(setUps);
     }
-  });
-
-  it.each(everyRow ? formats : [])('%s API: the %s output format writes every row', async (api, format) => {
-    await writesFormat(stage, api, format, `formats/${api}/${format}`);
   });
 });

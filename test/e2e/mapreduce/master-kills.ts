@@ -23,8 +23,6 @@ export interface Kill {
   readonly api: Api;
   readonly moment: Moment;
   readonly recovery: boolean;
-  /** Whether this case runs by default. The others need COMMITBRIDGE_TEST_ALL=1. */
-  readonly brief?: boolean;
 }
 
 export interface KillOutcome extends Outcome {

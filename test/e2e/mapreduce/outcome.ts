@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { patienceMs } from '../../support/patience.js';
+import { pollingMs } from '../../support/patience.js';
 import { fileOutputCommitter, type Api, type Conf, type Stage } from './stage.js';
 
 export const committers = { ours: {}, 'FileOutputCommitter v1': fileOutputCommitter } as const;
@@ -61,7 +61,7 @@ async function leftoversAfterCleanup(
   directory: string,
   committer: Committer,
 ): Promise<string[]> {
-  for (const deadline = Date.now() + (committer === 'ours' ? patienceMs : 0); ;) {
+  for (const deadline = Date.now() + (committer === 'ours' ? pollingMs : 0); ;) {
     const left = await stage.left(directory);
     if (left.length === 0 || Date.now() > deadline) return left;
     await sleep(500);

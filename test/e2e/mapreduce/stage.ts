@@ -12,9 +12,8 @@ import {
   type ProgramResult,
 } from '../../support/hadoop/index.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
-import { patienceMs } from '../../support/patience.js';
+import { pollingMs } from '../../support/patience.js';
 import { freePort, startS3Proxy, type S3Access, type S3Server } from '../../support/servers/index.js';
-import { everyRow } from './versions.js';
 
 export const bucket = 'mapreduce';
 const jobs = 'io.commitbridge.it.mapreduce';
@@ -88,8 +87,7 @@ export class Stage {
       undo.push(() => gateway.remove());
       const yarn = cluster ? await HadoopCluster.start(gateway) : undefined;
       const stage = new Stage(server, observer, reader, daemon, admin, access, gateway, yarn);
-      // Building the class archive takes as long as a few jobs, so it pays off only in the full run.
-      if (cluster && everyRow) {
+      if (cluster) {
         await gateway.archiveClasses(async () =>
           stage.write('mapreduce', 'training', { 'mapreduce.job.reduces': 1 }),
         );
@@ -242,7 +240,7 @@ export class Stage {
   async expectNothingLeft(directory: string): Promise<void> {
     // expect.poll cannot be used here, because it does not support concurrent tests.
     let left = await this.left(directory);
-    for (const deadline = Date.now() + patienceMs; left.length > 0 && Date.now() < deadline;) {
+    for (const deadline = Date.now() + pollingMs; left.length > 0 && Date.now() < deadline;) {
       await sleep(500);
       left = await this.left(directory);
     }

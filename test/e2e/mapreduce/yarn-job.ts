@@ -4,8 +4,6 @@ import type { Api, Conf, Stage } from './stage.js';
 /** A test case that runs one or more jobs on a YARN cluster and checks their results. */
 export interface YarnJob {
   readonly name: string;
-  /** Whether this case runs by default. The others need COMMITBRIDGE_TEST_ALL=1. */
-  readonly brief?: boolean;
   /** The case depends on the relative speed of its tasks, so no other job may run at the same time. */
   readonly alone?: boolean;
   /** Runs the case. A case that compares Commitbridge with Hadoop's committer returns the outcomes of its jobs. */

@@ -5,18 +5,13 @@ import { killMaster, moments, type Kill, type KillOutcome, type Moment } from '.
 import type { Outcome } from './outcome.js';
 import { formats, writesFormat } from './outputs.js';
 import { Stage } from './stage.js';
-import { everyRow, rowsOf, versions } from './versions.js';
+import { versions } from './versions.js';
 import type { YarnJob } from './yarn-job.js';
 import { yarnJobs } from './yarn-jobs.js';
 
 const rows: Kill[] = (['mapreduce', 'mapred'] as const).flatMap((api) =>
   (Object.keys(moments) as Moment[]).flatMap((moment) =>
-    [true, false].map((recovery) => ({
-      api,
-      moment,
-      recovery,
-      brief: api === 'mapreduce' && recovery && moment === 'in commitJob, half published',
-    })),
+    [true, false].map((recovery) => ({ api, moment, recovery })),
   ),
 );
 
@@ -72,13 +67,11 @@ describe.each(versions())('Hadoop %s, YARN', { timeout: 900_000 }, (version) => 
     others.push(...((await job.run(stage)) ?? []));
   };
   const jobs = (isAlone: boolean): (readonly [string, YarnJob])[] =>
-    rowsOf(yarnJobs)
-      .filter(({ alone = false }) => alone === isAlone)
-      .map((job) => [job.name, job]);
+    yarnJobs.filter(({ alone = false }) => alone === isAlone).map((job) => [job.name, job]);
   it.concurrent.each(jobs(false))('%s', runJob);
   it.each(jobs(true))('%s', runJob);
 
-  it.concurrent.each(everyRow ? formats.filter(([, format]) => /multiple|parquet/.test(format)) : [])(
+  it.concurrent.each(formats.filter(([, format]) => /multiple|parquet/.test(format)))(
     '%s API: the %s output format writes every row',
     async (api, format) => {
       await writesFormat(stage, api, format, `formats/${api}/${format}`);
@@ -113,7 +106,7 @@ describe.each(versions())('Hadoop %s, YARN', { timeout: 900_000 }, (version) => 
     });
   }
 
-  const named = rowsOf(rows).map((kill) => [nameOf(kill), kill] as const);
+  const named = rows.map((kill) => [nameOf(kill), kill] as const);
   const ofDaemons = ([, { moment }]: readonly [string, Kill]): boolean => isOfDaemon(moment);
   it.concurrent.each(named.filter((row) => !ofDaemons(row)))('%s', async (_name, kill) => runKill(kill));
   it.each(named.filter(ofDaemons))('%s', async (_name, kill) => runKill(kill));

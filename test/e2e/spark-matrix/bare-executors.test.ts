@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bindings } from './bindings.js';
 import { Stage, uri } from './stage.js';
-import { fewVersions } from './versions.js';
+import { versions } from './versions.js';
 
 /** Matches the jars of hadoop-aws and the AWS SDK. */
 const storesJars = /^(hadoop-aws|aws-java-sdk-bundle|bundle)-\d/;
 
-describe.each(fewVersions())('stock Spark %s with executors that lack the S3A classes', (_name, version) => {
+describe.each(versions())('stock Spark %s with executors that lack the S3A classes', (_name, version) => {
   let stage: Stage;
   beforeAll(async () => {
     stage = await Stage.start(version, { executorJars: (jar) => !storesJars.test(jar) });

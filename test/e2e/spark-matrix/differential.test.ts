@@ -6,11 +6,10 @@ import { Lab } from './differential/lab.js';
 import { formatProgram } from './differential/program.js';
 import { setups } from './differential/setups.js';
 import { edgeCases } from './edge-cases.js';
-import { fewVersions } from './versions.js';
 
 describe.each(setups())(
   'Spark $name with the $metastore metastore, with and without Commitbridge',
-  ({ name, version, metastore, seeds }) => {
+  ({ version, metastore, seeds }) => {
     let lab: Lab;
     const outcomes = new Map<string, number>();
     beforeAll(async () => {
@@ -24,10 +23,8 @@ describe.each(setups())(
       console.info(['How the compared writes ended:', ...counts].join('\n'));
     });
 
-    if (fewVersions().some(([few]) => few === name)) {
-      knownFaults(() => lab, metastore);
-      edgeCases(() => lab);
-    }
+    knownFaults(() => lab, metastore);
+    edgeCases(() => lab);
 
     it('consistent reads warn that they do not cover a Hive SerDe table', async () => {
       const statements = [
@@ -37,6 +34,21 @@ describe.each(setups())(
       ];
       const results = await lab.run({ store: 'disk', conf: consistentReads, statements });
       expect(results.flatMap(({ log }) => log)).toEqual([expect.stringContaining('because a Hive SerDe')]);
+    });
+
+    it('a consistent read after an overwrite by path has the rows that stock has after a refresh', async () => {
+      const statements = [
+        { sql: "create table $db.t using parquet location '$here/t' as select 1 id" },
+        { save: { query: 'select 2 id', format: 'parquet', mode: 'overwrite', path: '$here/t' } as const },
+      ];
+      const { difference, outcomes, state } = await lab.compare({
+        store: 'disk',
+        conf: consistentReads,
+        statements,
+      });
+      expect(outcomes).toContain('compared with stock after a refresh of its cache');
+      expect(difference).toBeUndefined();
+      expect(state.filter((fact) => fact.startsWith('t row'))).toEqual(['t row [2]']);
     });
 
     it.each(seeds)(

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { isAll } from '../../../scripts/lib/extent.mjs';
 import { taskRecordKey } from '../../support/observer/index.js';
 import type { StepConf, WriteStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
@@ -37,28 +36,22 @@ export function executors(stage: () => Stage): void {
     await expect.poll(() => stage().openUploads(directory)).toBe(0);
   }
 
-  // Each of these tests waits for a new executor to start.
-  const killed = isAll() ? both : both.slice(0, 1);
+  it.each(both)('%s: each row is written once if an executor is killed while it writes', async (binding) => {
+    const directory = `${binding}/killed-writing`;
+    const since = stage().observer.lastSeq;
+    // Each task writes 19 MiB, so its first 8 MiB part is sent before the task is killed halfway through.
+    const large = { format: 'csv', rows: 600, tasks: 2, value_bytes: 64 * 1024 } as const;
+    const path = uri(directory);
+    const fault = { task: 1, how: 'kill' } as const;
+    await stage().run({ do: 'write', ...large, path, fault, conf: bindings[binding] });
 
-  it.each(killed)(
-    '%s: each row is written once if an executor is killed while it writes',
-    async (binding) => {
-      const directory = `${binding}/killed-writing`;
-      const since = stage().observer.lastSeq;
-      // Each task writes 19 MiB, so its first 8 MiB part is sent before the task is killed halfway through.
-      const large = { format: 'csv', rows: 600, tasks: 2, value_bytes: 64 * 1024 } as const;
-      const path = uri(directory);
-      const fault = { task: 1, how: 'kill' } as const;
-      await stage().run({ do: 'write', ...large, path, fault, conf: bindings[binding] });
-
-      const opened = stage().observer.counts({ kind: 'initiate' }, since).initiate;
-      expect(opened, 'files of attempts that died').toBeGreaterThan(2);
-      expect(await stage().files(directory)).toHaveLength(3);
-      const read = await stage().run({ do: 'read', ...large, path });
-      expect(read).toMatchObject({ rows: 600, distinct_ids: 600, wrong_values: 0 });
-      await expect.poll(() => stage().openUploads(directory)).toBe(0);
-    },
-  );
+    const opened = stage().observer.counts({ kind: 'initiate' }, since).initiate;
+    expect(opened, 'files of attempts that died').toBeGreaterThan(2);
+    expect(await stage().files(directory)).toHaveLength(3);
+    const read = await stage().run({ do: 'read', ...large, path });
+    expect(read).toMatchObject({ rows: 600, distinct_ids: 600, wrong_values: 0 });
+    await expect.poll(() => stage().openUploads(directory)).toBe(0);
+  });
 
   it('data-plane=stream sends parts through the daemon and uses no signed URL', async () => {
     const since = stage().observer.lastSeq;
@@ -82,7 +75,7 @@ export function executors(stage: () => Stage): void {
     expect(read).toMatchObject({ rows: 300, distinct_ids: 300, wrong_values: 0 });
   });
 
-  it.each(killed)(
+  it.each(both)(
     '%s: each row is written once if the executors are killed during commitTask',
     async (binding) => {
       const directory = `${binding}/killed-in-commit`;
@@ -101,20 +94,17 @@ export function executors(stage: () => Stage): void {
     },
   );
 
-  it.each(killed)(
-    '%s: each row is written once if an executor is killed after commitTask',
-    async (binding) => {
-      const directory = `${binding}/killed-after-commit`;
-      const since = stage().observer.lastSeq;
-      const conf = { ...faulty[binding], ...uploaded, ...kill, 'commitbridge.test.fault': 'after-commit' };
-      await stage().run({ ...write, path: uri(directory), conf });
+  it.each(both)('%s: each row is written once if an executor is killed after commitTask', async (binding) => {
+    const directory = `${binding}/killed-after-commit`;
+    const since = stage().observer.lastSeq;
+    const conf = { ...faulty[binding], ...uploaded, ...kill, 'commitbridge.test.fault': 'after-commit' };
+    await stage().run({ ...write, path: uri(directory), conf });
 
-      await expectWhole(directory);
-      expect(stage().observer.select({ kind: 'put', key: taskRecordKey }, since).length).toBeGreaterThan(2);
-    },
-  );
+    await expectWhole(directory);
+    expect(stage().observer.select({ kind: 'put', key: taskRecordKey }, since).length).toBeGreaterThan(2);
+  });
 
-  it.each(killed)(
+  it.each(both)(
     '%s: each row is written once if an executor is decommissioned while it writes',
     async (binding) => {
       const directory = `${binding}/decommissioned`;

@@ -18,9 +18,6 @@ const clusters = {
 /** Spark 4.1 and later apply those settings automatically if the hadoop-cloud jar is on the class path. */
 const setsThemItself = ({ spark }: { spark: string }): boolean => /^4\.[1-9]/.test(spark);
 
-/** For this version Maven resolves an slf4j-api without a binding, so the driver logs nothing. */
-const isSilent = ({ spark }: { spark: string }): boolean => spark === '4.0.2';
-
 const query = 'select id, id % 3 as p from range(0, 30, 1, 2)';
 const warn = { 'spark.hadoop.commitbridge.spark.check': 'warn' };
 const bypassMessage = "don't go through Commitbridge";
@@ -61,8 +58,7 @@ describe.each(hadoopCloudVersions())(
         expect(error).toContain('spark.sql.sources.commitProtocolClass');
         // Select only the warnings, because the log also contains the error of the failed step.
         const warnings = stage.spark.log.split('\n').filter((line) => / WARN .*SessionCheck/.test(line));
-        if (isSilent(version)) expect(stage.spark.log).toContain('no-operation (NOP) logger');
-        else expect(warnings).toContainEqual(expect.stringContaining(bypassMessage));
+        expect(warnings).toContainEqual(expect.stringContaining(bypassMessage));
         expect(await stage.files('endpoints')).toEqual([]);
       },
     );

@@ -6,7 +6,7 @@ import type { StepConf } from '../../support/spark/index.js';
 import { recommended, stock } from './bindings.js';
 import { uri, type Stage } from './stage.js';
 
-const [total, overwritten] = process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? [2_000, 200] : [20, 10];
+const [total, overwritten] = [2_000, 200];
 
 /** Counts the calls that the metastore's audit log records for a dynamic overwrite. */
 export function metastoreLoad(stage: () => Stage): void {

@@ -13,10 +13,9 @@ const hivesOwn: StepConf = {
   'spark.sql.hive.convertMetastoreOrc': 'false',
   'hive.exec.dynamic.partition.mode': 'nonstrict',
 };
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 /** Each format has its own Hive writer, but all of them reach the store in the same way. */
-const formats = isAll ? ['textfile', 'parquet', 'orc'] : ['textfile', 'orc'];
-const moreFormats = isAll ? ['sequencefile', 'rcfile', 'avro'] : [];
+const formats = ['textfile', 'parquet', 'orc'];
+const moreFormats = ['sequencefile', 'rcfile', 'avro'];
 
 describe.each(hiveVersions())('Hive table formats on stock Spark %s', (_name, version) => {
   let stage: Stage;
@@ -165,8 +164,7 @@ describe.each(hiveVersions())('Hive table formats on stock Spark %s', (_name, ve
       'select * from away',
     ]);
     expect(rows).toEqual(['[7,1]', '[8,1]']);
-    if (!stage.spark.isSilent)
-      expect(stage.spark.log).toMatch(/ WARN .*partition p=1 at .* is not on the filesystem/);
+    expect(stage.spark.log).toMatch(/ WARN .*partition p=1 at .* is not on the filesystem/);
   });
 
   it('a dynamic insert has Hive move only the partition that is in a different bucket', async () => {
@@ -201,7 +199,7 @@ describe.each(hiveVersions())('Hive table formats on stock Spark %s', (_name, ve
     expect(rows).toEqual(['[0]', '[1]', '[2]', '[3]']);
     expect(stage.observer.select({ kind: 'copy' }, since)).toHaveLength(4);
     expect(await stage.files(`ours/${table}`)).toHaveLength(4);
-    if (!stage.spark.isSilent) expect(stage.spark.log).toContain(`left to Hive, because ${key} is ${value}`);
+    expect(stage.spark.log).toContain(`left to Hive, because ${key} is ${value}`);
   });
 
   it('an insert that is left to Hive succeeds if the daemon cannot set the job up', async () => {

@@ -80,7 +80,6 @@ export function outputFormats(stage: () => Stage): void {
     const step = { do: 'outputs', format: 'parquet', output_format, rows: 4, tasks: 2 } as const;
     for (const name of ['one', 'two']) await stage().run({ ...step, path: uri(`unchanged/${name}`) });
     const { spark } = stage();
-    if (spark.isSilent) return;
     const warnings = (): string[] =>
       spark.log.split('\n').filter((line) => line.includes('its committer is org.apache.parquet'));
     await expect

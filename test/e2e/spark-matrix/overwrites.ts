@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isAll } from '../../../scripts/lib/extent.mjs';
 import { taskRecordKey, errorBody, type RequestMatch } from '../../support/observer/index.js';
 import { bindings, uploads } from './bindings.js';
 import { Gate } from '../spark/gate.js';
@@ -130,8 +129,7 @@ export function overwrites(stage: () => Stage): void {
     ['no file is published', { kind: 'complete', key: /^failing\// }],
     ['‘published’ is refused', put('outcome\\.json$')],
   ];
-  const tested = failures.filter((_, index) => isAll() || index % 4 === 0);
-  it.each(tested)(
+  it.each(failures)(
     'a failed dynamic partition overwrite keeps every old row if %s',
     async (point, refused) => {
       const directory = `failing/${point.replace(/\W+/g, '-')}`;

@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Observer, StoreReader } from '../../support/observer/index.js';
-import { patienceMs } from '../../support/patience.js';
 import { installVenv, repoRoot, startVersityGw, type S3Access } from '../../support/servers/index.js';
 import { BusyTable, sparkReader, Tally, type Reader } from './reads/loop.js';
 import { bucket, daemonFor, Stage } from './stage.js';
-import { newest, oldest, versions } from './versions.js';
+import { versions } from './versions.js';
 
 type Readers = (isConsistent: boolean) => Reader;
 
@@ -71,10 +70,8 @@ async function compare(observer: Observer, store: S3Access, readers: Readers, re
   expect(consistent.right).toBeGreaterThan(reads / 2);
 }
 
-describe('reads next to three writers and killed daemons', { timeout: 3 * patienceMs }, () => {
-  const chosen = versions().filter(([, version]) => version === oldest || version === newest);
-
-  it.each(chosen)('Spark %s gives wrong answers only with plain reads', async (_name, version) => {
+describe('reads next to three writers and killed daemons', { timeout: 1_800_000 }, () => {
+  it.each(versions())('Spark %s gives wrong answers only with plain reads', async (_name, version) => {
     const stage = await Stage.start(version, { master: 'local[2]' });
     onTestFinished(() => stage.stop());
     await compare(stage.observer, stage.access, (isConsistent) => sparkReader(stage, isConsistent), 250);

@@ -58,8 +58,7 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
       expect(await stage().files('managed/t')).toEqual([]);
 
       for (let times = 0; times < 2; times++) await stage().run({ ...save, table: 'managed.t', query: old });
-      const { log, isSilent } = stage().spark;
-      if (isSilent) return;
+      const { log } = stage().spark;
       const warnings = log.split('\n').filter((line) => line.includes('saveAsTable drops'));
       expect(warnings).toEqual([expect.stringContaining('INSERT OVERWRITE') as string]);
     });

@@ -4,7 +4,7 @@ import { taskRecordKey, type ObservedRequest } from '../../support/observer/inde
 import { StandaloneCluster, type SparkFormat } from '../../support/spark/index.js';
 import { both, uploads, type Binding } from './bindings.js';
 import { Stage, uri } from './stage.js';
-import { fewVersions } from './versions.js';
+import { versions } from './versions.js';
 
 const tasks = 12;
 const rows = 240;
@@ -19,7 +19,7 @@ const patienceMs = 120_000;
 const taskOf = (key: string): string => /part-\d{5}/.exec(key)?.[0] ?? 'none';
 
 /** Two hosts, since Spark never runs two attempts of a task on one. */
-describe.each(fewVersions())('speculation in stock Spark %s', (_name, version) => {
+describe.each(versions())('speculation in stock Spark %s', (_name, version) => {
   let cluster: StandaloneCluster;
   let stage: Stage;
   beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { testSeed } from '../../../scripts/lib/seed.mjs';
 import type { StreamStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
 import { Stage, uri } from './stage.js';
-import { fewVersions, newest } from './versions.js';
+import { versions, newest } from './versions.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const schema = 'id long';
 const triggers = ['processing-time', 'available-now'] as const;
 /** The number of store requests, from Spark and the daemon, that cover one batch and part of the next. */
@@ -12,11 +12,12 @@ const requestsPerRun = 80;
 /** Coprime with the number above, so that each run is killed at a different request. */
 const stride = 37;
 
-describe.each(fewVersions())(
+describe.each(versions())(
   'a streaming query in stock Spark %s is killed',
   { timeout: 1_800_000 },
   (_name, version) => {
-    const kills = isAll && version === newest ? 20 : triggers.length;
+    // Each kill costs a start of Spark, so older versions get one kill per trigger.
+    const kills = version === newest ? 20 : triggers.length;
     let stage: Stage;
     beforeAll(async () => {
       const conf = { 'spark.hadoop.commitbridge.inline-limit': '0' };
@@ -72,7 +73,7 @@ describe.each(fewVersions())(
       const moments: string[] = [];
       for (let life = 0; life < kills; life++) {
         const trigger = triggers[life % triggers.length];
-        const last = 1 + ((stride * (life + 1)) % requestsPerRun);
+        const last = 1 + ((testSeed() + stride * life) % requestsPerRun);
         const setUp = stage.observer.seen({ kind: 'put', key: /\/job\.json$/ }, stage.observer.lastSeq);
         const died = setUp.then(async ({ seq }) => {
           const { kind, key } = await stage.observer.seen({ nth: last }, seq);

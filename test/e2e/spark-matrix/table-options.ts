@@ -47,8 +47,7 @@ export function tableOptions(stage: () => Stage): void {
 
   /** Checks that the driver's log has exactly one line about the subject for each expected text. */
   function expectWarnings(about: string, texts: string[]): void {
-    const { log, isSilent } = stage().spark;
-    if (isSilent) return;
+    const { log } = stage().spark;
     const warnings = log.split('\n').filter((line) => line.includes(about));
     expect(warnings).toEqual(texts.map((text) => expect.stringContaining(text) as string));
   }

@@ -1,21 +1,12 @@
 import { defaultSpark, type PipSparkVersion, type SparkVersion } from '../../support/spark/index.js';
 
 interface Row extends SparkVersion {
-  /** Whether this version is tested by default. The others need COMMITBRIDGE_TEST_ALL=1. */
-  always?: boolean;
   /** Whether spark-hadoop-cloud is available from Maven for this version. */
   hadoopCloud?: boolean;
 }
 
-/** The two versions that CI tests. */
-export const oldest: Row = {
-  spark: '3.5.8',
-  scala: '2.12',
-  hadoop: '3.3.4',
-  always: true,
-  hadoopCloud: true,
-};
-export const newest: Row = { spark: '4.3.0', scala: '2.13', hadoop: '3.5.0', always: true };
+export const oldest: Row = { spark: '3.5.8', scala: '2.12', hadoop: '3.3.4', hadoopCloud: true };
+export const newest: Row = { spark: '4.3.0', scala: '2.13', hadoop: '3.5.0' };
 
 const all: Row[] = [
   oldest,
@@ -25,6 +16,8 @@ const all: Row[] = [
   defaultSpark,
   newest,
 ];
+
+export const allVersionNames = all.map(nameOf);
 
 /** The versions that other-jdks.test.ts runs a shorter suite on. */
 export const otherJdks: (SparkVersion & { jdk: number })[] = [
@@ -38,16 +31,11 @@ function nameOf({ spark, scala }: SparkVersion): string {
 }
 
 /**
- * Returns the Spark versions to test, with their names. These are the oldest and the newest by default, all with
- * COMMITBRIDGE_TEST_ALL=1, or a list such as COMMITBRIDGE_TEST_SPARK=3.5.8-2.12,4.2.0-2.13.
+ * Returns the Spark versions to test, with their names. These are the newest, or a list such as
+ * COMMITBRIDGE_TEST_SPARK=3.5.8-2.12,4.2.0-2.13.
  */
 export function versions(): [name: string, version: SparkVersion][] {
   return named(chosen());
-}
-
-/** The versions for slow tests: the newest, or all with COMMITBRIDGE_TEST_ALL=1. */
-export function fewVersions(): [name: string, version: SparkVersion][] {
-  return process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? versions() : versions().slice(-1);
 }
 
 /** Returns the selected versions that have spark-hadoop-cloud, which S3A's committers need. */
@@ -62,9 +50,9 @@ const olderHive: Record<string, string> = {
   '4.1.2-2.13': '4.1.1',
 };
 
-/** Like `fewVersions`, with Hive support. */
+/** Like `versions`, with Hive support. */
 export function hiveVersions(): [name: string, version: SparkVersion][] {
-  return fewVersions().map(([name, version]) => [name, withHive(version)]);
+  return versions().map(([name, version]) => [name, withHive(version)]);
 }
 
 export function withHive(version: SparkVersion): SparkVersion {
@@ -88,11 +76,8 @@ function named(rows: Row[]): [name: string, version: SparkVersion][] {
 }
 
 function chosen(): Row[] {
-  const names = process.env['COMMITBRIDGE_TEST_SPARK']?.split(',');
-  if (names !== undefined) {
-    const unknown = names.filter((name) => !all.some((version) => nameOf(version) === name));
-    if (unknown.length > 0) throw new Error(`COMMITBRIDGE_TEST_SPARK: unknown version ${unknown.join(', ')}`);
-    return all.filter((version) => names.includes(nameOf(version)));
-  }
-  return all.filter(({ always }) => always === true || process.env['COMMITBRIDGE_TEST_ALL'] === '1');
+  const names = process.env['COMMITBRIDGE_TEST_SPARK']?.split(',') ?? [nameOf(newest)];
+  const unknown = names.filter((name) => !all.some((version) => nameOf(version) === name));
+  if (unknown.length > 0) throw new Error(`COMMITBRIDGE_TEST_SPARK: unknown version ${unknown.join(', ')}`);
+  return all.filter((version) => names.includes(nameOf(version)));
 }

@@ -4,7 +4,6 @@ import type { StepResult, WriteStep } from '../../support/spark/index.js';
 import { Gate } from './gate.js';
 import { root, Stage, type Rows } from './stage.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 const rowsPerWrite = 600;
 const filesPerTask = 3;
 
@@ -14,10 +13,6 @@ interface Moment {
    */
   when: 'before' | 'after';
   match: RequestMatch;
-  /**
-   * Whether this case runs by default. One case per phase is enough for Spark, because the proof covers every request.
-   */
-  always?: boolean;
 }
 
 const put = (key: RegExp, nth = 1): RequestMatch => ({ kind: 'put', key, nth });
@@ -85,21 +80,13 @@ describe('a Spark write succeeds although the daemon is killed with SIGKILL and 
 
   const moments: [phase: string, name: string, moment: Moment][] = [
     ['setupJob', 'before job.json is put', { when: 'before', match: put(/\/job\.json$/) }],
-    ['setupJob', 'after job.json is put', { when: 'after', match: put(/\/job\.json$/), always: true }],
-    [
-      'writing',
-      'before the 1st upload is opened',
-      { when: 'before', match: { kind: 'initiate' }, always: true },
-    ],
+    ['setupJob', 'after job.json is put', { when: 'after', match: put(/\/job\.json$/) }],
+    ['writing', 'before the 1st upload is opened', { when: 'before', match: { kind: 'initiate' } }],
     ['writing', 'before the 3rd upload is opened', { when: 'before', match: { kind: 'initiate', nth: 3 } }],
-    [
-      'writing',
-      'while the 2nd part is sent',
-      { when: 'before', match: { kind: 'part', nth: 2 }, always: true },
-    ],
+    ['writing', 'while the 2nd part is sent', { when: 'before', match: { kind: 'part', nth: 2 } }],
     ['writing', 'when the 3rd part is stored', { when: 'after', match: { kind: 'part', nth: 3 } }],
     ['commitTask', 'before the record is put', { when: 'before', match: put(record) }],
-    ['commitTask', 'after the record is put', { when: 'after', match: put(record), always: true }],
+    ['commitTask', 'after the record is put', { when: 'after', match: put(record) }],
     ['commitTask', 'before the decision is read', { when: 'before', match: decisionOfTask }],
     ['commitTask', 'after the decision is read', { when: 'after', match: decisionOfTask }],
     [
@@ -110,16 +97,12 @@ describe('a Spark write succeeds although the daemon is killed with SIGKILL and 
     ['commitJob', 'before the plan is put', { when: 'before', match: put(/\/plan-/) }],
     ['commitJob', 'after the plan is put', { when: 'after', match: put(/\/plan-/) }],
     ['commitJob', 'before the decision is put', { when: 'before', match: put(/\/decision\.json$/) }],
-    [
-      'commitJob',
-      'after the decision is put',
-      { when: 'after', match: put(/\/decision\.json$/), always: true },
-    ],
+    ['commitJob', 'after the decision is put', { when: 'after', match: put(/\/decision\.json$/) }],
     ['publication', 'before the 1st file is completed', { when: 'before', match: { kind: 'complete' } }],
     [
       'publication',
       'after the 3rd file is completed',
-      { when: 'after', match: { kind: 'complete', nth: 3 }, always: true },
+      { when: 'after', match: { kind: 'complete', nth: 3 } },
     ],
     [
       'publication',
@@ -127,19 +110,14 @@ describe('a Spark write succeeds although the daemon is killed with SIGKILL and 
       { when: 'before', match: { kind: 'complete', nth: 6 } },
     ],
     ['publication', 'before ‘published’ is put', { when: 'before', match: put(outcome) }],
-    ['publication', 'after ‘published’ is put', { when: 'after', match: put(outcome), always: true }],
+    ['publication', 'after ‘published’ is put', { when: 'after', match: put(outcome) }],
     ['publication', 'before _SUCCESS is put', { when: 'before', match: put(/\/_SUCCESS$/) }],
     ['publication', 'after _SUCCESS is put', { when: 'after', match: put(/\/_SUCCESS$/) }],
     ['publication', 'before ‘done’ is put', { when: 'before', match: put(outcome, 2) }],
     ['publication', 'after ‘done’ is put', { when: 'after', match: put(outcome, 2) }],
-    [
-      'cleanup',
-      'before records are removed',
-      { when: 'before', match: { kind: 'delete_many' }, always: true },
-    ],
+    ['cleanup', 'before records are removed', { when: 'before', match: { kind: 'delete_many' } }],
   ];
-  const chosen = moments.filter(([, , { always }]) => isAll || always === true);
-  it.each(chosen)(
+  it.each(moments)(
     'the write commits once if the daemon is killed during %s, %s',
     async (phase, _name, moment) => {
       const kills = stage.daemon.kills;

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { testSeed } from '../../../scripts/lib/seed.mjs';
 import { SeededRandom } from '../../proof/seeded-random.js';
 import { startVersityGw } from '../../support/servers/index.js';
 import { Daemon } from '../../support/daemon/daemon.js';
@@ -16,8 +17,7 @@ const requestsBetween = 60;
 const tables = { uploaded: '0', inline: '16k' } as const;
 type Table = keyof typeof tables;
 
-const seed = Number(process.env['COMMITBRIDGE_SEED'] ?? Date.now() % 2 ** 31);
-const random = new SeededRandom(seed);
+const random = new SeededRandom(testSeed());
 
 const name = 'daemons.test';
 let home: string;
@@ -47,7 +47,6 @@ afterAll(async () => {
 });
 
 it(`${jobs} jobs succeed and lose no rows while two daemons behind one host name restart ${restartsOfEach} times each`, async () => {
-  process.stderr.write(`moments of the restarts: COMMITBRIDGE_SEED=${seed}\n`);
   const daemons = [stage.daemon, other!];
   const endpoints = stage.daemon.endpoint.replace('127.0.0.1', name);
   const written: Record<Table, number> = { uploaded: 0, inline: 0 };
@@ -94,4 +93,4 @@ it(`${jobs} jobs succeed and lose no rows while two daemons behind one host name
     expect(code, output).toBe(0);
   }
   await stage.expectNothingLeft();
-}, 3_600_000);
+}, 1_800_000);

@@ -8,10 +8,7 @@ import { startVersityGw } from '../../support/servers/index.js';
 import { SparkRun, type SaveStep } from '../../support/spark/index.js';
 import { Daemon } from '../../support/daemon/daemon.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-const scale = isAll
-  ? { heapMib: 1024, taskMib: 1024, openFiles: 200, openFileMib: 10 }
-  : { heapMib: 256, taskMib: 40, openFiles: 50, openFileMib: 6 };
+const scale = { heapMib: 1024, taskMib: 1024, openFiles: 200, openFileMib: 10 };
 const tasks = 8;
 /** A row is 16 KiB: its id in 43 characters, 381 times, and a newline. */
 const rowOf = (id: string): string => `repeat(lpad(${id}, 43, '0'), 381)`;
@@ -54,13 +51,11 @@ beforeAll(async () => {
     bundleJar,
     // The executor shares its heap with the driver, and a task that fails is not retried.
     master: `local[${tasks}]`,
-    jvm: ['-XX:+UseG1GC', '-XX:+ExitOnOutOfMemoryError', ...(isAll ? [] : ['-XX:TieredStopAtLevel=1'])],
+    jvm: ['-XX:+UseG1GC', '-XX:+ExitOnOutOfMemoryError'],
     driverOptions: [`-Xmx${scale.heapMib}m`],
     conf: {
       'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
       'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
-      // Spark otherwise refuses a heap below 450 MiB.
-      ...(!isAll && { 'spark.testing.reservedMemory': '0' }),
     },
   });
   cleanups.push(() => {
@@ -103,6 +98,7 @@ async function writeAndVerify(rows: number, step: Omit<SaveStep, 'do' | 'format'
   });
   expect(read.texts?.join().match(/\d+/g)?.map(Number), read.error).toEqual([rows, rows, rows - 1, rows]);
 
+  // The open files are read from /proc.
   if (process.platform !== 'linux') return;
   expect(spilled.size).toBeGreaterThan(0);
   for (const directory of new Set([...spilled].map((path) => dirname(path)))) {

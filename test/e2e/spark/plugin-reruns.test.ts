@@ -27,7 +27,7 @@ function diskSettings(): Record<string, string> {
   };
 }
 
-it.each(process.env['COMMITBRIDGE_TEST_ALL'] === '1' ? rounds : rounds.slice(0, 1))(
+it.each(rounds)(
   'a rerun with BridgePlugin right after kill -9 in the commit gives each row once: %j',
   async ({ store, mode, hitsDaemon }) => {
     const s3 = store === 'S3' ? await tableOnS3() : undefined;

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isAll } from '../../../scripts/lib/extent.mjs';
 import { Daemon } from '../../support/daemon/daemon.js';
 import { bundleJar } from '../../support/java/bundle-jar.js';
 import { StoreReader } from '../../support/observer/index.js';
@@ -9,7 +8,6 @@ import { freePort, repoRoot, startS3Proxy, type S3Server } from '../../support/s
 import { SparkRun } from '../../support/spark/index.js';
 
 const bucket = 'my-bucket';
-/** Each example starts a Spark application, so CI runs only the first. */
 const examples = ['293e3c4/getting-started.conf', '2639255/plugin.conf', 'd212538/spark.conf'];
 
 /** Leaves out the locations of the jars, because the test supplies today's. */
@@ -34,39 +32,36 @@ async function daemonSettings(store: S3Server, hasPlugin: boolean): Promise<Reco
   return { 'spark.hadoop.commitbridge.endpoints': daemon.endpoint };
 }
 
-it.each(isAll() ? examples : examples.slice(0, 1))(
-  'Spark overwrites a table twice with the released settings %s',
-  async (example) => {
-    const server = await startS3Proxy();
-    onTestFinished(() => server.stop());
-    const reader = new StoreReader(server, bucket);
-    onTestFinished(() => reader.close());
-    await reader.createBucket();
-    const released = settingsOf(example);
-    const conf = { ...released, ...(await daemonSettings(server, 'spark.plugins' in released)) };
-    const spark = await SparkRun.start({
-      steps: [],
-      follow: true,
-      master: 'local[2]',
-      s3: server,
-      bundleJar,
-      conf,
-    });
-    onTestFinished(async () => {
-      spark.kill();
-      await spark.result;
-    });
+it.each(examples)('Spark overwrites a table twice with the released settings %s', async (example) => {
+  const server = await startS3Proxy();
+  onTestFinished(() => server.stop());
+  const reader = new StoreReader(server, bucket);
+  onTestFinished(() => reader.close());
+  await reader.createBucket();
+  const released = settingsOf(example);
+  const conf = { ...released, ...(await daemonSettings(server, 'spark.plugins' in released)) };
+  const spark = await SparkRun.start({
+    steps: [],
+    follow: true,
+    master: 'local[2]',
+    s3: server,
+    bundleJar,
+    conf,
+  });
+  onTestFinished(async () => {
+    spark.kill();
+    await spark.result;
+  });
 
-    const table = { path: `s3a://${bucket}/demo`, format: 'parquet' } as const;
-    for (const rows of [1000, 600]) {
-      const written = await spark.step({ do: 'write', ...table, mode: 'overwrite', rows, tasks: 2 });
-      expect(written.error, spark.log).toBeUndefined();
-      expect(await spark.step({ do: 'read', ...table })).toMatchObject({
-        rows,
-        distinct_ids: rows,
-        wrong_values: 0,
-      });
-      expect(String(await reader.getObject('demo/_SUCCESS'))).toMatch(/"committer": ?"commitbridge/);
-    }
-  },
-);
+  const table = { path: `s3a://${bucket}/demo`, format: 'parquet' } as const;
+  for (const rows of [1000, 600]) {
+    const written = await spark.step({ do: 'write', ...table, mode: 'overwrite', rows, tasks: 2 });
+    expect(written.error, spark.log).toBeUndefined();
+    expect(await spark.step({ do: 'read', ...table })).toMatchObject({
+      rows,
+      distinct_ids: rows,
+      wrong_values: 0,
+    });
+    expect(String(await reader.getObject('demo/_SUCCESS'))).toMatch(/"committer": ?"commitbridge/);
+  }
+});

@@ -1,25 +1,24 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Daemon } from '../../support/daemon/daemon.js';
+import { buildLastRelease, lastRelease } from '../../support/daemon/last-release.js';
 import { root, Stage } from './stage.js';
 
 const tables = ['a', 'b', 'c'];
 const rowsPerWrite = 300;
 
-/** The `main.js` of an earlier release that both daemons run before their restart. The default is the current build. */
-const before = process.env['COMMITBRIDGE_TEST_MAIN_BEFORE'];
-
 let stage: Stage;
 let daemons: readonly Daemon[] = [];
 beforeAll(async () => {
-  stage = await Stage.start({ main: before });
-  daemons = [stage.daemon, await Daemon.startOnRoots({ store: stage.access, root, main: before })];
+  const main = await buildLastRelease();
+  stage = await Stage.start({ main });
+  daemons = [stage.daemon, await Daemon.startOnRoots({ store: stage.access, root, main })];
 });
 afterAll(async () => {
   await daemons[1]?.stop();
   await stage.stop();
 });
 
-it('three concurrent series of Spark jobs succeed during a rolling restart of two daemons', async () => {
+it(`three concurrent series of Spark jobs succeed during a rolling upgrade of two daemons from ${lastRelease}`, async () => {
   const conf = { 'commitbridge.endpoints': daemons.map(({ endpoint }) => endpoint).join(',') };
   const written = new Map(tables.map((table) => [table, 0]));
   const writesOf = (table: string): number => written.get(table) ?? 0;
@@ -41,9 +40,12 @@ it('three concurrent series of Spark jobs succeed during a rolling restart of tw
   try {
     await jobs();
     for (const daemon of daemons) {
+      expect(daemon.commandLine).toContain(`release-${lastRelease}`);
       await daemon.end();
       await jobs();
       await daemon.restart();
+      expect(daemon.commandLine).not.toContain(`release-${lastRelease}`);
+      await jobs();
     }
   } finally {
     isOver = true;

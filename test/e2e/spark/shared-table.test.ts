@@ -12,9 +12,8 @@ import { repoRoot, startS3Proxy, type S3Server } from '../../support/servers/ind
 import { SparkRun } from '../../support/spark/index.js';
 import { Gate } from './gate.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-/** `test:all` uses the default recovery delay. Other runs shorten it. */
-const [recovery, staleAfterMs] = isAll ? [{}, 150_000] : [{ after: '20s' }, 20_000];
+/** The default of `recovery.after`. */
+const staleAfterMs = 150_000;
 const write = { do: 'write', format: 'parquet', rows: 60, tasks: 2 } as const;
 
 describe('Spark applications with BridgePlugin that write one table', () => {
@@ -59,7 +58,7 @@ describe('Spark applications with BridgePlugin that write one table', () => {
       pathStyle: true,
       credentials,
     };
-    const config = { stores: { main }, roots: [{ uri: 's3a://lake/', store: 'main' }], recovery };
+    const config = { stores: { main }, roots: [{ uri: 's3a://lake/', store: 'main' }] };
     await writeFile(join(home, 'commitbridge.yaml'), stringify(config), { mode: 0o600 });
     first = await startSpark();
     second = await startSpark();

@@ -12,9 +12,8 @@ import { diskLake, s3Lake, staging, type Lake } from './lakes.js';
  * moments, and half of the drivers die with them. No command is run: the surviving daemons must repair what is left.
  */
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 /** After a kill a table may wait 45 s for signed requests to expire, so several tables are written at once. */
-const [tables, roundsPerTable] = isAll ? [25, 8] : [6, 2];
+const [tables, roundsPerTable] = [25, 8];
 const filesPerJob = 6;
 
 interface PreparedJob extends ModelledCommit {

@@ -13,7 +13,6 @@ import {
 
 const bucket = 'lake';
 const python = join(repoRoot, 'test/oss/clients/python');
-const all = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
 
 type Signature = 'v1' | 'v4';
 interface Client {
@@ -55,15 +54,13 @@ const clients: Client[] = [
   }),
   ...both({ name: `aliyun-sdk-oss ${defaultHadoop.sdk} (Java)`, command: java('SdkCalls'), calls: 19 }),
   ...both({ name: `hadoop-aliyun ${defaultHadoop.hadoop}`, command: java('FileSystemCalls'), calls: 13 }),
-];
-if (all) {
-  clients.push({
+  {
     name: `hadoop-aliyun ${olderHadoop.hadoop} with aliyun-sdk-oss ${olderHadoop.sdk}`,
     signature: 'v1',
     command: java('FileSystemCalls', olderHadoop),
     calls: 13,
-  });
-}
+  },
+];
 
 describe('third-party OSS clients work against the fake OSS server', () => {
   const results: string[] = [];

@@ -80,6 +80,10 @@ export class Daemon {
     return Daemon.serve(keys, options);
   }
 
+  get commandLine(): string {
+    return this.process.child.process.spawnargs.join(' ');
+  }
+
   /** The value for `commitbridge.endpoints`. */
   get endpoint(): string {
     return this.process.addresses[0] ?? '';

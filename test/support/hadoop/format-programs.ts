@@ -14,11 +14,7 @@ const poms = {
 } as const;
 
 export type FormatProgram = keyof typeof poms;
-/** Only `npm run test:all` runs these. */
-const slow: FormatProgram[] = ['BeamWrite', 'WrapperContract'];
-export const formatPrograms = (Object.keys(poms) as FormatProgram[]).filter(
-  (program) => process.env['COMMITBRIDGE_TEST_ALL'] === '1' || !slow.includes(program),
-);
+export const formatPrograms = Object.keys(poms) as FormatProgram[];
 
 /** Fetches a program's jars, compiles the program, and returns the entries that it adds to Hadoop's class path. */
 export async function buildFormatProgram(

@@ -57,8 +57,6 @@ export interface SparkResult {
 export class SparkRun {
   /** Resolves when the driver and the executors have exited, even if the job failed. */
   readonly result: Promise<SparkResult>;
-  /** Whether Spark has no logging backend and so logs nothing, as with the Maven jars of Spark 4.0.2. */
-  isSilent = false;
   private readonly results: StepResult[] = [];
   private readonly waiting = new Map<number, (result: StepResult) => void>();
   private stepsGiven = 0;
@@ -76,9 +74,6 @@ export class SparkRun {
         const [result] = /\{"event":"step".*\}/.exec(line) ?? [];
         if (result !== undefined) this.take(JSON.parse(result) as StepResult);
       }
-    });
-    driver.process.stderr?.on('data', (text: string) => {
-      this.isSilent ||= text.includes('no-operation (NOP) logger');
     });
     this.result = this.finish();
   }

@@ -56,7 +56,7 @@ export function judge(
     });
     const state = ours.state ?? [];
     const changes = diff(before, state, 'before', 'after');
-    before = state;
+    before = afterRefresh(state);
 
     if (leavesNoTrace(statement, ours)) {
       const lost = dropsTable(statement) && !keepsTables ? [] : changes;
@@ -70,7 +70,13 @@ export function judge(
 
     const theirs = remaining.shift();
     if (theirs === undefined) throw new Error(`Statement ${index} has no stock result.`);
-    const fromStock = withoutExtraSizes(diff(theirs.state ?? [], state, 'stock', 'bridged'));
+    const seen = theirs.state ?? [];
+    // Consistent reads do not cover every table. If the bridged cache is stale too, both runs must agree as they are.
+    const avoidsCache = program.conf[consistentReadsKey] === 'true' && !state.some(isStale);
+    if (avoidsCache && seen.some(isStale)) outcomes.push('compared with stock after a refresh of its cache');
+    const fromStock = withoutExtraSizes(
+      diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'),
+    );
     const warnings = ours.log.filter(isWarning);
     if (ours.error === undefined && theirs.error !== undefined) {
       if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
@@ -86,8 +92,6 @@ export function judge(
         return ended('keeps files outside the partition, which stock deletes');
       }
       if (updatesSerde(state, fromStock)) return ended('updates a SerDe that stock leaves stale');
-      if (program.conf[consistentReadsKey] === 'true' && hasStaleCache(statement, fromStock))
-        return ended('reads a table whose cached files stock cannot find');
       const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
       if (rows.length > 0) return differs('the rows differ', rows);
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
@@ -154,12 +158,18 @@ function updatesSerde(state: string[], fromStock: string[]): boolean {
   );
 }
 
-/** An overwrite by path leaves deleted files in the table's cached listing. A consistent read does not use that cache. */
-function hasStaleCache({ save }: Statement, fromStock: string[]): boolean {
-  const others = fromStock.filter((fact) => !fact.startsWith('bridged: t row '));
-  return (
-    save?.mode === 'overwrite' && save.table === undefined && others.join() === 'stock: t cannot be read'
-  );
+/**
+ * An overwrite by path leaves deleted files in the table's cached listing, so stock cannot read the table. A consistent
+ * read does not use that cache. It must give the rows that stock gives after a refresh.
+ */
+function afterRefresh(state: string[]): string[] {
+  return state
+    .filter((fact) => !isStale(fact))
+    .map((fact) => fact.replace(' cannot be read until a refresh, then ', ' '));
+}
+
+function isStale(fact: string): boolean {
+  return fact.endsWith(' cannot be read until a refresh');
 }
 
 function dropsTable({ save }: Statement): boolean {

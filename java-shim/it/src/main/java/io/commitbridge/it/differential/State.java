@@ -82,6 +82,18 @@ final class State {
         facts.accept(name + " row " + row);
       }
     } catch (Exception e) {
+      addRowsAfterRefresh(name, qualifiedName);
+    }
+  }
+
+  private void addRowsAfterRefresh(String name, String qualifiedName) {
+    try {
+      spark.catalog().refreshTable(qualifiedName);
+      for (Row row : spark.table(qualifiedName).collectAsList()) {
+        facts.accept(name + " cannot be read until a refresh, then row " + row);
+      }
+      facts.accept(name + " cannot be read until a refresh");
+    } catch (Exception e) {
       facts.accept(name + " cannot be read");
     }
   }

@@ -11,24 +11,15 @@ import { overwrites } from './overwrites.js';
 import { arrangedReads } from './reads/arranged.js';
 import { shortReadLoop } from './reads/loop.js';
 import { replacedTables } from './replaced-tables.js';
-import { installParquetAvroJars, type SparkVersion } from '../../support/spark/index.js';
+import { installParquetAvroJars } from '../../support/spark/index.js';
 import { Stage, uri } from './stage.js';
 import { streaming } from './streaming.js';
 import { tableOptions } from './table-options.js';
-import { fewVersions, versions } from './versions.js';
+import { versions } from './versions.js';
 import { writes } from './writes.js';
 
-/**
- * Runs the tests on each selected Spark version of a major release. They share one application per version, because
- * startup is slow.
- */
-export function matrix(major: '3.' | '4.'): void {
-  const chosen = versions().filter(([name]) => name.startsWith(major));
-  if (chosen.length === 0) it.skip(`no stock Spark ${major}x version was selected`);
-  describe.each(chosen)('stock Spark %s', play);
-}
-
-function play(name: string, version: SparkVersion): void {
+// These tests share one application per version, because startup is slow.
+describe.each(versions())('stock Spark %s', (_name, version) => {
   let running: Stage;
   const stage = (): Stage => running;
   beforeAll(async () => {
@@ -44,25 +35,20 @@ function play(name: string, version: SparkVersion): void {
     await running.stop();
   });
 
-  const isOneOfFew = fewVersions().some(([few]) => few === name);
-  if (isOneOfFew) writes(stage);
-  if (isOneOfFew) outputFormats(stage);
+  writes(stage);
+  outputFormats(stage);
   overwrites(stage);
   replacedTables(stage, version);
-  if (isOneOfFew) {
-    tableOptions(stage);
-    fileNames(stage);
-    interrupts(stage);
-    failedCommit(stage);
-  }
+  tableOptions(stage);
+  fileNames(stage);
+  interrupts(stage);
+  failedCommit(stage);
   streaming(stage);
   arrangedReads(stage);
-  if (isOneOfFew) {
-    shortReadLoop(stage);
-    hiddenFiles(() => running.spark, uri);
-    exactName(stage);
-    executors(stage);
-  }
+  shortReadLoop(stage);
+  hiddenFiles(() => running.spark, uri);
+  exactName(stage);
+  executors(stage);
 
   it('after all jobs, no JVM still tracks a task attempt, and no upload, record or temporary file remains', async () => {
     const { registries = [] } = await running.run({ do: 'registry' });
@@ -70,5 +56,5 @@ function play(name: string, version: SparkVersion): void {
     await running.expectNothingLeft();
   });
 
-  if (isOneOfFew) driverKilled(stage);
-}
+  driverKilled(stage);
+});

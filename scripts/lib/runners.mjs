@@ -1,0 +1,54 @@
+// Starts each kind of test runner, and counts its results.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  closingLineCounts,
+  removeSurefireReports,
+  surefireCounts,
+  vitestCounts,
+  withRunFailure,
+} from './counts.mjs';
+import { proofProgram } from './proof.mjs';
+import { logFile, passThrough, passThroughKeepingTail } from './run.mjs';
+import { bin, mavenArgs, quietSdk, root } from './setup.mjs';
+
+/** @typedef {import('./counts.mjs').Counts} Counts */
+
+const options = { cwd: root, env: quietSdk };
+
+/** @type {(args: string[]) => Promise<Counts>} */
+export async function runVitest(args) {
+  const report = logFile().replace(/log$/, 'json');
+  rmSync(report, { force: true });
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+  const exitCode = await passThrough(bin('vitest'), ['run', ...args, ...reporters], options);
+  return withRunFailure(vitestCounts(report, root), exitCode);
+}
+
+/** @type {(args: string[]) => Promise<Counts>} */
+export async function runProof(args) {
+  return runProgram(await proofProgram(args));
+}
+
+/** @returns {Promise<Counts>} */
+export function runScale() {
+  return runProgram(['--max-old-space-size=256', '--expose-gc', '--import', 'tsx', 'test/scale/run.ts']);
+}
+
+/** @returns {Promise<Counts>} */
+export async function runJava() {
+  const modules = ['shim', 'bundle'].map((name) => join(root, 'java-shim', name));
+  removeSurefireReports(modules);
+  const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
+  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout]), options);
+  return withRunFailure(surefireCounts(modules), exitCode);
+}
+
+/**
+ * Runs a Node program whose last line is `N passed, N failed`.
+ * @type {(args: string[]) => Promise<Counts>}
+ */
+async function runProgram(args) {
+  const { exitCode, tail } = await passThroughKeepingTail(process.execPath, args, options);
+  return withRunFailure(closingLineCounts(tail), exitCode);
+}
