@@ -14,6 +14,7 @@ import { tryToStart } from '../rpc/server/try-to-start.js';
 import { resolveStagings } from '../staging/resolve-stagings.js';
 import type { App } from './app.js';
 import { explain } from './check/findings.js';
+import { rootAccess } from './check/root-access.js';
 import type { Command, CommandDeps } from './command.js';
 import { CommandError, exitCodes } from './exit-codes.js';
 import { print } from './io.js';
@@ -98,7 +99,7 @@ async function serve(
   let page: PageServer | undefined;
   const watching = new AbortController();
   try {
-    warnOfVisibleStagings(config, logger);
+    reportRoots(config, logger);
     await refuseUnfitStagings(config, app, logger);
     server = await listen(config, app, logger, metrics);
     onServing(server);
@@ -203,8 +204,13 @@ async function startAdmin(
   return admin;
 }
 
-function warnOfVisibleStagings({ roots }: Config, logger: Logger): void {
+function reportRoots({ roots }: Config, logger: Logger): void {
   for (const root of roots) {
+    const access = rootAccess(root);
+    if (access.status === 'warn')
+      logger.warn('root admits no writer', { root: root.uri, why: access.message });
+    else if (root.principals !== undefined)
+      logger.info('root is restricted', { root: root.uri, access: access.message });
     const { status, message } = placeOfStaging(root);
     if (status === 'warn')
       logger.warn('staging root is visible to table readers', { root: root.uri, why: message });

@@ -195,8 +195,10 @@ export interface RootConfig {
   readonly formerStagings?: readonly StoreUri[];
   /** Name of the store that holds the staging root, if that is not {@link store}. */
   readonly stagingStore?: string;
-  /** The principals that may use this root. An empty list allows all callers. */
-  readonly principals: readonly string[];
+  /** The principals that may use this root. `undefined` admits every caller, and an empty list admits none. */
+  readonly principals: readonly string[] | undefined;
+  /** The index of the outer root whose principals apply, if this root names none. */
+  readonly inheritsFrom?: number;
   /** Further principals, which may only list committed files. */
   readonly readers?: readonly string[];
   readonly dataPlane: 'direct' | 'stream';

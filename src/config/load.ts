@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve as absolute } from 'node:path';
 import { textOf } from '../core/text/text-file.js';
+import { refuseBlankAuthentication } from './access.js';
 import { type Config, ConfigError } from './config.js';
 import { refuseContradictions } from './contradictions.js';
 import type { DerivedKeys } from './destination/derive.js';
@@ -56,6 +57,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     throw new ConfigError(problems, problems.length === settings.missingSecrets);
   }
   const config = validate(values, problems, sources.env ?? {});
+  refuseBlankAuthentication(config, settings, problems);
   refuseContradictions(effective, problems);
   if (problems.length > 0) throw new ConfigError(problems);
   return { config, effective, isDerived: derived !== undefined };

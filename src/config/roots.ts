@@ -1,5 +1,6 @@
 import { isCommitterError } from '../core/errors.js';
 import { canonicalScheme, formatUri, isWithin, parseUri, type StoreUri } from '../core/uri.js';
+import { withAccess } from './access.js';
 import type { RootConfig, StoreConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
 import { defaultStagingOf, searchedStaging, stagingsOn } from './staging.js';
@@ -95,11 +96,7 @@ export function rootsOf(
     if (staging === undefined) continue;
     const twin = roots.find((other) => formatUri(other.location) === formatUri(location));
     if (twin !== undefined) problems.push(`${path}.uri ("${root.uri}") duplicates roots[${twin.index}].`);
-    const { principals, readers = [], dataPlane, listing = values.cleanup.listing } = root;
-    if (readers.length > 0 && principals.length === 0)
-      problems.push(
-        `${path}.readers is set, but every caller may write there: name the writers in ${path}.principals.`,
-      );
+    const { dataPlane, listing = values.cleanup.listing } = root;
     roots.push({
       index,
       uri: root.uri,
@@ -109,8 +106,7 @@ export function rootsOf(
       ...(searchesStaging && { searchesStaging }),
       ...(formerStagings.length > 0 && { formerStagings }),
       ...(stagingStore !== undefined && { stagingStore }),
-      principals,
-      ...(readers.length > 0 && { readers }),
+      principals: root.principals,
       dataPlane,
       listing,
     });
@@ -118,7 +114,9 @@ export function rootsOf(
   refuseRootsInStaging(roots, problems);
   refuseSharedStagings(roots, problems);
   refuseOtherBuckets(roots, stores, problems);
-  return roots.sort((a, b) => b.location.key.length - a.location.key.length || a.index - b.index);
+  return withAccess(roots, values, problems).sort(
+    (a, b) => b.location.key.length - a.location.key.length || a.index - b.index,
+  );
 }
 
 function isUri(staging: string | undefined): staging is string {

@@ -20,9 +20,17 @@ const root = section('A URI prefix that jobs may write to. If roots are nested, 
     'Name of the entry of `stores` that holds `staging`. Default: `store` if it takes the scheme of `staging`, otherwise the ' +
       'only store that does. A `file:` URI needs no entry.',
   ).optional(),
-  principals: z.array(text('A principal.')).prefault([]).meta({
-    description: 'Principals that may use this root. Default: every caller that the daemon accepts.',
-  }),
+  principals: z
+    .array(text('A principal.'))
+    .optional()
+    .meta({
+      description:
+        'Principals that may use this root. An empty list admits nobody. Without this key, a root inside another one inherits ' +
+        'its `principals` and `readers`, and any other root admits every caller that the daemon accepts.',
+    }),
+  allPrincipals: flag(
+    'Admit every caller that the daemon accepts, even inside a root that has `principals`.',
+  ).optional(),
   readers: z.array(text('A principal.')).optional().meta({
     description: 'Further principals that may list the committed files of this root, but not write to it.',
   }),

@@ -16,22 +16,29 @@ interface Setting {
 /** Merges the settings from the file, the environment and the flags key by key. A list counts as one value. */
 export class Settings {
   readonly #settings = new Map<string, Setting>();
+  readonly #blank = new Set<string>();
   #missingSecrets = 0;
 
   constructor(private readonly problems: string[]) {}
 
   put(path: Path, raw: unknown, rank: number, originOf: Setting['originOf']): void {
+    if (raw === null) this.#blank.add(dotted(path));
     if (raw === undefined || raw === null) return;
     if (typeof raw === 'object' && !Array.isArray(raw)) {
       for (const [name, value] of Object.entries(raw)) this.put([...path, name], value, rank, originOf);
     } else if (rank >= (this.#settings.get(dotted(path))?.rank ?? rank)) {
-      this.#settings.set(dotted(path), { path, raw, rank, originOf });
+      this.#settings.set(dotted(path), { path, raw: withoutBlanks(raw, path), rank, originOf });
     }
   }
 
   /** How many of the problems are secret files that are unreadable or still empty. */
   get missingSecrets(): number {
     return this.#missingSecrets;
+  }
+
+  /** Whether a source names this dotted key without a value. */
+  isBlank(key: string): boolean {
+    return this.#blank.has(key);
   }
 
   has(name: string): boolean {
@@ -125,6 +132,20 @@ export class Settings {
     const above = path.slice(1).map((_, i) => this.#settings.get(dotted(path.slice(0, i + 1))));
     return above.find((setting) => setting !== undefined);
   }
+}
+
+/**
+ * Unsets the keys without a value in the items of a list. A list stays, as an empty one: `principals:` is what remains
+ * when the last name is removed, and must not turn into the default.
+ */
+function withoutBlanks(raw: unknown, path: Path): unknown {
+  if (raw === null) return keyAt(path)?.items === undefined ? undefined : [];
+  if (Array.isArray(raw)) return raw.map((item, index) => withoutBlanks(item, [...path, index]));
+  if (typeof raw !== 'object') return raw;
+  // A misspelled key is kept for the schema to report, because it may have been meant to close a root.
+  return Object.fromEntries(
+    Object.entries(raw).map(([name, value]) => [name, withoutBlanks(value, [...path, name])]),
+  );
 }
 
 /** Creates an object without a prototype, so that names such as `constructor` are not mistaken for configured keys. */

@@ -1,4 +1,4 @@
-import { type Document, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import { dotted, fixedKeys, isNested, keyAt, type Path } from './keys.js';
 import { nearest } from './nearest.js';
 import { backslashes } from './quotes.js';
@@ -29,7 +29,7 @@ export function putFile(settings: Settings, text: string, fileName: string, prob
     problems.push(`The configuration (${fileName} line 1) must be a map of keys and values.`);
     return;
   }
-  settings.put([], valueOf(document), ranks.file, (path) => {
+  settings.put([], document.toJS(), ranks.file, (path) => {
     let node: unknown = document.contents;
     let offset = 0;
     for (const key of path) {
@@ -50,11 +50,6 @@ export function putFile(settings: Settings, text: string, fileName: string, prob
  */
 function withPlainSpace(text: string): string {
   return text.replace(/(?<=(?:^|[-:,{[])[ \u00a0]*)\u00a0|\u00a0(?=[ \u00a0]*:)/gm, ' ');
-}
-
-/** Converts the document to plain values. A key with an empty value is treated as unset. */
-function valueOf(document: Document): unknown {
-  return document.toJS({ reviver: (_key, value: unknown) => value ?? undefined });
 }
 
 /** Returns the environment variable for a key: `limits.maxMessage` becomes `COMMITBRIDGE_LIMITS_MAX_MESSAGE`. */
@@ -113,7 +108,7 @@ export function putText(
       problems.push(`${dotted(path)} (${origin}) is not valid YAML.`);
       return;
     }
-    raw = valueOf(document);
+    raw = document.toJS();
   } else if (key?.items !== undefined) {
     raw = text
       .split(',')

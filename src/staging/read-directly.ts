@@ -23,7 +23,7 @@ export async function readDirectly(
 ): Promise<Iterable<CommittedFile>> {
   const found = await resolveStagings(loaded, { buildApp, logger, destination: directory, isReadOnly: true });
   // Principals restrict the callers of a daemon. This process has the store's credentials.
-  const config = { ...found, roots: found.roots.map((root) => ({ ...root, principals: [] })) };
+  const config = { ...found, roots: found.roots.map((root) => ({ ...root, principals: undefined })) };
   const app = await buildApp({ config, logger, metrics: noMetrics, isReadOnly: true });
   const uri = formatUri(directory);
   try {

@@ -48,7 +48,7 @@ export async function unreachableCommits(
     if (found.formerStagings?.some((former) => isWithin(former, staging)) === true) return [];
     try {
       const { jobs } = await listQueue(
-        { uri: destination, storeName: '', store, staging, principals: [] },
+        { uri: destination, storeName: '', store, staging, principals: undefined },
         call,
       );
       return jobs

@@ -51,7 +51,7 @@ async function check(staging: string): Promise<Map<string, Finding>> {
     index: 0,
     uri: `oss://${tables}/`,
     store: 'main',
-    principals: [],
+    principals: undefined,
     dataPlane: 'direct',
     listing: 'never',
     location: { scheme: 'oss', bucket: tables, key: '' },

@@ -14,7 +14,7 @@ const root: RootConfig = {
   index: 0,
   uri: `oss://${bucket}/`,
   store: 'main',
-  principals: [],
+  principals: undefined,
   dataPlane: 'direct',
   listing: 'never',
   location: { scheme: 'oss', bucket, key: '' },

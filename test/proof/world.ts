@@ -88,7 +88,7 @@ export class Daemon implements Mortal {
           storeName: 'data',
           store,
           staging: { bucket, key: stagingKey },
-          principals: [],
+          principals: undefined,
           ...(world.options.isExclusive === true ? { listing: 'exclusive' as const } : {}),
         },
       ],

@@ -101,6 +101,25 @@ it('an abort under `listing: exclusive` spares the uploads in a nested root of a
   expect(running.visible()).toEqual({ a: 'a' });
 });
 
+it.each([
+  '.commitbridge/jobs/x/note.txt',
+  'day=1/.commitbridge/jobs/.staging-root',
+  '.CommitBridge/Jobs/x/0/job.json',
+  '.commitbridge-1000/jobs/x/0/job.json',
+  '.local/state/commitbridge/x',
+])('a job cannot write or remove %s, where writers look for job state', async (path) => {
+  const job = new TestJob(alice, daemon.memory);
+  await job.setup();
+  await expectError(job.attempt(0).open(path), 'OUTSIDE_ROOTS');
+  await expectError(alice.addRemovals({ job: job.ref, files: [path] }), 'OUTSIDE_ROOTS');
+  const inside = new TestJob(alice, daemon.memory, { destination: `${job.destination}/${path}` });
+  await expectError(inside.setup(), 'OUTSIDE_ROOTS');
+  const similar = { '.commitbridge/jobs.txt': 'a', 'x.commitbridge/jobs/b': 'b' };
+  await job.runTask(0, similar);
+  await job.commit();
+  expect(job.visible()).toEqual(similar);
+});
+
 describe('a job of one principal', () => {
   it('a job rejects every call from another principal and keeps its files', async () => {
     const job = new TestJob(alice, daemon.memory, { jobAttempt: 1 });

@@ -76,7 +76,7 @@ it('the documented IAM policy allows exactly the S3 actions that jobs and `check
     index: 0,
     uri,
     store: 'main',
-    principals: [],
+    principals: undefined,
     dataPlane: 'direct',
     listing: 'never',
     location: { scheme: 's3', bucket, key: 'tables' },

@@ -29,7 +29,7 @@ beforeEach(() => {
       storeName: name,
       store: stores[name],
       staging: { bucket, key: '.commitbridge/jobs' },
-      principals: [],
+      principals: undefined,
     })),
     clock: new SystemClock(),
     random: new SystemRandom(),

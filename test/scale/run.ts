@@ -45,7 +45,7 @@ function startApp(): CommitterApp {
         storeName: 'data',
         store,
         staging: { bucket, key: staging },
-        principals: [],
+        principals: undefined,
       },
     ],
     clock: new SystemClock(),

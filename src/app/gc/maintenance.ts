@@ -83,7 +83,9 @@ export class Maintenance {
     if (intervalMs === 0) return false;
     const nowMs = this.ctx.clock.nowMs();
     const startMs = nowMs - (nowMs % intervalMs);
-    const names = this.ctx.roots.all.map(({ uri, principals }) => [formatUri(uri), ...principals].join(' '));
+    const names = this.ctx.roots.all.map(({ uri, principals }) =>
+      principals === undefined ? formatUri(uri) : `${formatUri(uri)} ${principals.join(' ')}`,
+    );
     const roots = sha256Hex(names.sort().join('\n')).slice(0, 16);
     if (leases.some((lease) => lease.roots === roots && lease.startMs === startMs)) return false;
     const { store, staging } = this.root;

@@ -17,7 +17,7 @@ export function standInFor(
   attempt: JobAttempt,
   principal: string,
 ): JobAttempt | undefined {
-  if (roots.all.every(({ principals }) => principals.length === 0)) return undefined;
+  if (roots.all.every(({ principals }) => principals === undefined)) return undefined;
   const token = `aborted-${sha256Hex(`${attempt.token} ${principal}`).slice(0, 32)}` as JobToken;
   return new JobAttempt(attempt.root, token, attempt.number);
 }

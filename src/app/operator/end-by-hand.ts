@@ -63,7 +63,7 @@ export async function endByHand(
 /** An operator acts for the job's principal, whom the operator's own configuration need not name. */
 export function onBehalfOf(ctx: AppContext, { destination }: Job): AppContext {
   const own = ctx.roots.rootOf(destination);
-  const roots = ctx.roots.all.map((root) => (root === own ? { ...root, principals: [] } : root));
+  const roots = ctx.roots.all.map((root) => (root === own ? { ...root, principals: undefined } : root));
   return { ...ctx, roots: new Roots(roots) };
 }
 

@@ -1,4 +1,5 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
+import { isSearchedForState } from '../../core/layout/staging-layout.js';
 import { formatPlace, formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
 import { signsParts, type ObjectStore } from '../../ports/object-store.js';
 
@@ -17,8 +18,8 @@ export interface Root {
   readonly staging: { readonly scheme?: string; readonly bucket: string; readonly key: string };
   /** Earlier staging roots on the output's store. Their jobs are found and ended, but new jobs do not use them. */
   readonly formerStagings?: readonly Root['staging'][] | undefined;
-  /** The principals that may use this root. If the list is empty, every authenticated caller may. */
-  readonly principals: readonly string[];
+  /** The principals that may use this root. `undefined` admits every caller, and an empty list admits none. */
+  readonly principals: readonly string[] | undefined;
   /** Further principals, which may only list committed files. */
   readonly readers?: readonly string[] | undefined;
   /**
@@ -88,7 +89,7 @@ export class Roots {
   requireReader(directory: StoreUri, principal: string): void {
     const inner = this.#roots.filter(({ uri }) => isWithin(directory, uri));
     for (const { uri, principals, readers = [] } of [this.#find(directory), ...inner]) {
-      if (principals.length === 0 || principals.includes(principal) || readers.includes(principal)) continue;
+      if (principals === undefined || principals.includes(principal) || readers.includes(principal)) continue;
       throw new CommitterError(
         'PRINCIPAL_NOT_ALLOWED',
         `${principal} may not list the root ${formatUri(uri)}: see roots[].readers`,
@@ -125,7 +126,7 @@ export class Roots {
   /**
    * Returns the root of a URI that a principal wants to write to.
    *
-   * @throws CommitterError OUTSIDE_ROOTS if no root contains the URI, or it is inside a staging root.
+   * @throws CommitterError OUTSIDE_ROOTS if no root contains the URI, or it is reserved for job state.
    * @throws CommitterError PRINCIPAL_NOT_ALLOWED if the principal may not use the root.
    */
   resolve(uri: StoreUri, principal: string): Root {
@@ -136,7 +137,13 @@ export class Roots {
         `${formatUri(uri)} is inside a staging root, which is reserved for job state: write elsewhere, or move roots[].staging`,
       );
     }
-    if (root.principals.length > 0 && !root.principals.includes(principal)) {
+    if (isSearchedForState(uri.key)) {
+      throw new CommitterError(
+        'OUTSIDE_ROOTS',
+        `${formatUri(uri)} is reserved, because other writers would take its directory for a staging root: choose another name`,
+      );
+    }
+    if (root.principals !== undefined && !root.principals.includes(principal)) {
       throw new CommitterError(
         'PRINCIPAL_NOT_ALLOWED',
         `${principal} may not use the root ${formatUri(root.uri)}: see roots[].principals`,

@@ -25,13 +25,12 @@ export async function checkJobs(
   const destination = { ...root.location, key: probeKey(root.location.key, random) };
   const state = { ...root.staging, key: probeKey(root.staging.key, random) };
   const stateStore = stores.get(stagingSideOf(root).store);
-  const [principal = anonymousPrincipal] = root.principals;
-  const daemon = await buildDaemon({ ...root, staging: state, formerStagings: [] });
+  const daemon = await buildDaemon({ ...root, staging: state, formerStagings: [], principals: undefined });
   const runJobs = async (): Promise<void> => {
     // A staging directory on a disk must exist before the first job.
     if (state.scheme === 'file')
       await stateStore?.put({ ...state, key: `${state.key}/` }, new Uint8Array(), { isDirectory: true });
-    await new TrialJobs(daemon.engine, { destination, principal }).run();
+    await new TrialJobs(daemon.engine, { destination, principal: anonymousPrincipal }).run();
   };
   const outcome = await runJobs().then(
     () =>

@@ -8,6 +8,7 @@ import { checkDaemon } from './check-daemon.js';
 import { checkJobs } from './check-jobs.js';
 import { checkRoot, type Side } from './check-root.js';
 import { subjectOf, type Finding, type Outcome } from './findings.js';
+import { rootAccess } from './root-access.js';
 import { sdkTrial } from './sdk-trial.js';
 import type { Command, CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
@@ -116,6 +117,7 @@ async function checkRoots(
       const others = new OtherStagings(config.roots, app.stores);
       for (const message of isReached ? await others.warningsFor(root.location, true) : [])
         found.push({ subject: subjectOf(root), check: 'other writers', status: 'warn', message });
+      findings.push({ subject: subjectOf(root), check: 'access', ...rootAccess(root) });
       findings.push(...found, ...(isReached ? [{ subject: subjectOf(root), check: 'jobs', ...jobs }] : []));
     }
     return findings;

@@ -12,6 +12,14 @@ export function defaultStagingIn(directory: StoreUri): StoreUri {
   return { ...directory, key: joinKey(directory.key, defaultStagingKey) };
 }
 
+/** The shared staging root of any directory, and a user's private ones. Some disks ignore case. */
+const searchedPlaces = /(?:^|\/)\.(?:commitbridge(?:-\d+)?\/jobs|local\/state\/commitbridge)(?:\/|$)/iu;
+
+/** Whether writers look for job state at or above this key. A job that could write there could forge other jobs. */
+export function isSearchedForState(key: string): boolean {
+  return searchedPlaces.test(key);
+}
+
 /** An empty object that lets writers find a staging root in a bucket while it holds no job. */
 export const stagingMarkerName = '.staging-root';
 

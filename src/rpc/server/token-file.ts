@@ -9,6 +9,9 @@ import { recordReloadResult } from './last-reload.js';
 
 const minTokenLength = 16;
 
+/** Many tools truncate a file before they write it, so an empty file revokes the tokens only after this time. */
+const emptyGraceMs = 10_000;
+
 export interface TokenFileDeps {
   readonly clock: Pick<Clock, 'after'>;
   readonly logger: Logger;
@@ -19,6 +22,7 @@ export interface TokenFileDeps {
 export class TokenFile {
   private principals: ReadonlyMap<string, string>;
   private readonly stopWatching: () => void;
+  private cancelRevocation: (() => void) | undefined;
 
   /**
    * Throws if the file is unusable at startup. If a later reload fails, it is logged and the previous tokens stay in
@@ -30,8 +34,7 @@ export class TokenFile {
   ) {
     const version = versionOf(path);
     this.principals = readTokens(path);
-    if (this.principals.size === 0)
-      deps.logger.warn('the tokens file is empty: all calls that need a token are rejected', { file: path });
+    this.warnIfEmpty();
     recordReloadResult(deps.metrics, 'tokens', true);
     this.stopWatching = watchFiles([path], version, deps.clock, () => {
       this.readAgain();
@@ -39,15 +42,33 @@ export class TokenFile {
   }
 
   readAgain(): void {
+    this.read({ acceptsEmpty: this.principals.size === 0 });
+  }
+
+  private warnIfEmpty(): void {
+    if (this.principals.size > 0) return;
+    this.deps.logger.warn('the tokens file is empty: all calls that need a token are rejected', {
+      file: this.path,
+    });
+  }
+
+  private read({ acceptsEmpty }: { readonly acceptsEmpty: boolean }): void {
     const { path, deps } = this;
     try {
       const principals = readTokens(path);
-      // Keep the old tokens if the file is empty. Many tools truncate a file before writing it, and a template may
-      // render empty.
-      if (principals.size === 0 && this.principals.size > 0) {
-        throw new Error(`${path} contains no tokens: still using the previous tokens`);
+      if (principals.size === 0 && !acceptsEmpty) {
+        this.cancelRevocation ??= deps.clock.after(emptyGraceMs, () => {
+          this.cancelRevocation = undefined;
+          this.read({ acceptsEmpty: true });
+        });
+        throw new Error(
+          `${path} contains no tokens: all tokens are revoked if it stays empty for ${emptyGraceMs / 1_000} s`,
+        );
       }
+      this.cancelRevocation?.();
+      this.cancelRevocation = undefined;
       this.principals = principals;
+      this.warnIfEmpty();
       deps.logger.info('tokens reloaded', { file: path, tokens: principals.size });
       recordReloadResult(deps.metrics, 'tokens', true);
     } catch (error) {
@@ -62,6 +83,7 @@ export class TokenFile {
 
   close(): void {
     this.stopWatching();
+    this.cancelRevocation?.();
   }
 }
 

@@ -171,6 +171,7 @@ describe('check', () => {
       .map((line) => JSON.parse(line) as { check: string; status: string });
     expect(findings.map(({ check, status }) => `${check} ${status}`)).toEqual([
       'load ok',
+      'access ok',
       'reach ok',
       'overwrite ok',
       'conditional put ok',

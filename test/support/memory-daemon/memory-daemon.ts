@@ -260,7 +260,7 @@ function rootsOf(options: MemoryDaemonOptions, store: ObjectStore): Root[] {
         storeName: 'memory',
         store,
         staging: { bucket: location.bucket, key: stagingKey ?? staging },
-        principals: principals ?? [],
+        principals,
         readers,
         ...(listing === undefined ? {} : { listing }),
       };

@@ -33,7 +33,13 @@ it('findWinners compresses the file keys that the driver sends one block at a ti
   const { findWinners } = await import('../../../src/app/decision/find-winners.js');
   const store = new MemoryObjectStore({ buckets: ['b'] });
   const uri = { scheme: 's3', bucket: 'b', key: '' };
-  const root: Root = { uri, storeName: 'memory', store, staging: { bucket: 'b', key: 'st' }, principals: [] };
+  const root: Root = {
+    uri,
+    storeName: 'memory',
+    store,
+    staging: { bucket: 'b', key: 'st' },
+    principals: undefined,
+  };
   const token = 'job' as JobToken;
   const submitted = Array.from({ length: 16 }, (_, task) => {
     const files = Array.from({ length: 4_096 }, (_, file) => ({

@@ -36,7 +36,7 @@ async function chosenFrom(...pages: readonly (readonly string[])[]): Promise<str
     storeName: 'memory',
     store,
     staging: { bucket: 'b', key: 'st' },
-    principals: [],
+    principals: undefined,
   };
   const job = new JobAttempt(root, token, 0);
   for (const name of new Set(pages.flat())) {

@@ -27,7 +27,7 @@ async function tenJobs(limits: { jobs: number; bytes: number }, pathBytes = 10, 
     storeName: 'memory',
     store,
     staging: { bucket: 'b', key: 'st' },
-    principals: [],
+    principals: undefined,
   };
   for (let i = 0; i < 10; i++) {
     const token = `job-${i}` as JobToken;

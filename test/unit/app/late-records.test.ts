@@ -11,7 +11,7 @@ it('gc processes 130,000 uploads of one job without overflowing the stack', asyn
   const store = new MemoryObjectStore({ buckets: ['b'] });
   const uri = { scheme: 's3', bucket: 'b', key: '' };
   const staging = { bucket: 'b', key: 'st' };
-  const root: Root = { uri, storeName: 'memory', store, staging, principals: [] };
+  const root: Root = { uri, storeName: 'memory', store, staging, principals: undefined };
   const token = 'job' as JobToken;
   const uploads = Array.from({ length: 130_000 }, (_, i) => ({
     scheme: 's3',

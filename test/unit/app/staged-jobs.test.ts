@@ -21,7 +21,7 @@ it('stagedJobs groups a listing by job token, even if one token is a prefix of a
     storeName: 'memory',
     store,
     staging: { bucket: 'b', key: 'st' },
-    principals: [],
+    principals: undefined,
   };
   const keys = [
     'st/a/0/job.json',

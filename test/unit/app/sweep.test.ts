@@ -39,7 +39,13 @@ const token = 'job' as JobToken;
 async function closeFiles(count: number) {
   const store = new Counted({ buckets: ['b'] });
   const uri = { scheme: 's3', bucket: 'b', key: '' };
-  const root: Root = { uri, storeName: 'memory', store, staging: { bucket: 'b', key: 'st' }, principals: [] };
+  const root: Root = {
+    uri,
+    storeName: 'memory',
+    store,
+    staging: { bucket: 'b', key: 'st' },
+    principals: undefined,
+  };
   const job = new JobAttempt(root, token, 0);
   const attempt = { task: 'm-0' as TaskName, number: 0, id: 'a' };
   const uploads: UploadIdentity[] = [];

@@ -50,7 +50,7 @@ async function publish(filesOfTasks: readonly number[], heldBytes: number) {
     uri: { scheme: 's3', bucket: 'b', key: '' },
     storeName: 'memory',
     store,
-    principals: [],
+    principals: undefined,
     staging: { bucket: 'b', key: 'st' },
   };
   const sets = filesOfTasks.map((files, task) => setOf(task, files));

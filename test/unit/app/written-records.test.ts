@@ -11,7 +11,7 @@ const token = 'job' as JobToken;
 const root: Root = {
   uri: { scheme: 's3', bucket: 'b', key: '' },
   storeName: 'memory',
-  principals: [],
+  principals: undefined,
   store: new MemoryObjectStore({ buckets: ['b'] }),
   staging: { bucket: 'b', key: 'st' },
 };

@@ -11,7 +11,7 @@ const root: RootConfig = {
   index: 0,
   uri: 's3a://lake/t',
   store: 'main',
-  principals: [],
+  principals: undefined,
   dataPlane: 'direct',
   listing: 'never',
   location: { scheme: 's3', bucket: 'lake', key: 't' },

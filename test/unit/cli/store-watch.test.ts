@@ -13,7 +13,7 @@ const root: RootConfig = {
   location: { scheme: 's3', bucket: 'bucket', key: 'tables' },
   store: 'main',
   staging: { scheme: 's3', bucket: 'bucket', key: '.commitbridge/jobs' },
-  principals: [],
+  principals: undefined,
   dataPlane: 'direct',
   listing: 'never',
 };

@@ -69,7 +69,7 @@ describe('precedence', () => {
     expect(config.roots[0]).toMatchObject({
       location: { scheme: 's3', bucket: 'bucket', key: 'tables' },
       staging: { scheme: 's3', bucket: 'bucket', key: '.commitbridge/jobs' },
-      principals: [],
+      principals: undefined,
       listing: 'never',
     });
   });

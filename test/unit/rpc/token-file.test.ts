@@ -67,7 +67,7 @@ describe('TokenFile', () => {
       Array.from({ length: 2 }, () => ({
         level: 'error',
         message: 'could not reload the tokens',
-        error: { message: `${path} contains no tokens: still using the previous tokens` },
+        error: { message: `${path} contains no tokens: all tokens are revoked if it stays empty for 10 s` },
       })),
     );
     writeFileSync(path, 'alice token-of-alice-2\n');
@@ -76,6 +76,20 @@ describe('TokenFile', () => {
     expect(gauges.get('commitbridge_secrets_last_reload_successful')).toBe(1);
     expect(file.principalOf('token-of-alice-1')).toBeUndefined();
     expect(file.principalOf('token-of-alice-2')).toBe('alice');
+  });
+
+  it('TokenFile revokes the last token once the file has stayed empty for ten seconds', async () => {
+    const clock = new VirtualClock();
+    const path = join(dir, 'tokens');
+    writeFileSync(path, text);
+    const file = new TokenFile(path, { clock, logger: silent, metrics: unmeasured });
+    writeFileSync(path, '# alice token-of-alice-1\n');
+    file.readAgain();
+    await clock.advance(9_999);
+    expect(file.principalOf('token-of-alice-1')).toBe('alice');
+    await clock.advance(1);
+    file.close();
+    expect(file.principalOf('token-of-alice-1')).toBeUndefined();
   });
 
   it('TokenFile warns about an empty file at startup, and loads the tokens once they are written', () => {
