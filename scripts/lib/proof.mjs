@@ -1,8 +1,17 @@
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import process from 'node:process';
 import { root } from './setup.mjs';
 
 /** These options need the unbundled sources, because they read files relative to the code or print source locations. */
 const fromSources = ['--real', '--mutate', '--replay'];
+
+/** @type {string[]} */
+const bundles = [];
+process.once('exit', () => {
+  for (const file of bundles) rmSync(file, { force: true });
+});
 
 /**
  * Returns the `node` arguments that run test/proof/run.ts. The dependencies must already be installed. A long run
@@ -14,18 +23,21 @@ export async function proofProgram(args) {
   const nodeArgs = ['--max-semi-space-size=64'];
   if (args.some((arg) => fromSources.some((option) => arg.startsWith(option))))
     return [...nodeArgs, '--import', 'tsx', 'test/proof/run.ts', ...args];
-  const outfile = join(root, 'test-results/proof.mjs');
-  await bundleProof(outfile);
+  const { context, outfile } = await proofBundler();
+  await context.rebuild().finally(() => context.dispose());
   return [...nodeArgs, outfile, ...args];
 }
 
 /**
- * @param {string} outfile a path inside the checkout, so that the bundle finds node_modules
+ * Prepares to bundle the proof into a file that no concurrent proof uses, and that is removed when this process exits.
+ * The file is inside the checkout, so that it finds node_modules.
  * @param {import('esbuild').Plugin[]} plugins
  */
-export async function bundleProof(outfile, plugins = []) {
-  const { build } = await import('esbuild');
-  await build({
+export async function proofBundler(plugins = []) {
+  const esbuild = await import('esbuild');
+  const outfile = join(root, `test-results/proof-${randomUUID()}.mjs`);
+  bundles.push(outfile);
+  const context = await esbuild.context({
     entryPoints: [join(root, 'test/proof/run.ts')],
     outfile,
     bundle: true,
@@ -38,4 +50,5 @@ export async function bundleProof(outfile, plugins = []) {
     logLevel: 'error',
     plugins,
   });
+  return { context, outfile };
 }

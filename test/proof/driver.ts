@@ -98,13 +98,11 @@ export class Driver {
       }
     };
     this.world.activeCalls++;
-    this.world.answers++;
     try {
       const result = await once();
       return this.options.repeats === true ? await once() : result;
     } finally {
       this.world.activeCalls--;
-      this.world.answers++;
     }
   }
 

@@ -4,7 +4,12 @@ import {
   type Send,
   type StoreRequest,
 } from '../../src/adapters/decorators/intercepted-store.js';
-import { StoreError, type CallOptions, type ObjectStore } from '../../src/ports/object-store.js';
+import {
+  StoreError,
+  type CallOptions,
+  type DeleteManyResult,
+  type ObjectStore,
+} from '../../src/ports/object-store.js';
 import type { WorldStore } from './world-store.js';
 
 /**
@@ -96,26 +101,9 @@ const maxRequests = 20_000;
 /** A request that a daemon sent. */
 export interface Asked {
   readonly kind: RequestKind;
-  /**
-   * Whether nothing happened between the previous request and this one. If so, a death here equals a death after that
-   * one.
-   */
-  readonly follows: boolean;
+  /** The object's key or the listing's prefix. */
+  readonly key: string;
 }
-
-export interface Activity {
-  /** The number of times that a driver's call has started or finished. */
-  readonly answers: number;
-  /** The store's activity counter. Every request adds two: one on arrival and one with its response. */
-  readonly touches: number;
-}
-
-interface Moment extends Activity {
-  readonly daemon: Mortal;
-  readonly nowMs: number;
-}
-
-const touchesOfARequest = 2;
 
 /** Counts the store requests of a simulation and triggers the planned faults. */
 export class FaultInjector {
@@ -131,43 +119,32 @@ export class FaultInjector {
   /** The requests since the last fault, in order. */
   asked: Asked[] = [];
   readonly triggered: string[] = [];
-  private last: Moment | undefined;
+  /** The requests at which a fault was triggered. */
+  readonly failed: Asked[] = [];
 
   constructor(
     faults: readonly Fault[],
     private readonly nowMs: () => number,
-    /** Returns the current activity counters, which show whether anything happened between two requests. */
-    private readonly activity: () => Activity,
   ) {
     this.pending = [...faults];
   }
 
   /** Counts a request, and returns the fault that is planned for it, if any. */
-  next(kind: RequestKind, daemon: Mortal): Fault | undefined {
+  next({ kind, at }: StoreRequest): Fault | undefined {
     if (!this.isArmed) return undefined;
     this.total++;
     this.counted++;
-    this.asked.push({ kind, follows: this.follows(daemon) });
+    const asked = { kind, key: at?.key ?? '' };
+    this.asked.push(asked);
     const [fault] = this.pending;
     if (fault?.request !== this.counted || !appliesTo(fault.mode, kind)) return undefined;
     this.pending = this.pending.slice(1);
     this.counted = 0;
     this.asked = [];
+    this.failed.push(asked);
     this.triggered.push(`request ${this.total} (${kind}) ${fault.mode}`);
     if (fault.mode === 'outage') this.outageUntilMs = this.nowMs() + outageMs;
     return fault;
-  }
-
-  private follows(daemon: Mortal): boolean {
-    const { last } = this;
-    const now = { daemon, nowMs: this.nowMs(), ...this.activity() };
-    this.last = now;
-    return (
-      last?.daemon === daemon &&
-      last.nowMs === now.nowMs &&
-      last.answers === now.answers &&
-      last.touches + touchesOfARequest === now.touches
-    );
   }
 
   get isOver(): boolean {
@@ -233,6 +210,18 @@ export class FaultyNetwork extends InterceptedStore {
     super(inner);
   }
 
+  /** Passes on the batch's first key, so that the sample can tell what the batch deletes. */
+  override deleteMany(
+    bucket: string,
+    keys: readonly string[],
+    call: CallOptions = {},
+  ): Promise<DeleteManyResult> {
+    const at = { bucket, key: keys[0] ?? '' };
+    return this.around({ kind: 'delete_many', at, bodyBytes: 0, isPrepared: false }, call, (options) =>
+      this.inner.deleteMany(bucket, keys, options),
+    );
+  }
+
   protected async around<T>(request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const { injector, daemon, observation } = this;
     // Return a promise that never settles, so that no catch or finally block of a dead daemon runs.
@@ -241,7 +230,7 @@ export class FaultyNetwork extends InterceptedStore {
       await observation.pass(observation.completeMs);
     await injector.arrivals();
     if (daemon.isDead) return never();
-    const fault = injector.next(request.kind, daemon);
+    const fault = injector.next(request);
     const effect = async (isHeard: boolean): Promise<T> => {
       try {
         const result = await send(call);

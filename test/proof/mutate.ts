@@ -1,74 +1,84 @@
 import { execFile } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
-import { rm } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'esbuild';
-import { bundleProof } from '../../scripts/lib/proof.mjs';
-import type { Extent } from './enumerate.js';
+import { proofBundler } from '../../scripts/lib/proof.mjs';
+import { everyNth } from '../support/sampling.js';
 import { mutations, type Mutation } from './mutations/index.js';
 import { mutatedSources } from './mutations/mutation.js';
+import { isChosen, type Options } from './options.js';
+import { isExpected, score, verdictOfFailure, type Judged, type Verdict } from './verdicts.js';
 
-interface Verdict {
-  /** A mutant that crashes says nothing about whether the scenarios would detect its bug. */
-  readonly kind: 'caught' | 'missed' | 'crashed';
-  readonly detail: string;
-}
+const missed: Verdict = { kind: 'missed', detail: 'its scenarios do not detect it' };
+
+/** Only the sample's core is tried on mutants, so the result holds for every seed. */
+const isSample = ({ extent }: Options): boolean => extent === 'sample' || extent === 'core';
 
 /** Bundles the proof once with each mutation, and checks that a scenario detects the mutation. */
-export async function mutate(
-  prefix: string,
-  isChosenScenario: (name: string) => boolean,
-  { workers, extent }: { workers: number; extent: Extent },
-  print: (line: string) => void,
-): Promise<boolean> {
-  const queue = mutations.filter(
-    ({ name, tryFirst }) => name.startsWith(prefix) && tryFirst.every(isChosenScenario),
+export async function mutate(options: Options, print: (line: string) => void): Promise<boolean> {
+  const chosen = mutations.filter(
+    ({ name, tryFirst, store }) =>
+      name.startsWith(options.mutation ?? '') &&
+      tryFirst.every((scenario) => isChosen(scenario, options)) &&
+      (options.store === undefined || options.store === store),
   );
+  const queue = everyNth(chosen, options.part.count, options.part.index);
   if (queue.length === 0) throw new Error('No mutation matches. Their names are in test/proof/mutations.');
-  const totals = { mutations: 0, caught: 0, passed: 0, failed: 0 };
+  const percent = isSample(options) ? 95 : 100;
+  const detector = isSample(options) ? 'The runs that the sample makes with every seed' : 'The proof';
+  if (!options.isJson) print(`${detector} must catch ${percent}% of the mutations.`);
+
+  const judged: Judged[] = [];
   const work = async (): Promise<void> => {
-    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const { kind, detail } = await judge(next, extent === 'all');
-      const isRight = kind === (next.isHarmless === true ? 'missed' : 'caught');
-      totals[isRight ? 'passed' : 'failed']++;
-      if (next.isHarmless !== true) {
-        totals.mutations++;
-        if (isRight) totals.caught++;
+    let sources = new Map<string, string>();
+    const bundler = await proofBundler([replacing((path) => sources.get(path))]);
+    const judge = async (mutation: Mutation): Promise<Verdict> => {
+      sources = mutatedSources(mutation);
+      await bundler.context.rebuild();
+      for (const args of passesFor(mutation, options)) {
+        const verdict = await prove(bundler.outfile, args);
+        if (verdict.kind !== 'missed') return verdict;
       }
-      print(`${isRight ? 'ok' : 'NOT OK'}  ${next.name}: ${detail}`);
+      return missed;
+    };
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      const verdict = await judge(next).catch((error: unknown): Verdict => ({
+        kind: 'crashed',
+        detail: String(error),
+      }));
+      const result = { ...next, ...verdict };
+      judged.push(result);
+      const line = `${next.name}${next.isHarmless === true ? ' (a control, not counted)' : ''}: ${verdict.detail}`;
+      if (!isExpected(result)) print(`${verdict.kind.toUpperCase()}  ${line}`);
+      else if (!options.isJson) print(`ok  ${line}`);
     }
+    await bundler.context.dispose();
   };
-  await Promise.all(Array.from({ length: workers }, work));
-  print(JSON.stringify({ mutations: totals.mutations, caught: totals.caught }));
-  print(`${totals.passed} passed, ${totals.failed} failed`);
-  return totals.failed === 0;
+  await Promise.all(Array.from({ length: options.workers }, work));
+  const { passed, failed, ...totals } = score(judged, percent);
+  print(JSON.stringify({ ...totals, left_out: mutations.length - judged.length }));
+  print(`${passed} passed, ${failed} failed`);
+  return failed === 0;
 }
 
-async function judge(mutation: Mutation, triesAll: boolean): Promise<Verdict> {
-  const program = fileURLToPath(new URL(`../../test-results/mutant-${randomUUID()}.mjs`, import.meta.url));
-  const { tryFirst, store, isHarmless = false } = mutation;
-  const options = (filter: '--only' | '--except'): string[] => [
+/** Returns the arguments of the proofs to try on a mutant, with the cheapest first. */
+function passesFor({ tryFirst, store, isHarmless }: Mutation, options: Options): string[][] {
+  const scenarios = (filter: string): string[] => [
     ...(store === undefined ? [] : ['--store', store]),
     ...tryFirst.flatMap((name) => [filter, `=${name}`]),
   ];
-  try {
-    await bundleProof(program, [replacing(mutatedSources(mutation))]);
-    const first = await prove(program, options('--only'));
-    if (first.kind !== 'missed' || isHarmless || !triesAll) return first;
-    return await prove(program, options('--except'));
-  } catch (error) {
-    return { kind: 'crashed', detail: String(error) };
-  } finally {
-    await rm(program, { force: true });
-  }
+  const expected = scenarios('--only');
+  const core = ['--core', ...expected];
+  // A control shows that bundling a mutant does not by itself fail the proof. One pass is enough for that.
+  if (isSample(options) || isHarmless === true) return [core];
+  const passes = [core, ['--quick', ...expected], expected];
+  return options.extent === 'all' ? [...passes, ['--quick', ...scenarios('--except')]] : passes;
 }
 
-function replacing(sources: ReadonlyMap<string, string>): Plugin {
+function replacing(sourceOf: (path: string) => string | undefined): Plugin {
   return {
     name: 'mutation',
     setup({ onLoad }) {
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const contents = sources.get(path);
+        const contents = sourceOf(path);
         return contents === undefined ? undefined : { contents, loader: 'ts' };
       });
     },
@@ -76,20 +86,19 @@ function replacing(sources: ReadonlyMap<string, string>): Plugin {
 }
 
 function prove(program: string, options: readonly string[]): Promise<Verdict> {
-  const args = ['--max-semi-space-size=64', program, '--quick', '--stop', '--json', '--workers=1'];
+  // Most mutants fail within a second, which is too soon for the optimizing compiler to pay off.
+  const args = [
+    '--max-semi-space-size=64',
+    '--no-opt',
+    program,
+    '--seed=0',
+    '--stop',
+    '--json',
+    '--workers=1',
+  ];
   return new Promise((resolve) => {
     execFile(process.execPath, [...args, ...options], (error, stdout, stderr) => {
-      if (error === null) resolve({ kind: 'missed', detail: 'no scenario detects it' });
-      else resolve(verdictOfFailure(stdout + stderr));
+      resolve(error === null ? missed : verdictOfFailure(stdout + stderr));
     });
   });
-}
-
-function verdictOfFailure(output: string): Verdict {
-  const lines = output.split('\n');
-  const at = lines.findIndex((line) => / [1-9][0-9]* violations$/.test(line));
-  if (at === -1 || /(Type|Reference|Syntax)Error/.test(output))
-    return { kind: 'crashed', detail: `the mutated code crashes: ${output.slice(-1_000)}` };
-  const [scenario = ''] = (lines[at] ?? '').split(': ');
-  return { kind: 'caught', detail: `${scenario}: ${(lines[at + 2] ?? '').trim()}` };
 }

@@ -67,9 +67,9 @@ export interface RunResult {
   /** The number of requests after the last fault, including recovery and gc. */
   readonly requestsAfter: number;
   readonly triggered: readonly string[];
+  /** The requests at which a fault was triggered. */
+  readonly failed: readonly Asked[];
   readonly violations: readonly string[];
-  /** The number of uploads that no record or ledger lists, because their daemon died just after opening them. */
-  readonly orphans: number;
 }
 
 const ttlMs = 7 * 86_400_000;
@@ -81,7 +81,6 @@ export class Stage {
   readonly checks: Checks;
   private requests = 0;
   private requestsAfter = 0;
-  private orphans = 0;
 
   private constructor(
     private readonly scenario: Scenario,
@@ -126,8 +125,8 @@ export class Stage {
       asked: world.injector.asked,
       requestsAfter: stage.requestsAfter,
       triggered: world.injector.triggered,
+      failed: world.injector.failed,
       violations: [...new Set(world.violations)],
-      orphans: stage.orphans,
     };
   }
 
@@ -275,13 +274,13 @@ export class Stage {
     }
   }
 
-  /** Simulates `gc` with an age limit that treats every job as abandoned, and retries it if it fails. */
-  async collect(prefix?: string): Promise<void> {
+  /** Simulates `gc` and retries it if it fails. The default age limit treats every job as abandoned. */
+  async collect(prefix?: string, olderThanMs = -1): Promise<void> {
     for (let tries = 0; ; tries++) {
       const daemon = new Daemon(this.world, 0);
       try {
         await daemon.run(async ({ app }) => {
-          const options = { olderThanMs: -1, ttlMs, dryRun: false };
+          const options = { olderThanMs, ttlMs, dryRun: false };
           const report = await collectGarbage(
             app.context,
             prefix === undefined ? options : { ...options, prefix },
@@ -325,8 +324,8 @@ export class Stage {
 
   /** Runs `gc --prefix`, which aborts every upload under the prefix, including those that no job knows. */
   private async endOrphans(): Promise<void> {
-    this.orphans = this.checks.uploads().length;
-    if (this.orphans === 0 || this.scenario.capabilities?.listUploadsByPrefix === false) return;
+    if (this.checks.uploads().length === 0 || this.scenario.capabilities?.listUploadsByPrefix === false)
+      return;
     await this.collect(`s3a://${bucket}/`);
     this.checks.nothingOpen();
   }

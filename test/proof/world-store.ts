@@ -37,8 +37,6 @@ export interface WorldStore {
   readonly ofDaemons?: ObjectStore;
   /** Returns the number of real requests in flight. Virtual time does not advance until it is 0. */
   inFlight(): number;
-  /** Returns the number of request arrivals and responses so far, if the store counts them. */
-  readonly touches?: () => number;
   /** Yields, so that other simulated work can run. */
   turn(): Promise<void>;
   /**
@@ -69,7 +67,6 @@ function inMemory(
   { bucket, seed, capabilities, nowMs, partPause }: WorldStoreSettings,
   options: Partial<MemoryStoreOptions>,
 ): WorldStore {
-  let touches = 0;
   const schedule = new SeededRandom(seed ^ 0x5eed);
   const raw = new MemoryObjectStore({
     ...options,
@@ -83,9 +80,8 @@ function inMemory(
     partPause: ({ uploadId }) => partPause(uploadId),
     // The seed decides which of two in-flight requests takes effect first.
     pause: async () => {
-      touches++;
       for (let turns = schedule.below(4); turns >= 0; turns--) await Promise.resolve();
     },
   });
-  return { raw, inFlight: () => 0, touches: () => touches, turn: () => Promise.resolve() };
+  return { raw, inFlight: () => 0, turn: () => Promise.resolve() };
 }

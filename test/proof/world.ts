@@ -142,8 +142,6 @@ export class World {
   readonly attempts = new Map<string, TaskAttempt>();
   /** The number of driver calls in flight. */
   activeCalls = 0;
-  /** The number of times that a driver's call has started or finished. */
-  answers = 0;
   /** Whether a driver dies with the daemon that it is calling. Then an operator or gc has to recover the job. */
   driversDieToo = false;
   /** For each upload id, the delay between the store accepting a part and the part being stored. */
@@ -162,11 +160,7 @@ export class World {
 
   constructor(readonly options: WorldOptions) {
     this.random = new SeededRandom(options.seed);
-    this.injector = new FaultInjector(
-      options.faults,
-      () => this.time.nowMs,
-      () => ({ answers: this.answers, touches: this.store.touches?.() ?? NaN }),
-    );
+    this.injector = new FaultInjector(options.faults, () => this.time.nowMs);
     const { seed, capabilities = {}, makeStore = memoryStore } = options;
     this.store = makeStore({
       bucket,

@@ -1,6 +1,9 @@
+import { everyNth, oneOfEach } from '../../support/sampling.js';
 import { DriverDied } from '../driver.js';
-import type { Extent, Unit, UnitResult, Violation } from '../enumerate.js';
+import type { Coverage } from '../extent.js';
 import { isRead } from '../faults.js';
+import { countRun, emptyTally, type Tally, type Violation } from '../tally.js';
+import type { Unit } from '../units.js';
 import { rankingStore } from '../world-store.js';
 import { bucket, World, type WorldOptions } from '../world.js';
 import { endings, gc } from './endings.js';
@@ -31,8 +34,27 @@ type Story = readonly [
 
 type Capabilities = NonNullable<WorldOptions['capabilities']>;
 
-/** A sample takes every nth story. These are primes, so the sample does not keep step with any of the choices. */
-const strides: Readonly<Record<Extent, number>> = { quick: 17, normal: 5, all: 1 };
+/**
+ * There are tens of thousands of stories. To save time, `full` takes one in five, and the smaller extents take every
+ * nth of those.
+ */
+const strides = { full: 5, quick: 4, sample: 37 } as const;
+
+const pointOf = (story: Story): string => story.slice(0, 3).join();
+
+function chooseStories(all: readonly Story[], { extent, seed }: Coverage): readonly Story[] {
+  if (extent === 'all') return all;
+  // A plain stride could keep step with the number of endings, and never reach some of them.
+  const full = oneOfEach([...all.entries()], ([index]) => String(Math.floor(index / strides.full)), 0).map(
+    ([, story]) => story,
+  );
+  if (extent === 'full') return full;
+  const core = [
+    ...oneOfEach(full, ([write, , , , reaction, ending]) => [write, reaction, ending].join(), 0),
+    ...oneOfEach(full, pointOf, 0),
+  ];
+  return [...new Set([...core, ...(extent === 'core' ? [] : everyNth(full, strides[extent], seed))])];
+}
 
 const keysOf = <T extends object>(object: T): (keyof T)[] => Object.keys(object) as (keyof T)[];
 
@@ -101,11 +123,9 @@ export function replayImpatient(
 
 export async function runImpatient(
   unit: Unit,
-  extent: Extent,
-  stopsEarly: boolean,
+  coverage: Coverage,
   capabilities: Capabilities,
-): Promise<UnitResult> {
-  const result = { ...unit, requests: 0, runs: 0, orphans: 0, violations: 0, examples: [] as Violation[] };
+): Promise<Tally> {
   const sequels = keysOf(delaysMs).flatMap((delay) =>
     keysOf(reactions).flatMap((reaction) =>
       keysOf(endings).map((ending) => [delay, reaction, ending] as const),
@@ -118,19 +138,16 @@ export async function runImpatient(
       for (const [index, { kind }] of asked.entries()) {
         // A death after a read leaves what a death after the write before it leaves.
         if (isRead(kind)) continue;
-        result.requests++;
         for (const sequel of sequels) stories.push([write, files, index + 1, ...sequel]);
       }
     }
   }
-  const stride = strides[extent];
-  for (const story of stories.filter((_, index) => index % (stride * unit.parts) === stride * unit.part)) {
-    const played = await play(story, capabilities);
-    result.runs++;
-    if (played.violations.length === 0) continue;
-    result.violations++;
-    result.examples.push({ replay: [unit.scenario, ...story].join('|'), ...played });
-    if (stopsEarly) break;
+  const points = new Set(everyNth([...new Set(stories.map(pointOf))], unit.slices, unit.slice));
+  const tally = { ...emptyTally(), points: points.size };
+  for (const story of chooseStories(stories, coverage).filter((each) => points.has(pointOf(each)))) {
+    const replay = [unit.scenario, ...story].join('|');
+    countRun(tally, pointOf(story), { replay, ...(await play(story, capabilities)) });
+    if (coverage.stops === true && tally.violations > 0) break;
   }
-  return result;
+  return tally;
 }

@@ -1,4 +1,3 @@
-import { collectGarbage } from '../../../src/app/gc/collect-garbage.js';
 import type { Driver } from '../driver.js';
 import { Readers } from '../readers.js';
 import type { Scenario, Stage } from '../stage.js';
@@ -32,7 +31,7 @@ function withFaults(table: SharedTable): Scenario {
   };
 }
 
-/** The writers get no faults, and an event happens at each request of a reader. */
+/** An event happens at each request of a reader. The script sets the order of the steps, so they do not race. */
 function scripted(
   table: SharedTable,
   script: (readers: Readers, stage: Stage, ...drivers: Driver[]) => Promise<unknown>,
@@ -40,22 +39,31 @@ function scripted(
   const { check: _, ...scenario } = sharedTable({ old, ...table });
   return {
     ...scenario,
+    isRace: false,
     async run(stage) {
-      stage.world.injector.isArmed = false;
       await script(new Readers(stage, table.jobs, old), stage, ...stage.drivers);
     },
   };
 }
 
-function gc({ world }: Stage): Promise<unknown> {
-  const dayMs = 86_400_000;
-  return collectGarbage(world.daemon().context, { olderThanMs: dayMs, ttlMs: dayMs, dryRun: false });
+/** The driver may die before the script awaits its commit. That must not count as an unhandled rejection. */
+function startCommit(driver: Driver): Promise<unknown> {
+  const committed = driver.commit();
+  committed.catch(() => undefined);
+  return committed;
+}
+
+function gc(stage: Stage): Promise<void> {
+  return stage.collect(undefined, 86_400_000);
 }
 
 /** Lets the change record of job `a` expire, and returns a function that writes it again, as a stalled daemon would. */
 async function expireRecord(stage: Stage): Promise<() => Promise<unknown>> {
   const { world } = stage;
-  const [key, { body }] = [...world.raw.entries(bucket)].find(([each]) => /\.changes\/.*\/a\./.test(each))!;
+  const record = [...world.raw.entries(bucket)].find(([each]) => /\.changes\/.*\/a\./.test(each));
+  // A fault can delay the job so long that it is aborted before it writes its record.
+  if (record === undefined && world.injector.triggered.length > 0) return () => Promise.resolve();
+  const [key, { body }] = record!;
   await world.pass(16 * minuteMs);
   await gc(stage);
   return () => world.raw.put({ bucket, key }, body, { ifNoneMatch: '*' });
@@ -126,7 +134,7 @@ export const readScenarios: readonly Scenario[] = [
         if (request[0].key.includes('/.changes/')) await world.pass(3_000);
         return put(...request);
       };
-      const committed = a.commit();
+      const committed = startCommit(a);
       await world.pass(1_000);
       await readers.atEachRequest(() => committed);
     },
@@ -154,7 +162,7 @@ export const readScenarios: readonly Scenario[] = [
       jobs: [job('a', 'replace', { files: Array.from('1234567') })],
     },
     async (readers, stage, a) => {
-      const committed = a.commit();
+      const committed = startCommit(a);
       await stage.world.pass(1_000);
       stage.world.jump(16 * minuteMs);
       await stage.world.pass(1_000);

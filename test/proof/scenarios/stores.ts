@@ -29,9 +29,13 @@ export function onStore(scenario: Scenario, store: string | undefined): Scenario
   if (store === undefined) return scenario;
   return {
     ...scenario,
-    name: `${scenario.name} @${store}`,
+    name: nameOnStore(scenario.name, store),
     capabilities: { ...capabilitiesOf(store), ...scenario.capabilities },
   };
+}
+
+export function nameOnStore(name: string, store: string | undefined): string {
+  return store === undefined ? name : `${name} @${store}`;
 }
 
 /** Splits a name such as `one job @oss` into the scenario and the store. */
