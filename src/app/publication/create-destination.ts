@@ -1,27 +1,23 @@
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
-import type { Job } from '../records/job.js';
-import type { WinnerSets } from '../records/winner-sets.js';
-import { signCheckSend, signPut } from '../support/fenced-requests.js';
+import { sendFenced } from '../support/fenced-requests.js';
+import { isStillPublished, type Commit } from './commit.js';
 
 /** Creates the destination directory of a job without a success marker, unless something is stored below it. */
-export async function createDestination(ctx: AppContext, job: Job, sets: WinnerSets): Promise<void> {
+export async function createDestination(commit: Commit): Promise<void> {
+  const { ctx, job, sets, record } = commit;
+  if (record?.options.createDestination !== true || record.options.successMarker) return;
   const { store } = job.root;
   const marker = { bucket: job.destination.bucket, key: `${job.destination.key}/` };
   // The job's first file usually shows that the directory exists, which saves the listing.
   if (job.destination.key === '' || sets.firstKeys(1)[0]?.startsWith(marker.key) === true) return;
   try {
     if ((await store.list(marker.bucket, marker.key, { maxKeys: 1 })).objects.length > 0) return;
-    await signCheckSend(
-      () =>
-        signPut(store, marker, new Uint8Array(), {
-          isDirectory: true,
-          contentType: 'application/x-directory',
-        }),
+    const options = { isDirectory: true, contentType: 'application/x-directory' } as const;
+    await sendFenced({
+      writes: () => [{ store, put: marker, body: new Uint8Array(), options }],
       // Once another daemon has finished the job, the table may have been dropped.
-      async () => (await job.decidedBy.readOutcome())?.value.outcome === 'published',
-      (send) => send(),
-    );
+      fence: () => isStillPublished(commit),
+    });
   } catch (error) {
     if (isStoreError(error, 'precondition-failed', 'conflict')) return;
     // A retry would be refused too, and the published job could never be finished.

@@ -1,9 +1,7 @@
 import type { Deletion } from '../../core/records/plan.js';
-import { deletesInBatches, isStoreError, type ObjectStore } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
-import type { JobAttempt } from '../records/job-attempt.js';
-import { fenceSeconds } from '../support/fenced-requests.js';
-import { mapLimit } from '../support/map-limit.js';
+import { deletesInBatches, type ObjectStore } from '../../ports/object-store.js';
+import { sendAllFenced } from '../support/fenced-requests.js';
+import { isStillPublished, type Commit } from './commit.js';
 
 /**
  * S3 accepts 1,000 keys, but counts each one against its rate limit. A store also checks the signature only when the
@@ -17,52 +15,45 @@ export const filesPerRound = 16 * keysPerRequest;
 interface Batch {
   readonly store: ObjectStore;
   readonly bucket: string;
-  readonly files: Deletion[];
+  /** The files that may still exist. */
+  files: Deletion[];
 }
 
 /**
- * Deletes replaced files with batch requests. Each file is deleted only if it has the ETag in the plan. The requests are
- * fenced like single deletes: they are signed first, and sent only if the job is still `published` after that.
+ * Deletes replaced files with batch requests. Each file is deleted only if it has the ETag in the plan.
  *
  * This is only a fast path, and it interprets no failure. The caller deletes the remaining files one by one.
  *
  * @returns the files that may still exist, or `undefined` if another call has finished the job.
  */
 export async function deleteInBatches(
-  ctx: AppContext,
-  deciding: JobAttempt,
+  commit: Commit,
   files: readonly Deletion[],
 ): Promise<readonly Deletion[] | undefined> {
-  const { completeConcurrency } = ctx.options;
-  const batches = batchesOf(ctx, files);
-  if (!batches.some(({ store }) => deletesInBatches(store.capabilities))) return files;
-  const signed = await mapLimit(batches, completeConcurrency, (batch) => signBatch(ctx, batch));
-  if ((await deciding.readOutcome())?.value.outcome !== 'published') return undefined;
-  return (await mapLimit(signed, completeConcurrency, (send) => send())).flat();
-}
-
-/** Returns a function that sends the batch and returns the files that may still exist. */
-async function signBatch(
-  ctx: AppContext,
-  { store, bucket, files }: Batch,
-): Promise<() => Promise<readonly Deletion[]>> {
-  if (!deletesInBatches(store.capabilities)) return () => Promise.resolve(files);
-  const prepared = await store.prepareDeleteMany(bucket, files, fenceSeconds);
-  return async () => {
-    try {
-      const gone = await store.sendDeleteMany(prepared);
-      return files.filter(({ key }) => !gone.has(key));
-    } catch (error) {
-      if (!isStoreError(error)) throw error;
-      const fields = { bucket, files: files.length, error: error.message };
+  const { ctx } = commit;
+  const batches = batchesOf(commit, files);
+  const possible = batches.filter(({ store }) => deletesInBatches(store.capabilities));
+  const isSent = await sendAllFenced(possible, {
+    writes(batch) {
+      const onDeleted = (gone: ReadonlySet<string>): void => {
+        batch.files = batch.files.filter(({ key }) => !gone.has(key));
+      };
+      return [{ store: batch.store, bucket: batch.bucket, deleteMany: batch.files, onDeleted }];
+    },
+    fence: () => isStillPublished(commit),
+    recover(error, _tries, batch) {
+      const fields = { bucket: batch.bucket, files: batch.files.length, error: error.message };
       ctx.logger.warn('a batch delete failed, so its files are deleted one by one', fields);
-      return files;
-    }
-  };
+      return 'done';
+    },
+    maxExpiries: 0,
+    concurrency: ctx.options.completeConcurrency,
+  });
+  return isSent ? batches.flatMap((batch) => batch.files) : undefined;
 }
 
 /** Splits the files into requests. A job's files may be in several buckets, but a request covers only one. */
-function batchesOf(ctx: AppContext, files: readonly Deletion[]): Batch[] {
+function batchesOf({ ctx }: Commit, files: readonly Deletion[]): Batch[] {
   const batches: Batch[] = [];
   for (const file of files) {
     const store = ctx.roots.storeOf(file);

@@ -1,63 +1,72 @@
+import { groupsOf } from '../../core/collections/groups-of.js';
 import { CommitterError } from '../../core/errors.js';
+import { uriOf } from '../../core/records/attempt-record.js';
 import type { Deletion, DeletionList } from '../../core/records/plan.js';
-import { formatUri } from '../../core/uri.js';
+import { formatUri, parentKey } from '../../core/uri.js';
 import { isStoreError, type ObjectHead, type StoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
-import type { JobAttempt } from '../records/job-attempt.js';
-import { isTooLate, signDelete } from '../support/fenced-requests.js';
 import { sameEtag } from '../records/record-set.js';
-import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { groupConcurrency, groupSize, sendAllFenced, sendFenced } from '../support/fenced-requests.js';
+import { eachLimit } from '../support/map-limit.js';
+import { isStillPublished, type Commit } from './commit.js';
 import { deleteInBatches, filesPerRound } from './delete-in-batches.js';
 
-/** Single deletes per outcome check. A group must be small enough to send before its signatures expire. */
-const groupSize = 128;
-/** The number of groups in flight. */
-const groupConcurrency = 4;
 const maxConflicts = 5;
-
-/** The key of the directory that a disk must keep when this file is deleted. */
-export type KeptDirectory = (file: Deletion) => string;
 
 /**
  * Deletes the objects that the job replaces, once the new files are visible. Any daemon can safely repeat this.
  *
  * A daemon may stall here while another daemon finishes the job and a later job writes the same keys, perhaps with
- * identical bytes. To protect those files, each DELETE is signed first and is sent only if the job is still `published`
- * after that. The signature of a stalled daemon expires.
+ * identical bytes, and so with the ETag in the plan. To protect those files, each DELETE is fenced (fenced-requests.ts):
+ * it is signed first, and is sent only if the job is still `published` after that. The later job waits in the commit
+ * queue until this job is done and all such signatures have expired.
  *
- * @param decidedHere true if this call has just made the decision. Otherwise the plan may be old, so timestamps are
- *   compared too, to detect an object that was rewritten with identical bytes.
  * @returns false if another call has finished the job.
  */
-export async function deleteReplaced(
-  ctx: AppContext,
-  deciding: JobAttempt,
-  deletions: DeletionList,
-  { decidedHere, keepDirectory }: { readonly decidedHere: boolean; readonly keepDirectory: KeptDirectory },
-): Promise<boolean> {
+export async function deleteReplaced(commit: Commit): Promise<boolean> {
+  const { ctx, deciding, decidedHere } = commit;
+  const { deletions } = commit.plan;
   if (deletions.length === 0) return true;
+  // Another call's plan may be old. Timestamps then detect an object that was rewritten with identical bytes.
   const decidedMs = decidedHere ? Infinity : await deciding.decidedMs();
   if (decidedMs === undefined) return false;
   const { completeConcurrency, commitRateBesideCalls } = ctx.options;
   // A batch cannot compare timestamps or keep a steady rate. It gains nothing if all single deletes can run at once.
   const triesBatches =
     decidedHere && commitRateBesideCalls === undefined && deletions.length > completeConcurrency;
-  let isStillPublished = true;
+  let isFenceOpen = true;
   async function* groupsToDelete(phase: Iterable<Deletion>): AsyncGenerator<readonly Deletion[]> {
     for (const round of groupsOf(phase, filesPerRound)) {
       const isBatched = triesBatches && !round.some(isDirectory);
-      const left = isBatched ? await deleteInBatches(ctx, deciding, round) : round;
-      if (left === undefined) isStillPublished = false;
-      for (const group of groupsOf(left ?? [], groupSize)) if (isStillPublished) yield group;
-      if (!isStillPublished) return;
+      const left = isBatched ? await deleteInBatches(commit, round) : round;
+      if (left === undefined) isFenceOpen = false;
+      for (const group of groupsOf(left ?? [], groupSize)) if (isFenceOpen) yield group;
+      if (!isFenceOpen) return;
     }
   }
   for (const phase of phasesOf(deletions)) {
     await eachLimit(groupsToDelete(phase), groupConcurrency, async (group) => {
-      if (!(await deleteEach(ctx, deciding, group, decidedMs, keepDirectory))) isStillPublished = false;
+      if (!(await deleteEach(commit, group, decidedMs))) isFenceOpen = false;
     });
   }
-  return isStillPublished;
+  return isFenceOpen;
+}
+
+/**
+ * Deletes the replaced files that have the name of a directory that the job needs on a disk. Safe to repeat: once the
+ * directory exists, there is no file of that name.
+ */
+export async function deleteBlockers({ ctx, deciding, plan }: Commit): Promise<void> {
+  if (plan.overwrites.length === 0) return;
+  await eachLimit(plan.deletions, ctx.options.recordConcurrency, async (file) => {
+    if (!plan.overwrittenEtags.has(uriOf(file))) return;
+    const store = ctx.roots.storeOf(file);
+    await sendFenced({
+      writes: () => [{ store, delete: file, options: { keepDirectory: parentKey(file.key) } }],
+      // An operator may have aborted the job by force since the decision, or another writer may have replaced the file.
+      fence: async () => (await deciding.readState()).state === 'publishing',
+      isNeeded: async () => sameEtag((await store.head(file))?.etag, file.etag),
+    });
+  });
 }
 
 function isDirectory({ key }: Deletion): boolean {
@@ -80,100 +89,60 @@ function* phasesOf(deletions: DeletionList): Generator<Iterable<Deletion>> {
   for (const [, level] of [...levels].sort(([a], [b]) => b - a)) yield level;
 }
 
-function* groupsOf(deletions: Iterable<Deletion>, size: number): Generator<readonly Deletion[]> {
-  let group: Deletion[] = [];
-  for (const deletion of deletions) {
-    group.push(deletion);
-    if (group.length < size) continue;
-    yield group;
-    group = [];
-  }
-  if (group.length > 0) yield group;
-}
-
 /** @returns false if another call has finished the job. */
-async function deleteEach(
-  ctx: AppContext,
-  deciding: JobAttempt,
-  group: readonly Deletion[],
-  decidedMs: number,
-  keepDirectory: KeptDirectory,
-): Promise<boolean> {
-  const { completeConcurrency } = ctx.options;
-  let todo = group.map((deletion) => ({ deletion, refusals: 0, isConditionRefused: false }));
-  for (let tries = 1; todo.length > 0; tries++) {
-    const signed = await mapLimit(todo, completeConcurrency, async (entry) => {
+function deleteEach(commit: Commit, group: readonly Deletion[], decidedMs: number): Promise<boolean> {
+  const { ctx, job, record } = commit;
+  const entries = group.map((deletion) => ({ deletion, isConditional: false, isConditionRefused: false }));
+  return sendAllFenced(entries, {
+    writes(entry) {
       const { deletion, isConditionRefused } = entry;
       const store = ctx.roots.storeOf(deletion);
       // A directory has no content to compare. Its ETag on a disk changes whenever a file in it is deleted.
-      const conditionalDelete =
+      entry.isConditional =
         store.capabilities.conditionalDelete && !isDirectory(deletion) && !isConditionRefused;
-      const send = await signDelete(store, deletion, {
-        keepDirectory: keepDirectory(deletion),
-        ...(conditionalDelete && { ifMatch: deletion.etag }),
-      });
+      const options = {
+        // With replaceHidden the plan lists every directory to remove, so a disk removes none on its own.
+        keepDirectory: record?.options.replaceHidden === true ? parentKey(deletion.key) : job.destination.key,
+        ...(entry.isConditional && { ifMatch: deletion.etag }),
+      };
+      return [{ store, delete: deletion, options }];
+    },
+    fence: () => isStillPublished(commit),
+    isNeeded({ deletion, isConditional }, round) {
       // A conditional DELETE compares only the ETag. A HEAD is needed to compare timestamps, and on a retry, because
       // the effect of a 409 is unknown.
-      return {
-        entry,
-        send,
-        needsHead: !isDirectory(deletion) && (!conditionalDelete || decidedMs !== Infinity || tries > 1),
-      };
-    });
-    if ((await deciding.readOutcome())?.value.outcome !== 'published') return false;
-    const left: typeof todo = [];
-    const remove = async ({ entry, send, needsHead }: (typeof signed)[number]): Promise<void> => {
-      const { deletion, refusals } = entry;
-      if (needsHead && !(await isUnchanged(ctx, deletion, decidedMs))) return;
-      try {
-        await send();
-      } catch (error) {
-        if (isStoreError(error, 'not-found')) return;
-        // A 412 does not prove that the object changed: Swift refuses the right ETag of a multipart object. The next round
-        // checks the object with a HEAD, and deletes it without a condition if it is unchanged.
-        if (isStoreError(error, 'precondition-failed') && !entry.isConditionRefused) {
-          left.push({ ...entry, isConditionRefused: true });
-          return;
-        }
-        // Retry after a 409, which may have deleted nothing. An old file that remains would duplicate rows.
-        const isTransient = isStoreError(error, 'conflict') && tries - refusals < maxConflicts;
-        if (isTransient || isTooLate(error, refusals + 1)) {
-          left.push({ ...entry, refusals: isTransient ? refusals : refusals + 1 });
-        } else if (mayStay(deletion, error)) {
-          const fields = { job: deciding.token, directory: formatUri(deletion), error: error.message };
-          ctx.logger.warn('could not remove an empty directory that the job replaced', fields);
-        } else throw isRefusal(error) ? undeletable(deciding, deletion, error) : error;
+      const needsHead = !isDirectory(deletion) && (!isConditional || decidedMs !== Infinity || round > 1);
+      return !needsHead || isUnchanged(commit, deletion, decidedMs);
+    },
+    recover(error, tries, entry) {
+      // A 412 does not prove that the object changed: Swift refuses the right ETag of a multipart object. The next round
+      // checks the object with a HEAD, and deletes it without a condition if it is unchanged.
+      if (error.kind === 'precondition-failed' && !entry.isConditionRefused) {
+        entry.isConditionRefused = true;
+        return 'retry';
       }
-    };
-    await eachLimit(ctx.throttle.paced(signed), completeConcurrency, remove);
-    todo = left;
-  }
-  return true;
+      // Retry after a 409, which may have deleted nothing. An old file that remains would duplicate rows.
+      if (error.kind === 'conflict' && tries < maxConflicts) return 'retry';
+      return error.kind === 'not-found' ? 'done' : giveUp(commit, entry.deletion, error);
+    },
+    concurrency: ctx.options.completeConcurrency,
+    throttle: ctx.throttle,
+  });
 }
 
-/** An empty directory holds no rows. But while a `_spark_metadata` directory exists, Spark reads none of the new files. */
-function mayStay(deletion: Deletion, error: unknown): error is StoreError {
+/** Fails the commit because of an object that cannot be deleted, unless the object is harmless. */
+function giveUp({ ctx, job }: Commit, deletion: Deletion, cause: StoreError): 'done' {
+  const isRefusal = cause.kind === 'access-denied' || cause.kind === 'immutable';
+  // An empty directory holds no rows. But while a `_spark_metadata` directory exists, Spark reads none of the new files.
   const isHarmless = isDirectory(deletion) && !deletion.key.includes('/_spark_metadata/');
-  return (
-    isHarmless && isStoreError(error, 'access-denied', 'immutable', 'invalid', 'unsupported', 'conflict')
-  );
-}
-
-function isRefusal(error: unknown): error is StoreError {
-  return isStoreError(error, 'access-denied', 'immutable');
-}
-
-/** The error for a replaced file that cannot be deleted. Readers see its rows in addition to the new ones. */
-function undeletable(
-  { token }: JobAttempt,
-  { scheme, bucket, key }: Deletion,
-  cause: StoreError,
-): CommitterError {
-  return new CommitterError(
-    'STORE_ACCESS_DENIED',
-    `job ${token} has published its files, but the store refuses to delete the replaced file ${formatUri({ scheme, bucket, key })}: ${cause.message}. Readers see both old and new data until that file is deleted`,
-    { cause },
-  );
+  if (isHarmless && (isRefusal || isStoreError(cause, 'invalid', 'unsupported', 'conflict'))) {
+    const fields = { job: job.token, directory: formatUri(deletion), error: cause.message };
+    ctx.logger.warn('could not remove an empty directory that the job replaced', fields);
+    return 'done';
+  }
+  if (!isRefusal) throw cause;
+  const text = `job ${job.token} has published its files, but the store refuses to delete the replaced file ${formatUri(deletion)}: ${cause.message}. Readers see both old and new data until that file is deleted`;
+  throw new CommitterError('STORE_ACCESS_DENIED', text, { cause });
 }
 
 /**
@@ -182,7 +151,7 @@ function undeletable(
  * A rewrite with identical bytes shows only in Last-Modified. Some stores set that to the end of an upload and S3 sets
  * it to the start, so it is compared both with the decision's time and with the time in the plan.
  */
-async function isUnchanged(ctx: AppContext, deletion: Deletion, decidedMs: number): Promise<boolean> {
+async function isUnchanged({ ctx }: Commit, deletion: Deletion, decidedMs: number): Promise<boolean> {
   const found = await ctx.roots.storeOf(deletion).head(deletion);
   if (found === undefined) return false;
   if (isAsPlanned(found, deletion, decidedMs)) return true;

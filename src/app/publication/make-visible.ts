@@ -1,12 +1,9 @@
 import { isCommitterError } from '../../core/errors.js';
-import type { ObjectAttributes } from '../../core/records/object-attributes.js';
 import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
-import type { Plan } from '../../core/records/plan.js';
-import type { AppContext } from '../context.js';
-import type { JobAttempt } from '../records/job-attempt.js';
+import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { sameEtag } from '../records/record-set.js';
-import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { Commit } from './commit.js';
 import { completeFile, type Completion, type Rejection } from './complete-file.js';
 import { foreignObject } from './foreign-object.js';
 import { preventOverwrites } from './prevent-overwrites.js';
@@ -19,92 +16,72 @@ export interface Failure {
   readonly rejection?: Rejection;
 }
 
-export type Visibility =
-  | { readonly result: 'visible' }
-  /** A rollback has begun. */
-  | { readonly result: 'stopped' }
-  /** A file cannot be published. The job has overwritten nothing, so the caller must roll it back. */
-  | ({ readonly result: 'failed' } & Failure);
-
-interface Circumstances {
-  /** True if the job forbids overwrites. It must then detect another writer even if conditional requests are expensive. */
-  readonly mustFindNothing: boolean;
-  /** Appends are not ordered. If two of them overwrite one object at the same time, the later file wins. */
-  readonly isAppend: boolean;
-  /** Another call may be publishing the same files, or may have published some of them. */
-  readonly isRepeated: boolean;
-  readonly attributes: ObjectAttributes | undefined;
-}
-
 /**
  * Makes every file of the plan visible. An overwritten object cannot be restored, so the uploads that may be outranked
  * come first: those to free keys, and then the plan's trial upload. Inline files and the other overwrites follow.
  *
+ * @returns `stopped` if a rollback has begun. After a failure nothing is overwritten, and the caller must roll back.
  * @throws CommitterError FOREIGN_OBJECT if a file cannot be published, and an object may be overwritten already.
  */
-export async function makeVisible(
-  ctx: AppContext,
-  deciding: JobAttempt,
-  { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
-  { mustFindNothing, isAppend, isRepeated, attributes }: Circumstances,
-): Promise<Visibility> {
+export async function makeVisible(commit: Commit): Promise<'visible' | 'stopped' | Failure> {
+  const { plan, record } = commit;
   const overwrites = new Set(plan.overwrites);
   const overwritesNothing = overwrites.size === 0;
   const replaces = (file: OutputFile): boolean => !overwritesNothing && overwrites.has(uriOf(file));
   const isNew = (file: OutputFile): boolean => !replaces(file);
   const isTrial = (file: OutputFile): boolean => uriOf(file) === plan.overwrites[0];
+  const create = completer(commit, { replaces: false });
+  const overwrite = completer(commit, { replaces: true });
+  const trial = overwritesNothing ? undefined : await findUpload(commit, isTrial);
 
-  const absence = mustFindNothing ? 'must' : 'cheaply';
-  const how = { reusesNames: !overwritesNothing, isRepeated, attributes };
-  const create: Complete = (file) => tryComplete(ctx, file, { absence, replaces: false, ...how });
-  const overwrite: Complete = (file) => tryComplete(ctx, file, { absence: 'no', replaces: true, ...how });
-  const trial = overwritesNothing ? undefined : await findUpload(sets, isTrial);
-
-  const early = (await completeAll(ctx, sets, isNew, create)) ?? (trial && (await overwrite(trial)));
+  const early = (await completeAll(commit, isNew, create)) ?? (trial && (await overwrite(trial)));
   if (early !== undefined) {
-    if (overwritesNothing || (await preventOverwrites(ctx, deciding, plan, trial ?? early.file)))
-      return { result: 'failed', ...early };
+    if (overwritesNothing || (await preventOverwrites(commit, trial ?? early.file))) return early;
     throw foreignObject(early.problem);
   }
 
-  const inline = await putInlineFiles(
-    ctx,
-    deciding,
-    sets.inlineSources(),
-    replaces,
-    overwritesNothing,
-    attributes,
-  );
-  if (inline.result === 'stopped') return { result: 'stopped' };
-  if ('file' in inline) return { result: 'failed', ...failureOf(inline.file, inline.result) };
-  if (overwritesNothing) return { result: 'visible' };
+  const inline = await putInlineFiles(commit, replaces);
+  if (inline !== 'visible') return inline === 'stopped' ? inline : failureOf(inline.file, inline.rejection);
+  if (overwritesNothing) return 'visible';
 
   const isLeft = (file: PendingFile): boolean => replaces(file) && !isTrial(file);
-  const late = await completeAll(ctx, sets, isLeft, async (file) => {
+  const late = await completeAll(commit, isLeft, async (file) => {
     const failed = await overwrite(file);
-    const mayYield = isAppend && failed?.reason === 'DESTINATION_EXISTS';
-    return mayYield && (await isRewritten(ctx, plan, file)) ? undefined : failed;
+    // Appends are not ordered. If two of them overwrite one object at the same time, the later file wins.
+    const mayYield = record?.options.conflictMode === 'append' && failed?.reason === 'DESTINATION_EXISTS';
+    return mayYield && (await isRewritten(commit, file)) ? undefined : failed;
   });
   if (late !== undefined) throw foreignObject(late.problem);
-  return { result: 'visible' };
+  return 'visible';
 }
 
 type FailedUpload = Failure & { readonly file: PendingFile };
 type Complete = (file: PendingFile) => Promise<FailedUpload | undefined>;
+type IsMeant = (file: PendingFile) => boolean;
 
-async function tryComplete(
-  ctx: AppContext,
-  file: PendingFile,
-  how: Completion,
-): Promise<FailedUpload | undefined> {
-  try {
-    const result = await completeFile(ctx, file, how);
-    return result === 'published' ? undefined : { file, ...failureOf(file, result) };
-  } catch (error) {
-    // AbortJob rolls back a job whose upload is lost, but only if the plan overwrites nothing.
-    if (!isCommitterError(error, 'FOREIGN_OBJECT') || !how.reusesNames) throw error;
-    return { file, reason: 'FOREIGN_OBJECT', problem: error.message };
-  }
+function completer(
+  { ctx, plan, record, decidedHere }: Commit,
+  { replaces }: { replaces: boolean },
+): Complete {
+  // A job that forbids overwrites must detect another writer even if conditional requests are expensive.
+  const ifFree = record !== undefined && forbidsOverwrites(record.options) ? 'must' : 'cheaply';
+  const how: Completion = {
+    absence: replaces ? 'no' : ifFree,
+    replaces,
+    reusesNames: plan.overwrites.length > 0,
+    isRepeated: !decidedHere,
+    attributes: record?.options.attributes,
+  };
+  return async (file) => {
+    try {
+      const result = await completeFile(ctx, file, how);
+      return result === 'published' ? undefined : { file, ...failureOf(file, result) };
+    } catch (error) {
+      // AbortJob rolls back a job whose upload is lost, but only if the plan overwrites nothing.
+      if (!isCommitterError(error, 'FOREIGN_OBJECT') || !how.reusesNames) throw error;
+      return { file, reason: 'FOREIGN_OBJECT', problem: error.message };
+    }
+  };
 }
 
 function failureOf(file: OutputFile, rejection: Rejection): Failure {
@@ -118,16 +95,13 @@ function failureOf(file: OutputFile, rejection: Rejection): Failure {
 }
 
 /** True if another writer has overwritten the object since the plan was made. */
-async function isRewritten(ctx: AppContext, plan: Plan, file: PendingFile): Promise<boolean> {
+async function isRewritten({ ctx, plan }: Commit, file: PendingFile): Promise<boolean> {
   const planned = plan.overwrittenEtags.get(uriOf(file));
   const found = await ctx.roots.storeOf(file).head(file);
   return planned !== undefined && found !== undefined && !sameEtag(planned, found.etag);
 }
 
-async function findUpload(
-  sets: WinnerSets,
-  isMeant: (file: PendingFile) => boolean,
-): Promise<PendingFile | undefined> {
+async function findUpload({ sets }: Commit, isMeant: IsMeant): Promise<PendingFile | undefined> {
   for await (const { files } of sets.withUploads()) {
     const found = files.find(isMeant);
     if (found !== undefined) return found;
@@ -137,9 +111,8 @@ async function findUpload(
 
 /** Starts no more uploads after the first failure, and returns that failure. */
 async function completeAll(
-  ctx: AppContext,
-  sets: WinnerSets,
-  isMeant: (file: PendingFile) => boolean,
+  { ctx, sets }: Commit,
+  isMeant: IsMeant,
   complete: Complete,
 ): Promise<FailedUpload | undefined> {
   let first: FailedUpload | undefined;

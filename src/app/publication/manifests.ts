@@ -1,25 +1,20 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
-import type { Plan } from '../../core/records/plan.js';
 import { formatUri, joinKey } from '../../core/uri.js';
-import {
-  isStoreError,
-  type ListedObject,
-  type ObjectRef,
-  type PutOptions,
-} from '../../ports/object-store.js';
+import type { ListedObject, ObjectRef, PutOptions } from '../../ports/object-store.js';
 import { inTime, type AppContext } from '../context.js';
 import { outputsOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { eachWinner } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
+import { sendFenced } from '../support/fenced-requests.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
-import { isTooLate, signPut } from '../support/fenced-requests.js';
+import { ignoring } from '../support/store-errors.js';
+import { isStillPublished, type Commit } from './commit.js';
 
 /** One manifest of a destination (docs/manifests.md). It is replaced only if it has not changed since it was read. */
-
 interface Manifest {
   readonly format: ManifestFormat;
   readonly object: ObjectRef;
@@ -36,18 +31,11 @@ const maxTries = 20;
 export async function ensureManifests(ctx: AppContext, job: Job): Promise<void> {
   const missing = (await readManifests(job)).filter(({ found }) => found === undefined);
   const files = missing.length === 0 ? [] : await listDataFiles(ctx, job);
-  await eachLimit(missing, formats.length, async (manifest) => {
-    try {
-      await job.root.store.put(
-        manifest.object,
-        encode(job, manifest, files),
-        optionsOf(job, manifest),
-        inTime(ctx),
-      );
-    } catch (error) {
-      if (!isStoreError(error, 'precondition-failed')) throw error;
-    }
-  });
+  await eachLimit(missing, formats.length, (manifest) =>
+    job.root.store
+      .put(manifest.object, encode(job, manifest, files), optionsOf(job, manifest), inTime(ctx))
+      .catch(ignoring('precondition-failed')),
+  );
 }
 
 /**
@@ -57,45 +45,40 @@ export async function ensureManifests(ctx: AppContext, job: Job): Promise<void> 
  *
  * @returns false if another call has finished the job.
  */
-export async function switchManifests(ctx: AppContext, job: Job, plan: Plan): Promise<boolean> {
+export async function switchManifests(commit: Commit): Promise<boolean> {
+  const { ctx, job, plan, record } = commit;
+  if (record?.options.publishManifest !== true) return true;
   const own = new Set<string>();
   const isWhole = await eachWinner(ctx, job, plan.winners, (set) => {
     for (const { key } of outputsOf([set])) own.add(key);
   });
-  if (!isWhole && !(await isPublished(job))) return false;
+  if (!isWhole && !(await isStillPublished(commit))) return false;
   if (!isWhole)
     throw new CommitterError(
       'RECORD_UNREADABLE',
       `cannot write the manifests, because a task record of job ${job.token} is gone`,
     );
   const replaced = new Map(Array.from(plan.deletions, ({ key, etag }) => [key, etag]));
-  for (let tries = 1, refusals = 0; ; tries++) {
-    const manifests = await readManifests(job);
-    const files = (await listDataFiles(ctx, job)).filter(
-      ({ key, etag }) => !sameEtag(replaced.get(key), etag),
-    );
-    const puts = await mapLimit(manifests, formats.length, async (manifest) => {
-      const named = files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true));
-      const body = encode(job, manifest, named);
-      return signPut(job.root.store, manifest.object, body, optionsOf(job, manifest));
-    });
-    if (!(await isPublished(job))) return false;
-    try {
+  return sendFenced({
+    async writes() {
+      const manifests = await readManifests(job);
+      const listed = await listDataFiles(ctx, job);
+      const files = listed.filter(({ key, etag }) => !sameEtag(replaced.get(key), etag));
       // Write the manifests in a fixed order. Otherwise two jobs could each win one, and both would have to retry.
-      for (const send of puts) await send();
-      return true;
-    } catch (cause) {
-      if (!isStoreError(cause, 'precondition-failed', 'conflict') && !isTooLate(cause, ++refusals))
-        throw cause;
-      if (tries - refusals < maxTries) continue;
+      return manifests.map((manifest) => {
+        const named = files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true));
+        const body = encode(job, manifest, named);
+        return { store: job.root.store, put: manifest.object, body, options: optionsOf(job, manifest) };
+      });
+    },
+    fence: () => isStillPublished(commit),
+    recover(cause, tries) {
+      if (cause.kind !== 'precondition-failed' && cause.kind !== 'conflict') throw cause;
+      if (tries < maxTries) return 'retry';
       const text = `could not update the manifests of ${job.record.destination}, because other jobs keep changing them. Commit the job again`;
       throw new CommitterError('CONCURRENT_OPERATION', text, { cause });
-    }
-  }
-}
-
-async function isPublished(job: Job): Promise<boolean> {
-  return (await job.decidedBy.readOutcome())?.value.outcome === 'published';
+    },
+  });
 }
 
 function readManifests({ root, destination }: Job): Promise<Manifest[]> {

@@ -2,17 +2,17 @@ import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
 import { parentKey, parseUri } from '../../core/uri.js';
-import { isStoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
+import type { ObjectRef, ObjectStore } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
 import { patiently, type AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
-import type { JobAttempt } from '../records/job-attempt.js';
 import { sameEtag } from '../records/record-set.js';
-import type { WinnerSets } from '../records/winner-sets.js';
-import { signCheckSend, signDelete, signPut } from '../support/fenced-requests.js';
+import { sendFenced } from '../support/fenced-requests.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
+import { ignoring } from '../support/store-errors.js';
+import type { Commit } from './commit.js';
 import { removeOutputs } from './rollback.js';
 import { excludesSiblings, markerOf } from './success-marker.js';
 
@@ -41,56 +41,33 @@ export async function findOldMarker(ctx: AppContext, queue: CommitQueue): Promis
 }
 
 /** Deletes the destination's marker and those in the directories that the job empties, before any data changes. */
-export async function removeOldMarkers(
-  ctx: AppContext,
-  deciding: JobAttempt,
-  plan: Plan,
-  { object, etag }: OldMarker,
-): Promise<void> {
-  if (etag !== undefined) await removeMarker(deciding, deciding.root.store, object, etag);
+export async function removeOldMarkers({ ctx, deciding, plan }: Commit, old: OldMarker): Promise<void> {
+  const remove = (store: ObjectStore, marker: ObjectRef, ifMatch: string): Promise<unknown> =>
+    sendFenced({
+      writes() {
+        const condition = store.capabilities.conditionalDelete && { ifMatch };
+        return [{ store, delete: marker, options: { keepDirectory: parentKey(marker.key), ...condition } }];
+      },
+      // A stalled daemon must not delete the marker of this job or a later one.
+      fence: async () => (await deciding.readOutcome()) === undefined,
+    }).catch(ignoring('precondition-failed', 'not-found'));
+  if (old.etag !== undefined) await remove(deciding.root.store, old.object, old.etag);
   const nested: Deletion[] = [];
   for (const deletion of plan.deletions) if (isSuccessMarker(deletion.key)) nested.push(deletion);
   await eachLimit(nested, ctx.options.completeConcurrency, (marker) =>
-    removeMarker(deciding, ctx.roots.storeOf(marker), marker, marker.etag),
+    remove(ctx.roots.storeOf(marker), marker, marker.etag),
   );
-}
-
-/** The outcome is read after signing, so a stalled daemon cannot delete the marker of this job or a later one. */
-async function removeMarker(
-  deciding: JobAttempt,
-  store: ObjectStore,
-  marker: ObjectRef,
-  etag: string,
-): Promise<void> {
-  try {
-    await signCheckSend(
-      () =>
-        signDelete(store, marker, {
-          keepDirectory: parentKey(marker.key),
-          ...(store.capabilities.conditionalDelete && { ifMatch: etag }),
-        }),
-      async () => (await deciding.readOutcome()) === undefined,
-      (send) => send(),
-    );
-  } catch (error) {
-    if (!isStoreError(error, 'precondition-failed', 'not-found')) throw error;
-  }
 }
 
 /**
  * Removes the uploads that a job has published, and puts the destination's marker back. Call this after the rollback has
  * begun, while conflicting commits still wait. The PUT is announced and fenced like the job's own marker.
  */
-export async function restoreOldMarker(
-  ctx: AppContext,
-  queue: CommitQueue,
-  { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
-  { object, body }: OldMarker,
-): Promise<void> {
+export async function restoreOldMarker(commit: Commit, { object, body }: OldMarker): Promise<void> {
+  const { ctx, queue, deciding, plan, sets } = commit;
   if (body === undefined || !(await isUntouched(ctx, plan))) return;
-  const { root, decidedBy } = queue.job;
   const isUndoing = async (): Promise<boolean> => {
-    const outcome = (await decidedBy.readOutcome())?.value;
+    const outcome = (await deciding.readOutcome())?.value;
     return outcome?.outcome === 'rollback' && outcome.keepsFiles !== true;
   };
   if (!(await isUndoing())) return;
@@ -100,19 +77,13 @@ export async function restoreOldMarker(
   // Another call for this job must not complete an upload under the restored marker.
   await eachSet(({ files }) => abortUploads(ctx, files, limit));
   await removeOutputs(ctx, eachSet, limit);
-  const isWanted = async (): Promise<boolean> => {
-    await queue.announceClosing();
-    return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
-  };
-  try {
-    await signCheckSend(
-      () => signPut(root.store, object, body, { ifNoneMatch: '*' }),
-      isWanted,
-      (send) => send(),
-    );
-  } catch (error) {
-    if (!isStoreError(error, 'precondition-failed', 'conflict')) throw error;
-  }
+  await sendFenced({
+    writes: () => [{ store: deciding.root.store, put: object, body, options: { ifNoneMatch: '*' } }],
+    async fence() {
+      await queue.announceClosing();
+      return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
+    },
+  }).catch(ignoring('precondition-failed', 'conflict'));
 }
 
 /** False if another writer has changed an object that the job was to overwrite. That writer may not have finished. */

@@ -1,13 +1,11 @@
 import { uriOf, type PendingFile } from '../../core/records/attempt-record.js';
-import type { Plan } from '../../core/records/plan.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
-import type { AppContext } from '../context.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
-import type { JobAttempt } from '../records/job-attempt.js';
 import { eachWinner } from '../records/load-records.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { Commit } from './commit.js';
 
 /**
  * Returns true if the job has overwritten nothing and never will, so that a rollback restores the destination.
@@ -15,12 +13,8 @@ import { eachLimit } from '../support/map-limit.js';
  * Another call may be publishing the same job, and must not overwrite an object after this check. It would first have to
  * complete `gate`, so that upload is aborted before the check.
  */
-export async function preventOverwrites(
-  ctx: AppContext,
-  deciding: JobAttempt,
-  plan: Plan,
-  gate: PendingFile,
-): Promise<boolean> {
+export async function preventOverwrites(commit: Commit, gate: PendingFile): Promise<boolean> {
+  const { ctx, deciding, plan } = commit;
   const checked = new Set([...plan.overwrites, uriOf(gate)]);
   // On a disk, a file in the way of a directory was deleted before the first upload was completed.
   for (const deletion of plan.deletions) if (checked.has(uriOf(deletion))) return false;

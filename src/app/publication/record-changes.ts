@@ -1,9 +1,7 @@
-import { areaOf, changeKey, changeLifeMs } from '../../core/layout/change-layout.js';
 import { PackedList } from '../../core/collections/packed-list.js';
+import { areaOf, changeKey, changeLifeMs } from '../../core/layout/change-layout.js';
 import { everywhere } from '../../core/queue/layout.js';
 import { encodeChanges, type Change } from '../../core/records/change-record.js';
-import type { CommitDecision } from '../../core/records/decision.js';
-import type { Plan } from '../../core/records/plan.js';
 import { formatUri, isWithin, parseUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { patiently, type AppContext } from '../context.js';
@@ -12,8 +10,8 @@ import { idOf, type QueuedJob } from '../queue/list-queue.js';
 import { listChanges } from '../records/change-records.js';
 import { RecordStore } from '../records/record-store.js';
 import { stagedName, stagingName, type Root } from '../records/roots.js';
-import type { WinnerSets } from '../records/winner-sets.js';
 import { allDone } from '../support/map-limit.js';
+import type { Commit } from './commit.js';
 
 /** How often the commits of one process look for expired records. */
 const expiryIntervalMs = 5 * 60_000;
@@ -23,12 +21,7 @@ const expiryIntervalMs = 5 * 60_000;
  *
  * @returns the keys of expired records, which the caller deletes with its own task records. Many users never run `gc`.
  */
-export async function recordChanges(
-  ctx: AppContext,
-  queue: CommitQueue,
-  decision: CommitDecision,
-  { plan, sets }: { readonly plan: Plan; readonly sets: WinnerSets },
-): Promise<readonly string[]> {
+export async function recordChanges({ ctx, queue, decision, plan, sets }: Commit): Promise<string[]> {
   const { root, destination } = queue.job;
   let isInside = sets.isWithin(destination);
   const removed = new PackedList<Change>();

@@ -4,17 +4,17 @@ import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError, type ObjectHead, type ObjectStore } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
+import { removeProcessed, scheduleSecondCleanup, type Processed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, type AppContext } from '../context.js';
 import { outwaitRequests } from '../queue/late-requests.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
-import { checkThenDelete } from '../support/fenced-requests.js';
-import { Limit } from '../support/limit.js';
 import { eachWinner } from '../records/load-records.js';
+import { sendFenced } from '../support/fenced-requests.js';
+import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
-import { scheduleSecondCleanup, removeProcessed, type Processed } from '../cleanup/processed-records.js';
 
 /** Writes the outcome `rollback`. Returns false if the job was published first. */
 export async function beginRollback(ctx: AppContext, deciding: JobAttempt, reason: string): Promise<boolean> {
@@ -175,9 +175,9 @@ async function checkThenDeleteOwn(store: ObjectStore, file: OutputFile): Promise
   // Check first, because most keys of a rollback do not exist and need no signed DELETE.
   let fate = fateOf(await store.head(file), file);
   if (fate !== 'removed') return fate;
-  await checkThenDelete(store, file, async () => {
-    fate = fateOf(await store.head(file), file);
-    return fate === 'removed';
+  await sendFenced({
+    writes: () => [{ store, delete: file, options: {} }],
+    fence: async () => (fate = fateOf(await store.head(file), file)) === 'removed',
   });
   return fate;
 }

@@ -198,7 +198,7 @@ export class CommitQueue {
 
   /** Leaves the queue after the job is done, if that needs no listing. Returns the keys that the caller must delete. */
   async vacate(): Promise<string[]> {
-    if (this.#hasLeft || this.isRepair || !this.#isAlone) return [];
+    if (this.#hasLeft || this.isRepair || !this.#isAlone || !this.ctx.options.cleanup) return [];
     await this.#stop();
     return [...this.#keys, this.#ticketKey];
   }

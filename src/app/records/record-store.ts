@@ -4,7 +4,7 @@ import {
   type CallOptions,
   type ObjectStore,
 } from '../../ports/object-store.js';
-import { signCheckSend, signPut } from '../support/fenced-requests.js';
+import { sendFenced } from '../support/fenced-requests.js';
 
 /** A record with the ETag that a conditional overwrite needs. */
 export interface Stored<T> {
@@ -114,16 +114,12 @@ export class RecordStore {
   async #checkThenReplace(key: string, body: Uint8Array, etag: string): Promise<boolean> {
     const object = { bucket: this.bucket, key };
     let isAlreadyWritten = false;
-    const check = async (): Promise<boolean> => {
+    const fence = async (): Promise<boolean> => {
       const found = await this.store.get(object);
       isAlreadyWritten = found !== undefined && Buffer.compare(found.body, body) === 0;
       return !isAlreadyWritten && found?.etag === etag;
     };
-    const sent = await signCheckSend(
-      () => signPut(this.store, object, body, {}),
-      check,
-      (send) => send(),
-    );
-    return sent !== 'unwanted' || isAlreadyWritten;
+    const write = { store: this.store, put: object, body, options: {} };
+    return (await sendFenced({ writes: () => [write], fence })) || isAlreadyWritten;
   }
 }

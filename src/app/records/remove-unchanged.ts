@@ -5,7 +5,7 @@ import {
   type ObjectStore,
 } from '../../ports/object-store.js';
 import { sameEtag } from './record-set.js';
-import { checkThenDelete } from '../support/fenced-requests.js';
+import { sendFenced } from '../support/fenced-requests.js';
 
 /** Deletes an object if it still has this ETag. Returns false if it has changed, and true if it is gone. */
 export async function removeUnchanged(
@@ -16,12 +16,12 @@ export async function removeUnchanged(
 ): Promise<boolean> {
   if (!store.capabilities.conditionalDelete) {
     let isGone = false;
-    const outcome = await checkThenDelete(store, object, async () => {
+    const fence = async (): Promise<boolean> => {
       const found = await store.head(object);
       isGone = found === undefined;
       return found !== undefined && sameEtag(found.etag, etag);
-    });
-    return outcome !== 'unwanted' || isGone;
+    };
+    return (await sendFenced({ writes: () => [{ store, delete: object, options: {} }], fence })) || isGone;
   }
   try {
     await store.delete(object, { ifMatch: etag }, call);

@@ -1,3 +1,4 @@
+import { groupsOf } from '../../core/collections/groups-of.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import { isStoreError, lacksDeleteMany, type ObjectStore } from '../../ports/object-store.js';
 import { eachLimit } from './map-limit.js';
@@ -19,7 +20,7 @@ export async function deleteAll(
 ): Promise<readonly string[]> {
   const failures: string[] = [];
   let isOneByOne = false;
-  for (const batch of batchesOf(keys)) {
+  for (const batch of groupsOf(keys, batchSize)) {
     if (!isOneByOne) {
       try {
         const { failed } = await store.deleteMany(bucket, batch);
@@ -36,15 +37,4 @@ export async function deleteAll(
     await eachLimit(batch, concurrency, (key) => store.delete({ bucket, key }, {}));
   }
   return failures;
-}
-
-function* batchesOf(keys: Iterable<string>): Generator<readonly string[]> {
-  let batch: string[] = [];
-  for (const key of keys) {
-    batch.push(key);
-    if (batch.length < batchSize) continue;
-    yield batch;
-    batch = [];
-  }
-  if (batch.length > 0) yield batch;
 }

@@ -1,90 +1,116 @@
+/**
+ * Fencing protects a write that depends on something that the store cannot check, such as the state of a job:
+ *
+ * 1. Sign the request. The signature is valid for {@link fenceSeconds}.
+ * 2. Check the fence, which says whether the write is still allowed.
+ * 3. Send the request. A retry starts again at step 1.
+ *
+ * A daemon that stalls before step 2 finds the fence closed. If it stalls after step 2, the store rejects the expired
+ * signature. So a write cannot take effect long after its fence has closed.
+ */
 import {
   isStoreError,
   type DeleteOptions,
+  type KeyAndEtag,
   type ObjectRef,
   type ObjectStore,
   type PutOptions,
-  type PutResult,
+  type StoreError,
 } from '../../ports/object-store.js';
+import { mapLimit } from './map-limit.js';
 
-/**
- * How long a fenced request is valid. Fencing protects a write that the store cannot make conditional. The
- * daemon signs the request, checks that it is still needed, and then sends it. The store rejects an expired
- * signature, so a delayed request cannot take effect long after the check.
- */
 export const fenceSeconds = 30;
-const maxTries = 3;
+/** Requests per check of the fence. A group must be small enough to send before its signatures expire. */
+export const groupSize = 128;
+/** The number of groups in flight. */
+export const groupConcurrency = 4;
 
-/**
- * Whether to sign and check again after a rejection, which may only mean that the signature or the
- * credentials expired. A rejection that repeats is treated as a real denial.
- */
-export function isTooLate(error: unknown, tries: number): boolean {
-  return tries < maxTries && isStoreError(error, 'access-denied', 'expired-credentials');
+export type Write = Readonly<
+  | { put: ObjectRef; body: Uint8Array; options: PutOptions }
+  | { delete: ObjectRef; options: DeleteOptions }
+  | { deleteMany: readonly KeyAndEtag[]; bucket: string; onDeleted: (keys: ReadonlySet<string>) => void }
+> & { readonly store: ObjectStore };
+
+export type Recovery = 'retry' | 'done';
+
+export interface Fenced<T> {
+  /** What to send for an item, in order. It is asked again for each retry. */
+  readonly writes: (item: T) => readonly Write[] | Promise<readonly Write[]>;
+  /** Whether the writes are still allowed. One check covers all items of a round. */
+  readonly fence: () => Promise<boolean>;
+  /** A last check of one item, after the fence. Rounds count from 1. */
+  readonly isNeeded?: (item: T, round: number) => boolean | Promise<boolean>;
+  /** Handles a failed write, which is otherwise thrown. `tries` leaves out those whose signature may have expired. */
+  readonly recover?: (error: StoreError, tries: number, item: T) => Recovery | Promise<Recovery>;
+  /** Runs after each round, and may wait. Returns false to give up the items that are left. */
+  readonly continues?: (left: readonly T[], round: number) => Promise<boolean>;
+  /** How often a denial is taken for an expired signature or expired credentials. The next one counts as real. */
+  readonly maxExpiries?: number;
+  readonly concurrency?: number;
+  readonly throttle?: { paced<U>(items: Iterable<U>): AsyncIterable<U> };
 }
 
-/** Sends a put that was signed before. */
-export type SendPut = () => Promise<PutResult>;
-
-/**
- * Signs a PUT now and returns a function that sends it. If the store cannot presign, the PUT gets a deadline
- * instead.
- */
-export async function signPut(
-  store: ObjectStore,
-  object: ObjectRef,
-  body: Uint8Array,
-  options: PutOptions,
-): Promise<SendPut> {
-  if (!store.capabilities.presign)
-    return () => store.put(object, body, options, { withinMs: fenceSeconds * 1_000 });
-  const prepared = await store.preparePut(object, { ...options, knownBody: body }, fenceSeconds);
-  return () => store.sendPut(prepared, body);
+/** Sends the writes of all items, in as many rounds as they need. Returns false if the fence has closed. */
+export async function sendAllFenced<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
+  const { concurrency = 1, throttle } = how;
+  let left = items.map((item): Pending<T> => ({ item, expiries: 0, sends: [] }));
+  const signAll = async (pending: Pending<T>): Promise<void> => {
+    pending.sends = [];
+    for (const write of await how.writes(pending.item)) pending.sends.push(await sign(write));
+  };
+  for (let round = 1; left.length > 0; round++) {
+    await mapLimit(left, concurrency, signAll);
+    if (!(await how.fence())) return false;
+    const next = await mapLimit(throttle?.paced(left) ?? left, concurrency, (each) => send(how, each, round));
+    left = left.filter((_, index) => next[index] === 'retry');
+    const itemsLeft = left.map(({ item }) => item);
+    if ((await how.continues?.(itemsLeft, round)) === false) break;
+  }
+  return true;
 }
 
-/**
- * Signs a DELETE now and returns a function that sends it. If the store cannot presign, it gets a deadline
- * instead.
- */
-export async function signDelete(
-  store: ObjectStore,
-  object: ObjectRef,
-  options: DeleteOptions = {},
-): Promise<() => Promise<'deleted' | 'absent'>> {
-  if (!store.capabilities.presign)
-    return () => store.delete(object, options, { withinMs: fenceSeconds * 1_000 });
-  const prepared = await store.prepareDelete(object, options, fenceSeconds);
-  return () => store.sendDelete(prepared);
+/** Like {@link sendAllFenced}, for a single item. */
+export function sendFenced(how: Fenced<undefined>): Promise<boolean> {
+  return sendAllFenced([undefined], how);
 }
 
-export async function signCheckSend<S, T>(
-  sign: () => Promise<S>,
-  check: () => Promise<boolean>,
-  send: (signed: S) => Promise<T>,
-): Promise<T | 'unwanted'> {
-  for (let tries = 1; ; tries++) {
-    const signed = await sign();
-    if (!(await check())) return 'unwanted';
-    try {
-      return await send(signed);
-    } catch (error) {
-      if (!isTooLate(error, tries)) throw error;
-    }
+interface Pending<T> {
+  readonly item: T;
+  expiries: number;
+  sends: (() => Promise<unknown>)[];
+}
+
+async function send<T>(how: Fenced<T>, pending: Pending<T>, round: number): Promise<Recovery> {
+  const { isNeeded, recover, maxExpiries = 2 } = how;
+  if ((await isNeeded?.(pending.item, round)) === false) return 'done';
+  try {
+    for (const signed of pending.sends) await signed();
+    return 'done';
+  } catch (error) {
+    const mayHaveExpired = isStoreError(error, 'access-denied', 'expired-credentials');
+    if (mayHaveExpired && pending.expiries++ < maxExpiries) return 'retry';
+    if (recover === undefined || !isStoreError(error)) throw error;
+    return recover(error, round - pending.expiries, pending.item);
   }
 }
 
-/**
- * A fenced delete for stores that cannot delete by ETag. `check` must confirm that the object should still be
- * deleted.
- */
-export function checkThenDelete(
-  store: ObjectStore,
-  object: ObjectRef,
-  check: () => Promise<boolean>,
-): Promise<'deleted' | 'absent' | 'unwanted'> {
-  return signCheckSend(
-    () => signDelete(store, object),
-    check,
-    (send) => send(),
-  );
+/** If the store cannot presign, the request gets a deadline instead. That covers a slow network, but not a stall. */
+const deadline = { withinMs: fenceSeconds * 1_000 };
+
+/** Signs a write now, and returns a function that sends it. */
+async function sign(write: Write): Promise<() => Promise<unknown>> {
+  const { store } = write;
+  if ('put' in write) {
+    const { put, body, options } = write;
+    if (!store.capabilities.presign) return () => store.put(put, body, options, deadline);
+    const prepared = await store.preparePut(put, { knownBody: body, ...options }, fenceSeconds);
+    return () => store.sendPut(prepared, body);
+  }
+  if ('delete' in write) {
+    if (!store.capabilities.presign) return () => store.delete(write.delete, write.options, deadline);
+    const prepared = await store.prepareDelete(write.delete, write.options, fenceSeconds);
+    return () => store.sendDelete(prepared);
+  }
+  const prepared = await store.prepareDeleteMany(write.bucket, write.deleteMany, fenceSeconds);
+  return () => store.sendDeleteMany(prepared).then(write.onDeleted);
 }

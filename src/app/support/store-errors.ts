@@ -13,6 +13,13 @@ export function isOutOfSpace({ details }: StoreError): boolean {
   return noSpace.has(details.code);
 }
 
+/** Returns a handler for `catch` that ignores store errors of these kinds, or of any kind if none is given. */
+export function ignoring(...kinds: readonly StoreError['kind'][]): (error: unknown) => void {
+  return (error) => {
+    if (!isStoreError(error, ...kinds)) throw error;
+  };
+}
+
 /**
  * Converts any thrown value to the error that the client receives. The details of internal errors are not
  * exposed.

@@ -6,7 +6,7 @@ export const endingMutations: readonly Mutation[] = [
     name: 'losers are not aborted after the decision',
     edits: [
       edit(
-        'app/publication/publication.ts',
+        'app/publication/steps.ts',
         'abortLosers(leniently(ctx), job, sets.uploads, commit.records)',
         '{ root: job.root, keys: [], aborted: [] }',
       ),
@@ -26,11 +26,7 @@ export const endingMutations: readonly Mutation[] = [
   {
     name: 'winners are aborted with the losers',
     edits: [
-      edit(
-        'app/publication/publication.ts',
-        'const made = await',
-        'await abortLosers(ctx, this.job);\n      const made = await',
-      ),
+      edit('app/publication/steps.ts', 'const made =', 'await abortLosers(ctx, job);\n    const made ='),
     ],
     tryFirst: ['one job'],
   },
@@ -288,7 +284,7 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'the first committer’s marker stays',
-    edits: [edit('app/publication/success-marker.ts', 'condition = {};', 'return stored;')],
+    edits: [edit('app/publication/success-marker.ts', "? 'done' : 'retry'", "? 'done' : 'done'")],
     tryFirst: ['two appends, one marker'],
   },
 ];

@@ -18,16 +18,18 @@ export const fewerConditionsMutations: readonly Mutation[] = [
     name: 'no success marker',
     store: 'oss',
     edits: [
-      edit('app/publication/success-marker.ts', 'await send();\n      return stored;', 'return stored;'),
+      edit(
+        'app/publication/success-marker.ts',
+        '{ store, put: markerOf(record), body, options: { ...condition, contentType } }',
+        '',
+      ),
     ],
     tryFirst: ['one job'],
   },
   {
     name: 'replace deletes an object without checking that it is unchanged',
     store: 'oss',
-    edits: [
-      edit('app/publication/delete-replaced.ts', '!(await isUnchanged(ctx, deletion, decidedMs))', 'false'),
-    ],
+    edits: [edit('app/publication/delete-replaced.ts', 'isUnchanged(commit, deletion, decidedMs)', 'true')],
     tryFirst: [
       'two jobs with the same keys, one after the other, replace',
       'another writer between HEAD and DELETE',
@@ -44,8 +46,8 @@ export const fewerConditionsMutations: readonly Mutation[] = [
       ),
       edit(
         'app/publication/rollback.ts',
-        "fate = fateOf(await store.head(file), file);\n    return fate === 'removed';",
-        'return true;',
+        "(fate = fateOf(await store.head(file), file)) === 'removed'",
+        'true',
       ),
     ],
     tryFirst: ['another object at our key'],

@@ -33,7 +33,7 @@ export const outrankedMutations: readonly Mutation[] = [
   },
   {
     name: 'outranked: the rollback does not restore the marker',
-    edits: [edit('app/publication/publication.ts', "rejection === 'outranked'", 'false')],
+    edits: [edit('app/publication/steps.ts', "failure.rejection === 'outranked'", 'false')],
     tryFirst: ['outranked by a delete'],
   },
 ];

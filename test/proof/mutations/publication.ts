@@ -124,9 +124,9 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'deletions before completions',
     edits: [
       edit(
-        'app/publication/publication.ts',
+        'app/publication/steps.ts',
         'const made =',
-        'for (const each of commit.plan.deletions) await ctx.roots.storeOf(each).delete(each, {});\n      const made =',
+        'for (const each of commit.plan.deletions) await ctx.roots.storeOf(each).delete(each, {});\n    const made =',
       ),
     ],
     tryFirst: ['replace destination'],
@@ -135,9 +135,9 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'the outcome is not written',
     edits: [
       edit(
-        'app/publication/publication.ts',
-        'this.#deciding.createOutcome(outcome)',
-        "this.#deciding.readOutcome().then(() => ({ status: 'exists', value: outcome, etag: '' }))",
+        'app/publication/steps.ts',
+        "deciding.createOutcome({ outcome: 'published', at: isoNow(ctx.clock) })",
+        "deciding.readOutcome().then(() => ({ status: 'exists' }))",
       ),
     ],
     tryFirst: ['job aborted', 'one job'],
@@ -146,9 +146,9 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'the outcome before the last Complete',
     edits: [
       edit(
-        'app/publication/make-visible.ts',
-        'const overwrites = new Set(plan.overwrites);',
-        "await deciding.createOutcome({ outcome: 'published', at: '' });\n  const overwrites = new Set(plan.overwrites);",
+        'app/publication/steps.ts',
+        'const made =',
+        "await commit.deciding.createOutcome({ outcome: 'published', at: '' });\n    const made =",
       ),
     ],
     tryFirst: ['one job'],
@@ -189,7 +189,11 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'replace deletes the job’s own files',
     edits: [
       edit('app/decision/conflicts.ts', 'if (await own.has(object)) return;', ''),
-      edit('app/publication/delete-replaced.ts', '...(conditionalDelete && { ifMatch: deletion.etag }),', ''),
+      edit(
+        'app/publication/delete-replaced.ts',
+        '...(entry.isConditional && { ifMatch: deletion.etag }),',
+        '',
+      ),
     ],
     tryFirst: ['two jobs with the same keys, one after the other, replace'],
   },
@@ -201,7 +205,11 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'an unconditional DELETE of what replace lists',
     edits: [
-      edit('app/publication/delete-replaced.ts', '...(conditionalDelete && { ifMatch: deletion.etag }),', ''),
+      edit(
+        'app/publication/delete-replaced.ts',
+        '...(entry.isConditional && { ifMatch: deletion.etag }),',
+        '',
+      ),
     ],
     tryFirst: ['another writer between HEAD and DELETE'],
   },
@@ -218,35 +226,23 @@ export const publicationMutations: readonly Mutation[] = [
   },
   {
     name: 'replace deletes without reading the outcome',
-    edits: [
-      edit(
-        'app/publication/delete-replaced.ts',
-        "if ((await deciding.readOutcome())?.value.outcome !== 'published') return false;",
-        '',
-      ),
-    ],
+    edits: [edit('app/publication/delete-replaced.ts', 'isStillPublished(commit)', 'true')],
     tryFirst: ['the same bytes again, late twin'],
   },
   {
     name: 'a batch delete ignores the ETags in the plan',
     edits: [
       edit(
-        'app/publication/delete-in-batches.ts',
-        'await store.sendDeleteMany(prepared);',
-        '(await store.deleteMany(bucket, files.map(({ key }) => key)), new Set(prepared.objects.map(({ key }) => key)));',
+        'app/support/fenced-requests.ts',
+        'store.sendDeleteMany(prepared)',
+        'store.deleteMany(write.bucket, write.deleteMany.map(({ key }) => key)).then(() => new Set(write.deleteMany.map(({ key }) => key)))',
       ),
     ],
     tryFirst: ['batches, another writer'],
   },
   {
     name: 'a batch delete is sent without reading the outcome',
-    edits: [
-      edit(
-        'app/publication/delete-in-batches.ts',
-        "if ((await deciding.readOutcome())?.value.outcome !== 'published') return undefined;",
-        '',
-      ),
-    ],
+    edits: [edit('app/publication/delete-in-batches.ts', 'isStillPublished(commit)', 'true')],
     tryFirst: ['batches, the same bytes again'],
   },
   {
@@ -254,8 +250,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/delete-in-batches.ts',
-        'fields);\n      return files;',
-        'fields);\n      return [];',
+        "return 'done';",
+        "batch.files = [];\n      return 'done';",
       ),
     ],
     tryFirst: ['batches, another writer'],
@@ -263,10 +259,11 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'inline files are signed after the outcome is read',
     edits: [
+      edit('app/support/fenced-requests.ts', 'await mapLimit(left, concurrency, signAll);', ''),
       edit(
-        'app/publication/put-inline-files.ts',
-        'const prepared = await mapLimit(todo, ctx.options.completeConcurrency, (entry) => this.#prepare(entry));\n      const outcome = await this.deciding.readOutcome();',
-        'const outcome = await this.deciding.readOutcome();\n      const prepared = await mapLimit(todo, ctx.options.completeConcurrency, (entry) => this.#prepare(entry));',
+        'app/support/fenced-requests.ts',
+        'const next =',
+        'await mapLimit(left, concurrency, signAll);\n    const next =',
       ),
     ],
     tryFirst: ['inline, abortJob right after the decision'],
@@ -276,8 +273,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/put-inline-files.ts',
-        'const outcome = await this.deciding.readOutcome();',
-        'const outcome = undefined as Awaited<ReturnType<JobAttempt["readOutcome"]>>;',
+        '(await deciding.readOutcome())?.value.outcome',
+        'undefined',
       ),
     ],
     tryFirst: ['inline, abortJob right after the decision'],

@@ -108,7 +108,7 @@ export const queueMutations: readonly Mutation[] = [
   },
   {
     name: 'marker: an old marker stays while files appear',
-    edits: [edit(oldMarkers, 'if (etag !== undefined) await', 'if (false) await')],
+    edits: [edit(oldMarkers, 'if (old.etag !== undefined) await', 'if (false) await')],
     tryFirst: ['queue, an append follows the end of an append'],
   },
   {

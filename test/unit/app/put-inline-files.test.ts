@@ -6,6 +6,7 @@ import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-st
 import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/context.js';
 import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
+import type { Commit } from '../../../src/app/publication/commit.js';
 import { putInlineFiles } from '../../../src/app/publication/put-inline-files.js';
 import { CommitThrottle } from '../../../src/app/publication/commit-throttle.js';
 import type { InlineSource } from '../../../src/app/records/winner-sets.js';
@@ -49,7 +50,8 @@ it('putInlineFiles limits how many task records it reads at once, and does not k
     files: 1,
     read: () => read(task),
   }));
-  expect(await putInlineFiles(ctx, job, sources, () => false, true)).toEqual({ result: 'published' });
+  const commit = { ctx, deciding: job, plan: { overwrites: [] }, sets: { inlineSources: () => sources } };
+  expect(await putInlineFiles(commit as unknown as Commit, () => false)).toBe('visible');
   expect(store.objects('b')).toHaveLength(512);
   expect(most).toBe(16);
   expect(held).toBeLessThanOrEqual(16);

@@ -1,0 +1,38 @@
+import type { CommitDecision } from '../../core/records/decision.js';
+import type { JobRecord } from '../../core/records/job-record.js';
+import type { Plan } from '../../core/records/plan.js';
+import type { AppContext } from '../context.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import type { Job } from '../records/job.js';
+import type { RecordSet } from '../records/record-set.js';
+import type { WinnerSets } from '../records/winner-sets.js';
+
+/** The plan and the pendingsets that a commit decision publishes. */
+export interface Planned {
+  readonly plan: Plan;
+  readonly sets: WinnerSets;
+  /** The records whose uploads are all published. Set only if this call chose the winners. */
+  readonly records?: RecordSet;
+}
+
+/** What every step of a publication works with. */
+export interface Commit extends Planned {
+  readonly ctx: AppContext;
+  readonly queue: CommitQueue;
+  readonly job: Job;
+  /** The job attempt that holds the decision and the outcome. It is an earlier attempt if the commit was adopted. */
+  readonly deciding: JobAttempt;
+  /** job.json of the attempt that decided. Its options apply, even if a later attempt adopted the commit. */
+  readonly record: JobRecord | undefined;
+  readonly decision: CommitDecision;
+  /** This call has just created the decision, so no earlier call can have published or rolled back anything. */
+  readonly decidedHere: boolean;
+  /** The state of the job that this call last read or wrote. */
+  state: 'publishing' | 'published';
+}
+
+/** The fence of the steps that follow the outcome `published`. It closes when any call finishes the job. */
+export async function isStillPublished({ deciding }: Commit): Promise<boolean> {
+  return (await deciding.readOutcome())?.value.outcome === 'published';
+}

@@ -1,0 +1,98 @@
+import type { Outcome } from '../../core/records/outcome.js';
+import { removeProcessed } from '../cleanup/processed-records.js';
+import { abortLosers } from '../cleanup/sweep.js';
+import { inTime, isoNow, leniently } from '../context.js';
+import { hasEnded } from '../queue/liveness.js';
+import type { Stored } from '../records/record-store.js';
+import { allDone } from '../support/map-limit.js';
+import type { Commit } from './commit.js';
+import { createDestination } from './create-destination.js';
+import { deleteBlockers, deleteReplaced } from './delete-replaced.js';
+import { makeVisible, type Failure } from './make-visible.js';
+import { switchManifests } from './manifests.js';
+import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
+import { recordChanges } from './record-changes.js';
+import { beginRollback, finishRollback } from './rollback.js';
+import { writeMarker } from './success-marker.js';
+
+/** `stopped` means that the job's state has changed and must be read again. After a failure, the job is rolled back. */
+export type StepsResult = 'done' | 'stopped' | Failure;
+
+/**
+ * Takes a job from its turn in the commit queue, in which it was decided, to `done`. Conflicting commits wait until
+ * step 11. Every step is idempotent, so any daemon can resume at step 1 or 6, even while another one is still running.
+ */
+export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
+  const { ctx, queue, job, sets } = commit;
+  const isResumed = commit.state === 'published';
+  let expiredChanges: readonly string[] = [];
+  if (!isResumed) {
+    const [oldMarker, expired] = await allDone(
+      // 1a needs the decision. A sibling that sees this job undecided may still write the marker.
+      knownMarker ?? findOldMarker(ctx, queue),
+      // 1b needs the decision, because two calls may have made different plans.
+      recordChanges(commit),
+    );
+    expiredChanges = expired;
+    // 2 needs 1a, or a sibling's marker could land after the DELETE.
+    await removeOldMarkers(commit, oldMarker);
+    // 3 is the first to change data. It needs 1b and 2, or a reader would take a half-changed table for a whole one.
+    await deleteBlockers(commit);
+    // 4 needs 1b and 2 for the same reason. It needs 3, because a disk cannot create a directory where a file is.
+    const made = await makeVisible(commit);
+    if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
+    // 5 needs 4, because a daemon that finds the outcome `published` completes no more uploads.
+    if (!(await writePublished(commit))) return 'stopped';
+  }
+  // 6 needs 5, or a concurrent rollback could delete files that a manifest lists.
+  if (!(await switchManifests(commit))) return 'stopped';
+  // 7 needs 5, or a rollback would leave neither old nor new data. It needs 6, or a manifest would list deleted files.
+  if (!(await deleteReplaced(commit))) return 'stopped';
+  // 8 needs 7, which may delete the last object below the destination.
+  await createDestination(commit);
+  const [seen, processed] = await allDone(
+    // 9a needs 7, or a reader that trusts the marker would see old and new rows together.
+    writeMarker(commit, isResumed),
+    // 9b needs the decision, or it could abort the winners of another call's plan.
+    abortLosers(leniently(ctx), job, sets.uploads, commit.records),
+  );
+  // 10 needs all earlier steps. It closes their fence, and no daemon resumes a job that is done.
+  const isDone = await writeDone(commit, seen);
+  // 11 needs 10, or a daemon could resume this job without its records, or during the next job's turn.
+  // One batch deletes the queue entries together with the first records.
+  removeProcessed(ctx, processed, [...(isDone ? await queue.vacate() : []), ...expiredChanges]);
+  return isDone ? 'done' : 'stopped';
+}
+
+/** The outcome is write-once, so either this or a rollback wins. Returns false unless this call has published the job. */
+async function writePublished(commit: Commit): Promise<boolean> {
+  const { ctx, deciding, decision, decidedHere } = commit;
+  // A private daemon outlives its driver. The job counts as failed and will be rerun, so it must not add its rows.
+  if (decidedHere && decision.overwrites + decision.deletions === 0 && hasEnded(ctx, ctx.host?.driver)) {
+    await beginRollback(ctx, deciding, 'its driver died during the commit');
+    return false;
+  }
+  const { status } = await deciding.createOutcome({ outcome: 'published', at: isoNow(ctx.clock) });
+  if (status === 'created') commit.state = 'published';
+  return status === 'created';
+}
+
+async function writeDone({ ctx, deciding }: Commit, seen: Stored<Outcome> | undefined): Promise<boolean> {
+  for (let stored = seen; stored?.value.outcome === 'published'; stored = await deciding.readOutcome()) {
+    const done = { outcome: 'done', at: isoNow(ctx.clock) } as const;
+    if (await deciding.replaceOutcome(done, stored.etag, inTime(ctx))) return true;
+  }
+  // The outcome is `done` or missing, so another call has finished the job, and gc may have deleted its state.
+  return false;
+}
+
+/** Rolls the job back, unless another call has published it first. */
+async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Promise<StepsResult> {
+  const { ctx, deciding } = commit;
+  if (!(await beginRollback(ctx, deciding, failure.problem))) return 'stopped';
+  // The usual cause is an earlier commit, whose table is complete again without this job's files.
+  if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
+  await commit.queue.fallQuiet();
+  await finishRollback(ctx, deciding, commit.decision);
+  return failure;
+}
