@@ -11,12 +11,13 @@ import {
 } from '../../core/queue/layout.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
-import { isStoreError, type CallOptions } from '../../ports/object-store.js';
+import type { CallOptions } from '../../ports/object-store.js';
 import { randomHex, type AppContext } from '../context.js';
 import { Job } from '../records/job.js';
 import { RecordStore } from '../records/record-store.js';
 import { Roots, stagingName } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
+import { ignoring } from '../support/store-errors.js';
 import { sendingCalls } from './late-requests.js';
 import { Lease } from './lease.js';
 import { idOf, listEntries, listQueue, type QueuedJob } from './list-queue.js';
@@ -28,9 +29,15 @@ import { SentRequests } from './sent-requests.js';
 const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };
 
 /** Other jobs only wait longer if such a request fails. */
-function ignoreStoreError(error: unknown): void {
-  if (!isStoreError(error)) throw error;
-}
+const ignoreStoreError = ignoring();
+
+/** A call passes through these states in order, and may skip some. */
+type State =
+  | 'announced' // the call has only an intent, which it may withdraw
+  | 'queued' // the job has a ticket, so the intent must stay until the job has ended
+  | 'publishing' // the call may be changing the destination
+  | 'done' // the job is done, and the call has no request in flight
+  | 'left'; // the call renews its intent no more
 
 /** The queue as one call sees it. */
 export interface Neighbours {
@@ -60,12 +67,9 @@ export class CommitQueue {
   #neighbours: Promise<Neighbours> | undefined;
   #closingKey: string | undefined;
   #quietKey: string | undefined;
-  /** The last listing showed no entry of another call of this job. */
-  #isAlone = false;
-  #isHeld = false;
-  #publishes = false;
-  #isJobDone = false;
-  #hasLeft = false;
+  #state: State = 'announced';
+  /** How many calls of this job the last listing showed. A call that was alone can delete the ticket without a listing. */
+  #listedCalls = 0;
   /** A lower bound for the store's clock minus this daemon's monotonic clock. */
   #clockOffsetMs = -Infinity;
 
@@ -78,11 +82,8 @@ export class CommitQueue {
     this.#lease = new Lease(ctx.clock);
     this.job = new Job(this.#requests.watch(job.root), job.record);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
-    this.#caller = callerId(randomHex(ctx.random, 8), {
-      isRepair,
-      daemon: ctx.host?.daemon,
-      driver: ctx.host?.driver,
-    });
+    const processes = { daemon: ctx.host?.daemon, driver: ctx.host?.driver };
+    this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, ...processes });
     this.#intent = intentFor(job.destination, isExclusive(job.record));
     this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
     this.#renewal = new Renewal(ctx, () => this.#renew(renewing));
@@ -93,7 +94,7 @@ export class CommitQueue {
     const queue = new CommitQueue(ctx, job, false);
     // The daemon does not wait for its calls when it closes, so a queued call cannot count on reaching its end.
     const onClosing = (): void => {
-      if (queue.#isHeld && !queue.#publishes)
+      if (queue.#state === 'queued')
         ctx.background.start('pause in the commit queue', () => queue.fallQuiet());
     };
     ctx.background.closing.addEventListener('abort', onClosing);
@@ -120,7 +121,7 @@ export class CommitQueue {
       return await work(queue);
     } finally {
       await queue.#stop();
-      if (queue.#isHeld && !queue.#requests.mayLand) await queue.#delete(queue.#keys).catch(ignoreStoreError);
+      if (!queue.#requests.mayLand) await queue.#delete(queue.#keys).catch(ignoreStoreError);
     }
   }
 
@@ -161,8 +162,8 @@ export class CommitQueue {
   /** Call this before changing the destination. The intent then stays until the job has ended, even if this call fails. */
   async hold(): Promise<void> {
     if (this.#quietKey !== undefined) throw shutDown();
-    if (this.isRepair && !this.#isHeld) this.#announced = this.#announce(this.#intent);
-    this.#isHeld = this.#publishes = true;
+    if (this.isRepair && this.#state === 'announced') this.#announced = this.#announce(this.#intent);
+    this.#state = 'publishing';
     await this.#announced;
   }
 
@@ -171,14 +172,15 @@ export class CommitQueue {
    * for them. That is a second entry, because a listing could miss an entry that is replaced by one of another name.
    */
   async fallQuiet(): Promise<void> {
-    if (this.#requests.mayLand || this.#quietKey !== undefined || (this.isRepair && !this.#isHeld)) return;
+    if (this.isRepair && this.#state === 'announced') return;
+    if (this.#requests.mayLand || this.#quietKey !== undefined) return;
     this.#quietKey = this.#keyOf(this.#intent, quietCaller(this.#caller));
     await this.#put(this.#quietKey).catch(ignoreStoreError);
   }
 
   /** Stores the job's ticket and returns it. If an earlier call has already stored one, returns that ticket instead. */
   async storeTicket(ticket: Ticket): Promise<Ticket> {
-    this.#isHeld = true;
+    this.#state = 'queued';
     const { store, staging } = this.job.root;
     const records = new RecordStore(store, staging.bucket);
     const key = this.#ticketKey;
@@ -191,26 +193,26 @@ export class CommitQueue {
     await this.#put(this.#closingKey);
   }
 
-  /** The job is done, and this call has no request in flight. */
   markJobDone(): void {
-    this.#isJobDone = true;
+    if (this.#state !== 'left') this.#state = 'done';
   }
 
   /** Leaves the queue after the job is done, if that needs no listing. Returns the keys that the caller must delete. */
   async vacate(): Promise<string[]> {
-    if (this.#hasLeft || this.isRepair || !this.#isAlone || !this.ctx.options.cleanup) return [];
+    if (this.isRepair || this.#listedCalls !== 1 || !this.ctx.options.cleanup) return [];
     await this.#stop();
     return [...this.#keys, this.#ticketKey];
   }
 
   async #leave(): Promise<void> {
-    if (this.#hasLeft) return;
+    const state = this.#state;
+    if (state === 'left') return;
     await this.#stop();
-    const hasEnded = this.#isJobDone || (this.#isHeld && (await this.#wasCancelled()));
-    if (this.#isHeld && !hasEnded) return this.fallQuiet();
-    if (hasEnded && this.#isAlone) return this.#delete([...this.#keys, this.#ticketKey]);
+    if (state === 'announced') return this.#delete(this.#keys);
+    if (state !== 'done' && !(await this.#wasCancelled())) return this.fallQuiet();
+    if (this.#listedCalls === 1) return this.#delete([...this.#keys, this.#ticketKey]);
     await this.#delete(this.#keys);
-    if (hasEnded) await this.#removeOtherCalls();
+    await this.#removeOtherCalls();
   }
 
   /** While a request of another call may land, the ticket stays, so that commits to other partitions need not wait. */
@@ -228,7 +230,7 @@ export class CommitQueue {
   }
 
   async #stop(): Promise<void> {
-    this.#hasLeft = true;
+    this.#state = 'left';
     await Promise.allSettled([this.#announced, this.#renewal.stop()]);
   }
 
@@ -260,7 +262,7 @@ export class CommitQueue {
 
   /** A call that wakes from a stall must show that it is alive before it sends a request that it has just signed. */
   async #holdLease(): Promise<void> {
-    if (this.#hasLeft) return;
+    if (this.#state === 'left') return;
     // A renewal that is already in flight may have begun too long before the signing. The next one begins after it.
     for (let tries = 0; tries < 2 && !this.#lease.isHeld; tries++)
       await (this.#renewing ??= this.#renew({ isUrgent: true }).finally(() => (this.#renewing = undefined)));
@@ -289,7 +291,7 @@ export class CommitQueue {
       );
     }
     this.#clockOffsetMs = Math.max(this.#clockOffsetMs, Math.max(...dates) - this.ctx.clock.monotonicMs());
-    this.#isAlone = own.calls.length === 1;
+    this.#listedCalls = own.calls.length;
     return { own, others: jobs.filter((job) => job !== own) };
   }
 }

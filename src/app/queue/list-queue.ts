@@ -31,13 +31,13 @@ export interface QueuedJob extends QueueName {
   readonly intents: readonly Intent[];
   readonly calls: readonly QueuedCall[];
   /** It is `undefined` if the job has no ticket, and empty if the store lists no ETag. */
-  readonly ticketEtag: string | undefined;
+  readonly ticketEtag?: string;
   /** When a daemon last announced that it is about to write the job's success marker. */
-  readonly closingMs: number | undefined;
+  readonly closingMs?: number;
   /** When a call of the job's driver or of an operator last wrote an entry. */
   readonly renewedMs: number;
   /** When a repair last wrote an entry. */
-  readonly repairMs: number | undefined;
+  readonly repairMs?: number;
   /** The date of each entry, by key. */
   readonly entries: ReadonlyMap<string, number>;
 }
@@ -47,15 +47,10 @@ export interface Queue {
   readonly gcLeases: readonly GcLease[];
 }
 
-interface Gathered extends QueueName {
-  readonly intents: Intent[];
-  calls: QueuedCall[];
-  ticketEtag: string | undefined;
-  closingMs: number | undefined;
-  renewedMs: number;
-  repairMs: number | undefined;
-  readonly entries: Map<string, number>;
-}
+type Gathered = { -readonly [Field in keyof QueuedJob]: QueuedJob[Field] } & {
+  intents: Intent[];
+  entries: Map<string, number>;
+};
 
 export function listQueue(root: Root, call?: CallOptions): Promise<Queue> {
   return listBelow(root, queuePrefix(root.staging.key), call);
@@ -109,18 +104,7 @@ function addToCall(
 }
 
 function emptyJob({ token, jobAttempt }: QueueName): Gathered {
-  const entries = new Map<string, number>();
-  return {
-    token,
-    jobAttempt,
-    intents: [],
-    calls: [],
-    ticketEtag: undefined,
-    closingMs: undefined,
-    renewedMs: 0,
-    repairMs: undefined,
-    entries,
-  };
+  return { token, jobAttempt, intents: [], calls: [], renewedMs: 0, entries: new Map() };
 }
 
 /** No daemon has renewed the job's entries for `recovery.after`. `nowMs` is the store's time. */
