@@ -1,48 +1,41 @@
-import type { ObjectAttributes } from '../../core/records/object-attributes.js';
-import { CommitterError } from '../../core/errors.js';
-import { uriOf, type PendingFile } from '../../core/records/attempt-record.js';
+import type { PendingFile } from '../../core/records/attempt-record.js';
+import {
+  completeVerdict,
+  type CompleteError,
+  type CompleteFacts,
+  type CompleteResponse,
+  type Rejection,
+} from '../../core/uploads/complete-verdict.js';
 import {
   isStoreError,
-  type CompleteOptions,
-  StoreError,
   type CallOptions,
-  type ObjectHead,
+  type CompleteOptions,
   type ObjectStore,
+  type StoreError,
 } from '../../ports/object-store.js';
 import { patiently, type AppContext } from '../context.js';
-import { mayBeOpen } from '../uploads/is-open.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import { sameEtag } from '../records/record-set.js';
-import { discardedInConflict, unusableUpload } from './foreign-object.js';
+import { mayBeOpen } from '../uploads/is-open.js';
+import { completeError } from './complete-errors.js';
 
-const maxConflicts = 5;
+const maxTries = 5;
+const firstPollMs = 50;
+const maxPollMs = 5_000;
 
-/** When a Complete uses `If-None-Match: *`: never, whenever the store supports it, or only if it is cheap there. */
-export type AskForAbsence = 'no' | 'must' | 'cheaply';
-
-export interface Completion {
-  /** The plan overwrites objects, so other jobs write the same keys. */
-  readonly reusesNames: boolean;
-  readonly absence: AskForAbsence;
-  /** An object existed at the key when the plan was made. */
-  readonly replaces: boolean;
+export interface Completion extends Readonly<Pick<CompleteFacts, 'replaces' | 'reusesNames'>> {
+  /** When the Complete has `If-None-Match: *`: never, whenever the store supports it, or only if it is cheap there. */
+  readonly absence: 'no' | 'must' | 'cheaply';
   /** Another call may have sent the same Complete, and that request may still be in flight. */
   readonly isRepeated: boolean;
-  readonly attributes?: ObjectAttributes | undefined;
+  readonly attributes?: CompleteOptions['attributes'];
 }
 
-/** Why the store does not accept an intact upload. */
-export type Rejection =
-  /** Another writer has created an object at a key that was free. */
-  | 'foreign'
-  /** The key was written or deleted after the upload began (see upload-order.ts). */
-  | 'outranked'
-  /** The store says that the key is taken, but shows no object there. */
-  | 'obstructed';
-
 /**
- * Completes one upload. An ambiguous response is resolved with a HEAD: if the object has the upload's commitbridge-id,
- * the Complete succeeded, whatever the response said.
+ * Completes one upload, by doing what {@link completeVerdict} says until it gives a result.
+ *
+ * If a response is lost, the store client sends the Complete again, or else the call that resumes the job does. Either
+ * sets `mayBeInFlight`. The verdict then believes neither a 200 nor a rejection, and asks for a HEAD.
  *
  * @throws CommitterError FOREIGN_OBJECT if the upload can never produce the object.
  */
@@ -51,140 +44,142 @@ export async function completeFile(
   file: PendingFile,
   how: Completion,
 ): Promise<'published' | Rejection> {
-  const { reusesNames, absence, replaces, isRepeated, attributes } = how;
-  const store = ctx.roots.storeOf(file);
-  let mayBeInFlight = isRepeated;
-  const call = { onRepeat: () => void (mayBeInFlight = true), ...patiently(ctx) };
-  const { conditionalComplete, dearConditionalComplete } = store.capabilities;
-  const isWorthIt = absence === 'must' || (absence === 'cheaply' && !dearConditionalComplete);
-  const conditional = isWorthIt && conditionalComplete;
-  const options: CompleteOptions = { attributes, ...(conditional ? { ifNoneMatch: '*' } : {}) };
-  const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
-  // versitygw responds 200 to a Complete of a missing upload, with the ETag of the existing object. Remember that ETag
-  // to detect this.
-  const before = replaces && !conditional ? await store.head(file, call) : undefined;
-  if (isMadeBy(before, file)) return 'published';
-  let conflict: StoreError | undefined;
-  for (let tries = 1; ; tries++) {
+  const upload = new Upload(ctx, file, how);
+  if (how.replaces && (await upload.isPublishedAlready())) return 'published';
+  await upload.complete();
+  for (;;) {
+    const verdict = completeVerdict(upload.facts);
+    if (verdict === 'head') await upload.head();
+    else if (verdict === 'await object') await upload.awaitObject().catch(upload.noteFailure.bind(upload));
+    else if (verdict === 'check upload') await upload.checkUpload();
+    else if (verdict === 'retry') await upload.retry();
+    else if (verdict === 'start again') return completeFile(ctx, file, how);
+    else return upload.end(verdict);
+  }
+}
+
+const responses: Partial<Record<StoreError['kind'], CompleteResponse>> = {
+  'no-such-upload': 'no-such-upload',
+  'not-found': 'no-such-upload',
+  'precondition-failed': 'precondition-failed',
+  conflict: 'conflict',
+  'invalid-parts': 'invalid-parts',
+  invalid: 'refused',
+  immutable: 'refused',
+  unsupported: 'unsupported',
+};
+
+/** Sends the requests for one upload, and collects what they show. */
+class Upload {
+  readonly facts: CompleteFacts;
+  readonly #store: ObjectStore;
+  readonly #call: CallOptions;
+  #tries = 0;
+  #oldEtag: string | undefined;
+  #error: StoreError | undefined;
+  #conflict: StoreError | undefined;
+
+  constructor(
+    private readonly ctx: AppContext,
+    private readonly file: PendingFile,
+    private readonly how: Completion,
+  ) {
+    this.#store = ctx.roots.storeOf(file);
+    this.#call = { onRepeat: () => void (this.facts.mayBeInFlight = true), ...patiently(ctx) };
+    const { conditionalComplete, dearConditionalComplete, ranksUploadsByStart } = this.#store.capabilities;
+    const isWorthIt = how.absence === 'must' || (how.absence === 'cheaply' && !dearConditionalComplete);
+    this.facts = {
+      response: 'other-error',
+      found: 'unknown',
+      upload: 'unknown',
+      isConditional: isWorthIt && conditionalComplete,
+      mayBeInFlight: how.isRepeated,
+      hadConflict: false,
+      isLastTry: false,
+      replaces: how.replaces,
+      reusesNames: how.reusesNames,
+      conditionalComplete,
+      ranksUploadsByStart,
+    };
+  }
+
+  /** Also remembers the ETag of the old object, to tell later whether the Complete has changed anything. */
+  async isPublishedAlready(): Promise<boolean> {
+    const found = await this.#store.head(this.file, this.#call);
+    this.#oldEtag = found?.etag;
+    return isMadeBy(found, this.file);
+  }
+
+  async complete(): Promise<void> {
+    const { file, facts } = this;
+    const { attributes } = this.how;
+    const options: CompleteOptions = facts.isConditional ? { attributes, ifNoneMatch: '*' } : { attributes };
+    const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
+    facts.isLastTry = ++this.#tries === maxTries;
     try {
-      const { etag } = await store.complete(file, parts, options, call);
-      const isNew = before === undefined || !sameEtag(before.etag, etag);
-      const { ranksUploadsByStart } = store.capabilities;
-      // The plain Complete of an outranked upload returns 200 too. On a store that is not known to do that, only a job
-      // that reuses file names pays for the check.
-      const mayBeDropped = !conditional && (ranksUploadsByStart || reusesNames);
-      if (isNew && !mayBeInFlight && !mayBeDropped) return 'published';
-      const found = await awaitChange(ctx, file, before, mayBeInFlight);
-      if (isMadeBy(found, file)) return 'published';
-      if (ranksUploadsByStart) return found === undefined || replaces ? 'outranked' : 'foreign';
-      // The Complete succeeded, and another writer has overwritten the object since.
-      if (isNew && found !== undefined) return 'published';
-      if (isNew && !mayBeInFlight) return 'outranked';
-      throw unusableUpload(file, before);
+      const { etag } = await this.#store.complete(file, parts, options, this.#call);
+      this.#note(sameEtag(this.#oldEtag, etag) ? 'ok-old-etag' : 'ok');
     } catch (error) {
-      // A store is probed on its first request, which may just have shown that it has no conditional Complete.
-      if (isStoreError(error, 'unsupported') && conditional && !store.capabilities.conditionalComplete)
-        return completeFile(ctx, file, how);
-      // If two Completes of one upload overlap, some stores respond 404 or 400 even though the object is correct.
-      if (
-        !isStoreError(
-          error,
-          'no-such-upload',
-          'not-found',
-          'precondition-failed',
-          'conflict',
-          'immutable',
-          'invalid-parts',
-          'invalid',
-        )
-      ) {
-        throw error;
-      }
-      if (isStoreError(error, 'conflict')) conflict = error;
-      const found = await store.head(file, call);
-      if (isMadeBy(found, file)) return 'published';
-      const isTransient = isStoreError(error, 'precondition-failed', 'conflict') || mayBeFromProxy(error);
-      if (found !== undefined && conditional && isTransient && !mayBeFromProxy(error)) return 'foreign';
-      // S3 may discard an upload when it responds 409.
-      if (conflict !== undefined && isStoreError(error, 'no-such-upload', 'not-found'))
-        throw discardedInConflict(file, conflict);
-      if (conditional && tries === maxConflicts) {
-        if (isStoreError(error, 'conflict')) return 'outranked';
-        if (isStoreError(error, 'precondition-failed')) return 'obstructed';
-      }
-      if (!isTransient || tries === maxConflicts) return settle(store, file, found, error, call);
-      // Either the response was a 409 or the conflicting object is gone again. The upload may still exist, so retry.
-      await ctx.clock.sleep(50 * 2 ** tries * (0.5 + ctx.random.fraction() / 2));
+      this.noteFailure(error);
     }
   }
-}
 
-/**
- * Classifies a failed Complete that will not be retried. Data is lost only if the upload is gone or its parts are
- * invalid. After any other error the commit can succeed once the cause is fixed.
- */
-async function settle(
-  store: ObjectStore,
-  file: PendingFile,
-  found: ObjectHead | undefined,
-  error: StoreError,
-  call: CallOptions,
-): Promise<'published'> {
-  if (mayBeFromProxy(error)) throw unavailable(error);
-  if (isStoreError(error, 'no-such-upload', 'not-found', 'invalid-parts'))
-    throw unusableUpload(file, found, error);
-  if (!(await mayBeOpen(store, file, call))) {
+  async retry(): Promise<void> {
+    await this.ctx.clock.sleep(50 * 2 ** this.#tries * (0.5 + this.ctx.random.fraction() / 2));
+    await this.complete();
+  }
+
+  async head(call = this.#call, ignoredEtag?: string): Promise<void> {
+    const found = await this.#store.head(this.file, call);
+    if (isMadeBy(found, this.file)) this.facts.found = 'own';
+    else this.facts.found = found === undefined || sameEtag(ignoredEtag, found.etag) ? 'nothing' : 'other';
+  }
+
+  /** Looks for an object that has replaced the old one. Polls for it if another Complete may be running. */
+  async awaitObject(): Promise<void> {
+    const { ctx, facts } = this;
+    const patienceMs = ctx.options.patienceMs ?? ctx.options.requestBoundMs;
+    // If the store drops outranked uploads, that is the likely reason for a missing object, and no wait will help.
+    const limitMs = facts.ranksUploadsByStart ? Math.min(patienceMs, maxPollMs) : patienceMs;
+    const endMs = ctx.clock.monotonicMs() + limitMs;
+    for (let waitMs = firstPollMs; ; waitMs = Math.min(2 * waitMs, maxPollMs)) {
+      await this.head(patiently(ctx), this.#oldEtag);
+      if (facts.found !== 'nothing' || !facts.mayBeInFlight || ctx.clock.monotonicMs() + waitMs > endMs)
+        return;
+      await ctx.clock.sleep(waitMs);
+    }
+  }
+
+  async checkUpload(): Promise<void> {
+    this.facts.upload = (await mayBeOpen(this.#store, this.file, this.#call)) ? 'open' : 'closed';
     // A concurrent Complete of the same upload may have finished since the last HEAD.
-    const now = await store.head(file, call);
-    if (isMadeBy(now, file)) return 'published';
-    throw unusableUpload(file, now, error);
+    if (this.facts.upload === 'closed') await this.head();
   }
-  throw isStoreError(error, 'invalid', 'immutable') ? refused(file, error) : error;
-}
 
-/** An HTTP error without a store error code may come from a proxy, so it says nothing about the upload. */
-function mayBeFromProxy({ kind, details }: StoreError): boolean {
-  return kind === 'invalid' && details.status !== undefined && details.code === undefined;
-}
-
-function unavailable({ message, details }: StoreError): StoreError {
-  return new StoreError('unavailable', message, details);
-}
-
-const firstPollMs = 50;
-const maxPollMs = 5_000;
-
-/**
- * Returns the object that has replaced `before`, if there is one.
- *
- * versitygw responds 200 to a Complete immediately if another Complete of the same
- * upload is still assembling the object, and a file must not count as published before it can be read.
- */
-async function awaitChange(
-  ctx: AppContext,
-  file: PendingFile,
-  before: ObjectHead | undefined,
-  mayBeInFlight: boolean,
-): Promise<ObjectHead | undefined> {
-  const store = ctx.roots.storeOf(file);
-  const patienceMs = ctx.options.patienceMs ?? ctx.options.requestBoundMs;
-  // If the store drops outranked uploads, that is the likely reason for a missing object, and no wait will help.
-  const limitMs = store.capabilities.ranksUploadsByStart ? Math.min(patienceMs, maxPollMs) : patienceMs;
-  const endMs = ctx.clock.monotonicMs() + limitMs;
-  for (let waitMs = firstPollMs; ; waitMs = Math.min(2 * waitMs, maxPollMs)) {
-    const found = await store.head(file, patiently(ctx));
-    if (found !== undefined && (isMadeBy(found, file) || !sameEtag(before?.etag, found.etag))) return found;
-    if (!mayBeInFlight || ctx.clock.monotonicMs() + waitMs > endMs) return undefined;
-    await ctx.clock.sleep(waitMs);
+  end(verdict: 'published' | Rejection | CompleteError): 'published' | Rejection {
+    if (verdict === 'published') return verdict;
+    if (verdict === 'foreign' || verdict === 'outranked' || verdict === 'obstructed') return verdict;
+    const cause = verdict === 'discarded' ? this.#conflict : this.#error;
+    const isKeyTaken = cause === undefined ? this.#oldEtag !== undefined : this.facts.found === 'other';
+    throw completeError(verdict, this.file, isKeyTaken, cause);
   }
-}
 
-function refused(file: PendingFile, cause: StoreError): CommitterError {
-  const likely =
-    " (check the bucket's encryption key, its policy, and any retention policy on the existing object)";
-  return new CommitterError(
-    'STORE_ACCESS_DENIED',
-    `the store refuses to complete ${uriOf(file)}: ${cause.message}. The upload still exists, so no data is lost. Fix the cause${cause.details.hasAdvice === true ? '' : likely}, then commit the job again`,
-    { cause },
-  );
+  noteFailure(error: unknown): void {
+    if (!isStoreError(error)) throw error;
+    const { kind, details } = error;
+    if (kind === 'conflict') this.#conflict = error;
+    const mayBeFromProxy = kind === 'invalid' && details.status !== undefined && details.code === undefined;
+    this.#note(mayBeFromProxy ? 'proxy-error' : (responses[kind] ?? 'other-error'), error);
+  }
+
+  #note(response: CompleteResponse, error?: StoreError): void {
+    const { facts } = this;
+    this.#error = error;
+    facts.response = response;
+    facts.found = 'unknown';
+    facts.hadConflict = this.#conflict !== undefined;
+    // The first request to a store probes it, which can change its capabilities.
+    facts.conditionalComplete = this.#store.capabilities.conditionalComplete;
+    facts.ranksUploadsByStart = this.#store.capabilities.ranksUploadsByStart;
+  }
 }

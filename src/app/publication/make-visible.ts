@@ -1,11 +1,11 @@
-import { isCommitterError } from '../../core/errors.js';
+import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
 import { forbidsOverwrites } from '../../core/records/job-record.js';
+import type { Rejection } from '../../core/uploads/complete-verdict.js';
 import { sameEtag } from '../records/record-set.js';
 import { eachLimit } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
-import { completeFile, type Completion, type Rejection } from './complete-file.js';
-import { foreignObject } from './foreign-object.js';
+import { completeFile, type Completion } from './complete-file.js';
 import { preventOverwrites } from './prevent-overwrites.js';
 import { putInlineFiles } from './put-inline-files.js';
 
@@ -37,7 +37,7 @@ export async function makeVisible(commit: Commit): Promise<'visible' | 'stopped'
   const early = (await completeAll(commit, isNew, create)) ?? (trial && (await overwrite(trial)));
   if (early !== undefined) {
     if (overwritesNothing || (await preventOverwrites(commit, trial ?? early.file))) return early;
-    throw foreignObject(early.problem);
+    throw new CommitterError('FOREIGN_OBJECT', early.problem);
   }
 
   const inline = await putInlineFiles(commit, replaces);
@@ -51,7 +51,7 @@ export async function makeVisible(commit: Commit): Promise<'visible' | 'stopped'
     const mayYield = record?.options.conflictMode === 'append' && failed?.reason === 'DESTINATION_EXISTS';
     return mayYield && (await isRewritten(commit, file)) ? undefined : failed;
   });
-  if (late !== undefined) throw foreignObject(late.problem);
+  if (late !== undefined) throw new CommitterError('FOREIGN_OBJECT', late.problem);
   return 'visible';
 }
 
@@ -124,9 +124,8 @@ async function completeAll(
       }
     }
   }
-  await eachLimit(ctx.throttle.paced(meantFiles()), ctx.options.completeConcurrency, async (file) => {
-    const failed = await complete(file);
-    first ??= failed;
-  });
+  const keep = (failed: FailedUpload | undefined): unknown => (first ??= failed);
+  const paced = ctx.throttle.paced(meantFiles());
+  await eachLimit(paced, ctx.options.completeConcurrency, (file) => complete(file).then(keep));
   return first;
 }

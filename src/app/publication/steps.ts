@@ -19,8 +19,11 @@ import { writeMarker } from './success-marker.js';
 export type StepsResult = 'done' | 'stopped' | Failure;
 
 /**
- * Takes a job from its turn in the commit queue, in which it was decided, to `done`. Conflicting commits wait until
- * step 11. Every step is idempotent, so any daemon can resume at step 1 or 6, even while another one is still running.
+ * Takes a job from its decision to `done`. Every step is idempotent, so any daemon can resume at step 1 or 6, even while
+ * another one is still running.
+ *
+ * The job holds its turn in the commit queue until step 11. `decide` waited for that turn before it read the destination,
+ * or the plan could miss an earlier job's files. It wrote the plan before the decision, or no daemon could resume.
  */
 export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
   const { ctx, queue, job, sets } = commit;

@@ -143,7 +143,7 @@ export const endingMutations: readonly Mutation[] = [
   },
   {
     name: 'Completes are never conditional',
-    edits: [edit('app/publication/complete-file.ts', "conditional ? { ifNoneMatch: '*' } : {}", '{}')],
+    edits: [edit('app/publication/complete-file.ts', "{ attributes, ifNoneMatch: '*' }", '{ attributes }')],
     tryFirst: ['a foreign writer right after the plan'],
   },
   {

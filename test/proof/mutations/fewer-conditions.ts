@@ -8,8 +8,8 @@ export const fewerConditionsMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/complete-file.ts',
-        "absence === 'must' || (absence === 'cheaply' &&",
-        "(absence !== 'no' &&",
+        "how.absence === 'must' || (how.absence === 'cheaply' &&",
+        "(how.absence !== 'no' &&",
       ),
     ],
     tryFirst: ['a foreign writer right after the decision, fail'],

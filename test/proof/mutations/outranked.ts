@@ -1,6 +1,6 @@
 import { edit, type Mutation } from './mutation.js';
 
-const completeFile = 'app/publication/complete-file.ts';
+const verdict = 'core/uploads/complete-verdict.ts';
 const makeVisible = 'app/publication/make-visible.ts';
 const overwrites = 'app/decision/overwrites.ts';
 
@@ -8,12 +8,12 @@ const overwrites = 'app/decision/overwrites.ts';
 export const outrankedMutations: readonly Mutation[] = [
   {
     name: 'outranked: the 200 of a plain Complete is believed',
-    edits: [edit(completeFile, ' && !mayBeDropped', '')],
+    edits: [edit(verdict, ', ranksUploadsByStart: false, reusesNames: false', '')],
     tryFirst: ['outranked by a delete, no conditional Complete'],
   },
   {
     name: 'outranked: a lasting 409 is retried',
-    edits: [edit(completeFile, "if (isStoreError(error, 'conflict')) return 'outranked';", '')],
+    edits: [edit(verdict, "[['conflict'], { isConditional: true }, 'outranked'],", '')],
     tryFirst: ['outranked by a delete'],
   },
   {

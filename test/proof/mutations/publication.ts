@@ -95,9 +95,9 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'no HEAD after an ambiguous Complete',
     edits: [
       edit(
-        'app/publication/complete-file.ts',
-        "if (isMadeBy(found, file)) return 'published';\n      const isTransient",
-        'const isTransient',
+        'core/uploads/complete-verdict.ts',
+        "['any', { found: 'own' }, 'published'],",
+        "[accepted, { found: 'own' }, 'published'],",
       ),
     ],
     tryFirst: ['one job, completes only once', 'one job'],

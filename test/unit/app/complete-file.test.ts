@@ -33,7 +33,7 @@ const ours: ObjectHead = {
 function setUp(visibleAt: number, complete: (call?: CallOptions) => Promise<{ etag: string }>) {
   const headCalls = { count: 0 };
   const store = {
-    capabilities: { conditionalComplete: true },
+    capabilities: { conditionalComplete: true, ranksUploadsByStart: false },
     complete: (_: unknown, __: unknown, ___: unknown, call?: CallOptions) => complete(call),
     head: () => Promise.resolve(++headCalls.count >= visibleAt ? ours : undefined),
   } as unknown as ObjectStore;
@@ -91,7 +91,7 @@ it('completeFile fails if S3 keeps an existing object because that object’s up
   const completed = (after: ObjectHead | undefined): Promise<string> => {
     const seen = [theirs, after];
     const store = {
-      capabilities: { conditionalComplete: true },
+      capabilities: { conditionalComplete: true, ranksUploadsByStart: false },
       complete: succeed,
       head: () => Promise.resolve(seen.shift()),
     } as unknown as ObjectStore;
@@ -143,7 +143,7 @@ it('the error for a rejected CompleteMultipartUpload advises retrying the commit
 it('completeFile retries without If-None-Match if the store turns out not to support it', async () => {
   const asked: unknown[] = [];
   const store = {
-    capabilities: { conditionalComplete: true },
+    capabilities: { conditionalComplete: true, ranksUploadsByStart: false },
     complete: (_: unknown, __: unknown, options: unknown) => {
       asked.push(options);
       if (asked.length > 1) return succeed();

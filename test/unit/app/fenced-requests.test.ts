@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { sendAllFenced, type Fenced } from '../../../src/app/support/fenced-requests.js';
+import { StoreError, type ObjectRef, type ObjectStore } from '../../../src/ports/object-store.js';
+
+/** Deletes the keys, each of which first meets its failures. Returns the events, and then the result. */
+async function run(
+  failures: Record<string, StoreError['kind'][]>,
+  how: Partial<Fenced<string>> = {},
+  openFor = Infinity,
+): Promise<string> {
+  const events: string[] = [];
+  const store = {
+    capabilities: { presign: true },
+    async prepareDelete({ key }: ObjectRef) {
+      events.push(`sign ${key}`);
+      return key;
+    },
+    async sendDelete(key: string) {
+      events.push(`send ${key}`);
+      const kind = failures[key]?.shift();
+      if (kind !== undefined) throw new StoreError(kind, kind);
+    },
+  } as unknown as ObjectStore;
+  let checks = 0;
+  const result = await sendAllFenced(Object.keys(failures), {
+    writes: (key) => [{ store, delete: { bucket: 'b', key }, options: {} }],
+    async fence() {
+      events.push('fence');
+      return ++checks <= openFor;
+    },
+    ...how,
+  }).catch((error: unknown) => (error as Error).message);
+  return [...events, result].join(', ');
+}
+
+it('sendAllFenced signs all writes before it checks the fence, and does both again for an expired one', async () => {
+  expect(await run({ a: [], b: ['access-denied'] })).toBe(
+    'sign a, sign b, fence, send a, send b, sign b, fence, send b, true',
+  );
+});
+
+it('sendAllFenced sends no retry once the fence has closed', async () => {
+  expect(await run({ a: ['conflict'] }, { recover: () => 'retry' }, 1)).toBe(
+    'sign a, fence, send a, sign a, fence, false',
+  );
+});
+
+it('sendAllFenced throws the third denial, or the first one if no expiry is allowed', async () => {
+  const once = 'sign a, fence, send a, ';
+  expect(await run({ a: ['access-denied', 'expired-credentials', 'access-denied'] })).toBe(
+    `${once.repeat(3)}access-denied`,
+  );
+  expect(await run({ a: ['access-denied'] }, { maxExpiries: 0 })).toBe(`${once}access-denied`);
+});
