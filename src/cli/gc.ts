@@ -65,6 +65,11 @@ function render(io: CliIo, report: GcReport): void {
   for (const { uri, uploadId } of uploads?.aborted ?? []) {
     printLine(io, `${dryRun ? 'would abort' : 'aborted'} the upload ${uploadId} of ${uri}`);
   }
+  for (const { uri, uploadId, problem } of report.probeUploads ?? []) {
+    const upload = `the upload ${uploadId} of the probe ${uri}`;
+    if (problem === undefined) printLine(io, `${dryRun ? 'would abort' : 'aborted'} ${upload}`);
+    else printLine(io, `could not abort ${upload}: ${problem}`);
+  }
   for (const { uri, token } of uploads?.kept ?? []) {
     printLine(io, `kept an upload of ${uri}: job ${token ?? ''} has not ended`);
   }
@@ -86,7 +91,7 @@ function actionsOf({ ending, late, collected, problem }: GcJob): string {
   return actions.join(', ');
 }
 
-function exitCodeOf({ jobs, uploadsProblem }: GcReport): ExitCode {
-  if (jobs.some(({ problem }) => problem !== undefined)) return exitCodes.failed;
+function exitCodeOf({ jobs, probeUploads = [], uploadsProblem }: GcReport): ExitCode {
+  if ([...jobs, ...probeUploads].some(({ problem }) => problem !== undefined)) return exitCodes.failed;
   return uploadsProblem === undefined ? exitCodes.ok : exitCodes.expectation;
 }

@@ -5,6 +5,7 @@ import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
 import { OutputProbe } from '../adapters/probe/output-probe.js';
 import { ProbedStore } from '../adapters/probe/probed-store.js';
 import type { StoreProbe } from '../adapters/probe/store-probe.js';
+import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js';
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
 import { SystemRandom } from '../adapters/system/random.js';
@@ -156,13 +157,14 @@ interface StoreDeps {
 }
 
 async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): Promise<ObjectStore> {
-  return decorate(await buildAdapter(store, config, deps), {
+  const decorated = decorate(await buildAdapter(store, config, deps), {
     ...deps,
     name: store.name,
     retry: config.retry,
     limit: { requests: store.maxConnections, transfers: store.maxConnections },
     timeout: config.timeouts,
   });
+  return new UploadTrackingStore(decorated, store.name, deps.logger);
 }
 
 function buildRoots(

@@ -15,6 +15,9 @@ import type {
   PutOptions,
   PutResult,
   StoreCapabilities,
+  UploadPage,
+  UploadPageOptions,
+  UploadRef,
 } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from './intercepted-store.js';
 
@@ -25,7 +28,7 @@ export interface Staging {
 
 /**
  * Combines two stores for a root whose staging root is on a different store than its files. Requests for keys in the
- * staging root go to the staging store. All other requests, and all uploads, go to the store of the files. See
+ * staging root go to the staging store. All other requests, and new uploads, go to the store of the files. See
  * docs/decisions/0026.
  */
 export class SplitStore extends InterceptedStore {
@@ -99,9 +102,21 @@ export class SplitStore extends InterceptedStore {
     page: ListPageOptions,
     call?: CallOptions,
   ): Promise<ObjectPage> {
-    // The prefix `jobs` also matches `jobs-2/a`, so only a prefix below `jobs/` is about the staging root `jobs`.
-    const directory = prefix.slice(0, Math.max(0, prefix.lastIndexOf('/')));
-    return (await this.#storeOf({ bucket, key: directory }, call)).list(bucket, prefix, page, call);
+    return (await this.#storeOf(directoryOf(bucket, prefix), call)).list(bucket, prefix, page, call);
+  }
+
+  /** The probe of the staging store can leave uploads in the staging root, which `gc` lists and aborts. */
+  override async listUploads(
+    bucket: string,
+    prefix: string,
+    page: UploadPageOptions,
+    call?: CallOptions,
+  ): Promise<UploadPage> {
+    return (await this.#storeOf(directoryOf(bucket, prefix), call)).listUploads(bucket, prefix, page, call);
+  }
+
+  override async abort(upload: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
+    return (await this.#storeOf(upload, call)).abort(upload, call);
   }
 
   override async preparePut(
@@ -156,4 +171,9 @@ export class SplitStore extends InterceptedStore {
     const { ifNoneMatch: _unsupported, ...unconditional } = options;
     return unconditional;
   }
+}
+
+/** The prefix `jobs` also matches `jobs-2/a`, so only a prefix below `jobs/` is about the staging root `jobs`. */
+function directoryOf(bucket: string, prefix: string): ObjectRef {
+  return { bucket, key: prefix.slice(0, Math.max(0, prefix.lastIndexOf('/'))) };
 }

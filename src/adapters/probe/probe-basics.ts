@@ -28,6 +28,8 @@ export const otherText = Buffer.from('Overwritten by commitbridge to see what th
 export const otherEtag = '"00000000000000000000000000000000"';
 /** Options for cleanup requests. They run even if the caller has cancelled, but have a short deadline. */
 export const cleanup: CallOptions = { withinMs: 5_000 };
+/** A forgotten upload is invisible and costs money, so its abort gets more time than other cleanup requests. */
+export const uploadCleanup: CallOptions = { withinMs: 30_000 };
 
 export const signedSeconds = 60;
 
@@ -83,7 +85,7 @@ export async function withUpload<T>(
   }
 }
 
-/** A forgotten upload is invisible and costs money, so its abort gets more time than other cleanup requests. */
+/** A failed abort does not fail the probe. `UploadTrackingStore` reports it. */
 export async function discard(store: ObjectStore, upload: UploadRef): Promise<void> {
-  await store.abort(upload, { withinMs: 30_000 }).catch(() => 'absent');
+  await store.abort(upload, uploadCleanup).catch(() => 'absent');
 }

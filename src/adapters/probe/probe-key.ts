@@ -1,4 +1,4 @@
-import { checkPrefix } from '../../core/layout/staging-layout.js';
+import { checkPrefix, probeIdBytes } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import type { Random } from '../../ports/clock.js';
 
@@ -9,5 +9,5 @@ export function probesIn(directory: string): string {
 
 /** Returns a random, unused probe key in a directory. */
 export function probeKey(directory: string, random: Pick<Random, 'bytes'>): string {
-  return `${probesIn(directory)}${Buffer.from(random.bytes(12)).toString('hex')}`;
+  return `${probesIn(directory)}${Buffer.from(random.bytes(probeIdBytes)).toString('hex')}`;
 }

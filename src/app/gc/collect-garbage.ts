@@ -17,6 +17,7 @@ import { holdsOwnRecord, stagedJobs, type StagedJob } from '../records/staged-jo
 import { readStates, type DecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
+import { abortProbeUploads, type ProbeUpload } from './probe-uploads.js';
 import { purgeJob } from './purge-job.js';
 import { forgetMetadata } from './forget-metadata.js';
 import { deleteAll } from '../support/delete-all.js';
@@ -72,6 +73,7 @@ export interface GcReport {
   readonly seen: number;
   /** Only the jobs that needed work. */
   readonly jobs: readonly GcJob[];
+  readonly probeUploads?: readonly ProbeUpload[];
   /** Set only if the run has a prefix. */
   readonly uploads?: AbortedUploads;
   /** Why the uploads under the prefix could not be checked. */
@@ -85,7 +87,7 @@ const jobConcurrency = 8;
  * Runs one garbage collection:
  * - ends abandoned jobs;
  * - cleans up records that arrived after their job ended;
- * - deletes the state of jobs that ended long ago, old probe objects and unneeded metadata;
+ * - deletes the state of jobs that ended long ago, the leftovers of probes and unneeded metadata;
  * - with a prefix, aborts old uploads under it.
  *
  * Runs can overlap with each other and with running jobs, because the write-once decision and outcome settle every
@@ -94,6 +96,7 @@ const jobConcurrency = 8;
 export async function collectGarbage(ctx: AppContext, options: GcOptions): Promise<GcReport> {
   const prefix = options.prefix === undefined ? undefined : parseUri(options.prefix, '--prefix');
   const jobs: GcJob[] = [];
+  const probeUploads: ProbeUpload[] = [];
   let seen = 0;
   let publishingSinceMs = Infinity;
   const all = stagingRoots(ctx.roots.all);
@@ -123,10 +126,13 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
     );
     await run.removeProbes(probes);
     await run.removeChanges();
+    const scope = prefix ?? options.within;
+    probeUploads.push(...(await abortProbeUploads(ctx, root, { ...options, nowMs, scope })));
   }
   if (!options.dryRun) await forgetMetadata(ctx, roots, publishingSinceMs);
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
-  return { dryRun: options.dryRun, seen, jobs, ...(await abortOrphans(ctx, options)) };
+  const orphans = await abortOrphans(ctx, options);
+  return { dryRun: options.dryRun, seen, jobs, ...(probeUploads.length > 0 && { probeUploads }), ...orphans };
 }
 
 /** Runs after the jobs are processed, so that the uploads of abandoned jobs are no longer protected as running. */

@@ -39,6 +39,15 @@ export const probeResultPrefix = `${probePrefix}result-`;
 /** The probes that test a store's features. The test jobs of `check` keep their state in a directory with such a name. */
 export const checkPrefix = `${probePrefix}check-`;
 
+/** The number of random bytes that follow {@link checkPrefix}, in hexadecimal. */
+export const probeIdBytes = 12;
+const probeName = new RegExp(`(?:^|/)\\${checkPrefix}[0-9a-f]{${2 * probeIdBytes}}`);
+
+/** Whether the key belongs to a probe, or to a test job of `check`. */
+export function isProbeKey(key: string): boolean {
+  return probeName.test(key);
+}
+
 /** The directory in the staging root that holds open uploads, for stores without native multipart uploads. */
 export const uploadsDirectory = '.uploads';
 

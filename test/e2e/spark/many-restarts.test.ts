@@ -88,7 +88,10 @@ it(`${jobs} jobs succeed and lose no rows while two daemons behind one host name
     await stage.expectRows(table, { format: 'parquet' }, { first: 0, rows: rowsPerJob * written[table] });
   }
   // A SIGKILL can orphan a newly opened upload or interrupt a job's cleanup. Only gc removes those leftovers.
-  for (const args of [[], ['--prefix', root, '--older-than', '0s']]) {
+  for (const args of [
+    ['--older-than', '0s'],
+    ['--prefix', root, '--older-than', '0s'],
+  ]) {
     const { code, output } = await stage.daemon.command('gc', ...args, '--yes');
     expect(code, output).toBe(0);
   }

@@ -21,6 +21,12 @@ interface OnRoots extends LaunchOptions {
   readonly endpoint?: string;
 }
 
+/**
+ * On a busy machine, a daemon listens before its probe has ended. A kill at that moment would leave the probe's uploads
+ * until `gc` runs, so a restart waits for this log line. A daemon that has served a job has already written it.
+ */
+const probed = 'store probed';
+
 /** A daemon with a temporary configuration file. A test can kill it and start it again. */
 export class Daemon {
   /** The number of times that `kill` was called. */
@@ -112,9 +118,11 @@ export class Daemon {
 
   /** Starts the daemon again after `kill` or `end`. This upgrades an earlier release to the current build. */
   async restart(): Promise<void> {
+    const wasProbed = this.process.logs.some(({ message }) => message === probed);
     const next = await DaemonProcess.serve(this.configFile, { ...this.options, main: undefined });
     this.pastLogs.push(this.process.child.output);
     this.process = next;
+    if (wasProbed) await next.waitForLog(probed);
   }
 
   /** Runs a command of the CLI, such as `jobs abort TOKEN`, with the daemon's configuration. */

@@ -11,7 +11,6 @@ import {
   type ListMultipartUploadsCommandOutput,
   type S3Client,
 } from '@aws-sdk/client-s3';
-import { checkPrefix } from '../../../src/core/layout/staging-layout.js';
 import { TableReader, type ListedObject, type ListedUpload } from './table-reader.js';
 import { s3Client, type S3Access } from '../servers/s3-server.js';
 
@@ -67,10 +66,7 @@ export class StoreReader extends TableReader {
     return objects;
   }
 
-  /**
-   * The open multipart uploads under a prefix, except those of the daemon's store probe. They belong to no job, and the
-   * probe can leave one on an overloaded server. The probe's own tests check its cleanup.
-   */
+  /** All open multipart uploads under a prefix. */
   async listUploads(prefix = '', pageSize = 1000): Promise<ListedUpload[]> {
     const uploads = new Map<string, ListedUpload>();
     let marker: { KeyMarker?: string; UploadIdMarker?: string } = {};
@@ -82,9 +78,7 @@ export class StoreReader extends TableReader {
       marker = { KeyMarker: page.NextKeyMarker };
       if (page.NextUploadIdMarker !== undefined) marker.UploadIdMarker = page.NextUploadIdMarker;
     }
-    return [...uploads.values()]
-      .filter(({ key }) => !key.includes(checkPrefix))
-      .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+    return [...uploads.values()].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   }
 
   private async uploadsPage(
