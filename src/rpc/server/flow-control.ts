@@ -1,6 +1,6 @@
-import type { Http2Server } from 'node:http2';
 import type { Readable } from 'node:stream';
 import type { Server } from '@grpc/grpc-js';
+import { onHttp2Server } from './http2-servers.js';
 
 /**
  * Controls how much data a client may send ahead. grpc-js 1.14 has no server options for this, so this file uses its
@@ -17,15 +17,12 @@ const connectionWindowBytes = 8 * 1024 * 1024;
  * ms.
  */
 export function widenWindows(server: Server): void {
-  const inner = server as unknown as { createHttp2Server: (...args: unknown[]) => Http2Server };
-  const create = inner.createHttp2Server.bind(server);
-  inner.createHttp2Server = (...args) => {
-    const http2 = create(...args);
+  onHttp2Server(server, (http2) => {
     http2.updateSettings({ initialWindowSize: streamWindowBytes, maxFrameSize: maxFrameBytes });
-    return http2.on('session', (session) => {
+    http2.on('session', (session) => {
       session.setLocalWindowSize(connectionWindowBytes);
     });
-  };
+  });
 }
 
 /**

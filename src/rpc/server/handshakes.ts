@@ -1,14 +1,15 @@
-import type { EventEmitter } from 'node:events';
 import type { ServerHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Server } from '@grpc/grpc-js';
+import { onHttp2Server } from './http2-servers.js';
 
 /**
  * Reports each connection that fails before HTTP/2 is established, such as a TLS mismatch or a rejected certificate.
+ * Call it before the server binds its addresses.
  */
 export function watchHandshakes(server: Server, onFailure: (peer: string, why: string) => void): void {
-  for (const listener of listenersOf(server)) {
+  onHttp2Server(server, (listener) => {
     // Read the peer address now so that Node caches it. Otherwise it is unavailable after the socket closes.
     listener.prependListener('connection', peerOf);
     listener.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
@@ -29,15 +30,7 @@ export function watchHandshakes(server: Server, onFailure: (peer: string, why: s
           );
       });
     });
-  }
-}
-
-/** Returns the internal HTTP/2 servers of grpc-js, because its public API has no connection events. */
-function listenersOf(server: Server): Iterable<EventEmitter> {
-  const { http2Servers } = server as unknown as {
-    readonly http2Servers?: ReadonlyMap<EventEmitter, unknown>;
-  };
-  return http2Servers?.keys() ?? [];
+  });
 }
 
 /** Formats the peer's address in the same way as grpc-js does for calls. */

@@ -104,6 +104,10 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     'grpc-node.max_session_memory': Math.ceil(config.limits.sessionMemoryBytes / 1024 ** 2),
   });
   widenWindows(server);
+  watchHandshakes(server, (peer, why) => {
+    deps.metrics.count('commitbridge_handshake_failures_total');
+    handshakeFailures.warn(hostOf(peer), 'handshake failed', { peer, why });
+  });
   const health = addServices(server, deps);
 
   const addresses: string[] = [];
@@ -124,10 +128,6 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     server.forceShutdown();
     throw error;
   }
-  watchHandshakes(server, (peer, why) => {
-    deps.metrics.count('commitbridge_handshake_failures_total');
-    handshakeFailures.warn(hostOf(peer), 'handshake failed', { peer, why });
-  });
   logger.info('listening', { addresses });
 
   return {
