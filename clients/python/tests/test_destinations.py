@@ -100,6 +100,11 @@ def test_a_shared_daemon_gets_the_same_uri_as_from_node(text: str, uri: str) -> 
     assert uri_for_shared_daemon(text, {"account_name": "account"}) == uri
 
 
+@pytest.mark.parametrize(("text", "host"), CASES["azureHosts"].items())
+def test_a_connection_string_names_the_same_host_as_in_the_daemon(text: str, host: str) -> None:
+    assert uri_for_shared_daemon("az://c/t", {"connection_string": text}) == f"abfss://c@{host}/t"
+
+
 def test_a_mistyped_uri_is_not_taken_for_a_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

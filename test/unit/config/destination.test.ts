@@ -11,9 +11,21 @@ function configOf(destination: string, env: Variables) {
   return loadConfig({ env, derive: () => deriveKeys(parseDestination(destination, env), env) }).config;
 }
 
-const { mistyped, accepted, uris } = JSON.parse(
+const { mistyped, accepted, uris, azureHosts } = JSON.parse(
   readFileSync(new URL('../../clients/plain-paths.json', import.meta.url), 'utf8'),
-) as { mistyped: string[]; accepted: string[]; uris: Record<string, string> };
+) as {
+  mistyped: string[];
+  accepted: string[];
+  uris: Record<string, string>;
+  azureHosts: Record<string, string>;
+};
+
+it.each(Object.entries(azureHosts))(
+  'the connection string %s names %s, as in the Python package',
+  (text, host) => {
+    expect(parseDestination('az://c/t', { AZURE_STORAGE_CONNECTION_STRING: text }).bucket).toBe(`c@${host}`);
+  },
+);
 
 it.each(Object.entries(uris))(
   '%s is sent to a shared daemon as %s, as by the Python package',

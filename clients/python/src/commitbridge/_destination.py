@@ -9,7 +9,7 @@ from typing import Any
 
 from commitbridge._daemon import Daemon
 from commitbridge._paths import split_uri
-from commitbridge._stores import azure_account
+from commitbridge._stores import azure_host
 
 # A client of a shared daemon may have no Node.js to ask. Both this pattern and the daemon's are
 # tested against test/clients/plain-paths.json.
@@ -57,7 +57,7 @@ def uri_for_shared_daemon(text: str, storage_options: Mapping[str, Any]) -> str:
     scheme, place = uri
     container, slash, key = place.rstrip("/").partition("/")
     if scheme == "abfss" and "@" not in container:
-        container += f"@{azure_account(storage_options)}.dfs.core.windows.net"
+        container += f"@{azure_host(storage_options)}"
     written = text.partition(":")[0].lower()
     # These aliases are fsspec's own, and the daemon does not know them.
     known = scheme if written in ("az", "gcs", "local") else written

@@ -92,9 +92,15 @@ def store_settings(destination: str, storage_options: Options) -> StoreSettings:
     )
 
 
-def azure_account(options: Options) -> str:
-    fields = dict(pair.partition("=")[::2] for pair in _connection_string(options).split(";"))
-    account = options.get("account_name") or fields.get("AccountName")
+def azure_host(options: Options) -> str:
+    """Follows the daemon's rule. Both are tested against test/clients/plain-paths.json."""
+    fields = _connection_fields(options)
+    suffix = None if "BlobEndpoint" in fields else fields.get("EndpointSuffix")
+    return f"{_azure_account(options)}.dfs.{suffix or 'core.windows.net'}"
+
+
+def _azure_account(options: Options) -> str:
+    account = options.get("account_name") or _connection_fields(options).get("AccountName")
     account = account or os.environ.get("AZURE_STORAGE_ACCOUNT_NAME")
     if not account:
         raise ValueError(
@@ -138,7 +144,7 @@ def _azure(options: dict[str, Any], *, names_account: bool) -> StoreSettings:
     variables = {v: options.pop(k) for k, v in _AZURE_VARIABLES.items() if k in options}
     text = _connection_string(options)
     if not names_account:
-        text += f";AccountName={azure_account(options)}"
+        text += f";AccountName={_azure_account(options)}"
     options.pop("connection_string", None)
     options.pop("account_name", None)
     return StoreSettings(_store(options, _AZURE), variables, {_CONNECTION_STRING: text})
@@ -146,6 +152,11 @@ def _azure(options: dict[str, Any], *, names_account: bool) -> StoreSettings:
 
 def _connection_string(options: Options) -> str:
     return str(options.get("connection_string") or os.environ.get(_CONNECTION_STRING, ""))
+
+
+def _connection_fields(options: Options) -> dict[str, str]:
+    pairs = re.findall(r"([^;=\s]+)=([^;]+)", _connection_string(options))
+    return {name: value.strip() for name, value in pairs}
 
 
 def _store(options: Options, keys: Mapping[str, str]) -> dict[str, Any]:
