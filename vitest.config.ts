@@ -64,6 +64,7 @@ export default defineConfig({
       project('e2e', ['test/e2e/**/*.test.ts'], ['test/e2e/{spark-matrix,mapreduce,engines}/**']),
       project('spark', ['test/e2e/spark-matrix/**/*.test.ts']),
       project('platform', ['test/platform/**/*.test.ts']),
+      project('install', ['test/install/**/*.test.ts']),
       project('release', ['test/release/**/*.test.ts']),
       project('mapreduce', ['test/e2e/mapreduce/**/*.test.ts']),
       project('engines', ['test/e2e/engines/**/*.test.ts']),

@@ -13,7 +13,11 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-_SOURCES = ("package.json", "package-lock.json", "tsconfig.json", "proto", "scripts", "src")
+# Everything that scripts/build.mjs reads. test/install/pip.test.ts fails if a name is missing.
+_SOURCES = (
+    *("LICENSE", "package.json", "package-lock.json", "tsconfig.json"),
+    *("proto", "scripts", "src"),
+)
 
 
 class DaemonBuildHook(BuildHookInterface[Any]):

@@ -1,12 +1,13 @@
 // Generates code for the Python package, lints it, builds its wheel, and runs its tests against that wheel.
-import { copyFileSync, cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { bundleDaemon } from './python-bundle.mjs';
 import { countedChecks } from './checks.mjs';
 import { withRunFailure, junitCounts, sumOf } from './counts.mjs';
 import { requireUpToDate } from './generated.mjs';
 import { logFile, passThrough, run } from './run.mjs';
-import { bundleJar, root } from './setup.mjs';
+import { root } from './setup.mjs';
 
 export const home = join(root, 'clients/python');
 const generated = 'src/commitbridge/v1';
@@ -50,8 +51,8 @@ function checkGenerated() {
  * @param {string} [jar] the jar to include for PySpark
  */
 export async function buildPackage(outDir = dist, jar, python = buildPython) {
-  const source = join(root, '.cache', `python-package-source-${basename(outDir)}`);
-  for (const folder of [outDir, source]) rmSync(folder, { recursive: true, force: true });
+  const source = mkdtempSync(join(tmpdir(), 'commitbridge-python-package-'));
+  rmSync(outDir, { recursive: true, force: true });
   cpSync(home, source, { recursive: true });
   bundleDaemon(join(source, 'src/commitbridge/bundle'));
   if (jar !== undefined) {
@@ -60,17 +61,17 @@ export async function buildPackage(outDir = dist, jar, python = buildPython) {
     copyFileSync(jar, join(jars, basename(jar)));
   }
   await run(python, ['-m', 'build', '--no-isolation', '--outdir', outDir, source], { env });
+  rmSync(source, { recursive: true });
 }
 
 /**
  * Builds and installs the wheel, so that the tests run on what users get. The pinned dependencies are already
  * installed.
  * @param {string} installed the directory to install into
- * @param {string} [jar]
  */
-async function installWheel(installed, jar) {
+async function installWheel(installed) {
   const built = `${installed}-dist`;
-  await buildPackage(built, jar, tool('python'));
+  await buildPackage(built, undefined, tool('python'));
   rmSync(installed, { recursive: true, force: true });
   const wheels = readdirSync(built).filter((name) => name.endsWith('.whl'));
   const files = wheels.map((name) => join(built, name));
@@ -79,14 +80,14 @@ async function installWheel(installed, jar) {
 }
 
 /**
- * @param {'full' | 'not full'} marks selects the tests; those marked `full` need the jar
+ * @param {'full' | 'not full'} marks selects the tests
  * @returns {Promise<import('./counts.mjs').Counts>}
  */
 export async function testPythonPackage(marks) {
   const isFull = marks === 'full';
   // Both selections may run at the same time, so each has its own directory.
-  const installed = join(root, `.cache/python-package-installed${isFull ? '-with-jar' : ''}`);
-  const wheel = () => installWheel(installed, isFull ? bundleJar : undefined);
+  const installed = join(root, `.cache/python-package-installed${isFull ? '-full' : ''}`);
+  const wheel = () => installWheel(installed);
   const checked = await countedChecks(isFull ? { wheel } : { ...checks, wheel });
   const report = logFile().replace(/log$/, 'xml');
   rmSync(report, { force: true });

@@ -88,6 +88,7 @@ const table = [
 
   ['ci', `spark/${spark43}/writes`, inMatrix('matrix.'),                         matrix, onSpark(spark43)],
   ['ci', 'e2e/upgrade',             ['e2e/spark/rolling-restart.'],              [...spark, 'last-release']],
+  ['ci', 'install',                 ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/quickstart',          ['e2e/quickstart/'],                         spark],
   ['ci', 'python/package',          () => testPythonPackage('not full'),         python],
   ['ci', 'e2e/daemon',              ['e2e/'],                                    [...s3, 'python', 'promtool']],
@@ -128,7 +129,7 @@ const table = [
 
   differential(5, spark35, '1-350'),
   sparkVersion(5, '4.1.2-2.13', inMatrix('hadoop-cloud.')),
-  [5, 'python/clusters',            () => testPythonPackage('full'),             [...python, 'spark', 'pyspark']],
+  [5, 'python/clusters',            () => testPythonPackage('full'),             python],
 
   differential(6, spark43, '351-500'),
   [6, `spark/${spark43}/rest`,      ['e2e/spark-matrix/', ...inMatrix('unknown-spark.')], [...matrix, 'hive'], onSpark(spark43)],

@@ -54,14 +54,6 @@ const ways: [string, () => Promise<Installation>][] = [
       return { command: join(home, 'node_modules/.bin/commitbridge'), path: withNode, mavenRepository };
     },
   ],
-  [
-    'a git URL',
-    async () => {
-      const home = await npmInstall('git', `git+file://${repoRoot}`);
-      const mavenRepository = join(release, 'maven');
-      return { command: join(home, 'node_modules/.bin/commitbridge'), path: withNode, mavenRepository };
-    },
-  ],
 ];
 
 it.each(ways)('%s passes the check command and commits a Spark job', async (name, install) => {

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from conftest import Lake
-from servers import REPOSITORY
-from test_examples import EXAMPLES
 
 import commitbridge
 import commitbridge.spark
@@ -75,34 +71,3 @@ def test_configure_adds_the_session_extension_only_on_pyspark_3(
 def test_configure_raises_without_a_daemon_or_a_destination() -> None:
     with pytest.raises(ValueError, match=r"configure\(builder, 's3a://lake/'\)"):
         commitbridge.spark.configure(Builder())
-
-
-@pytest.mark.full
-@pytest.mark.usefixtures("aws")
-def test_pyspark_appends_and_overwrites_through_a_private_daemon(
-    lake: Lake, destination: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Spark reads through S3A, which is configured in spark-defaults.conf."""
-    jars = REPOSITORY / ".cache/spark-4.2.0/jars"
-    s3a = [jar for name in ("hadoop-aws", "bundle", "analytics") for jar in jars.glob(f"{name}*")]
-    settings = {
-        "spark.master": "local[2]",
-        "spark.ui.enabled": "false",
-        "spark.driver.extraClassPath": ":".join(map(str, s3a)),
-        "spark.hadoop.fs.s3a.endpoint": f"http://{lake.store.address}",
-        "spark.hadoop.fs.s3a.endpoint.region": lake.store.region,
-        "spark.hadoop.fs.s3a.path.style.access": "true",
-    }
-    lines = "".join(f"{key} {value}\n" for key, value in settings.items())
-    (tmp_path / "spark-defaults.conf").write_text(lines)
-    monkeypatch.setenv("SPARK_CONF_DIR", str(tmp_path))
-    monkeypatch.setenv("SPARK_LOCAL_IP", "127.0.0.1")
-    monkeypatch.setenv("PYTHONPATH", str(Path(commitbridge.__file__).parents[1]))
-    python = str(REPOSITORY / ".cache/pyspark-venv/bin/python")
-    example = str(EXAMPLES / "pyspark_session.py")
-    command = [python, example, destination.replace("s3:", "s3a:")]
-    session = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True)
-    assert session.stdout.splitlines() == ["append 10000", "append 20000", "overwrite 10000"]
-    counts = "SELECT count(*), count(DISTINCT id) FROM rows"
-    assert lake.query(destination, counts) == [(10_000, 10_000)]
-    assert lake.daemon.open_uploads(destination) == []

@@ -1,5 +1,6 @@
 // Builds the npm package of a release. It has the files that `npm pack` selects in a checkout, plus the jar.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../run.mjs';
 import { root } from '../setup.mjs';
@@ -9,8 +10,7 @@ import { root } from '../setup.mjs';
  * @param {string} mavenRepository copied into the package as `maven`
  */
 export async function makeNpmPackage(folder, mavenRepository) {
-  const source = join(root, '.cache/npm-package');
-  rmSync(source, { recursive: true, force: true });
+  const source = mkdtempSync(join(tmpdir(), 'commitbridge-npm-package-'));
   const listing = await run('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: root });
   for (const { path } of JSON.parse(listing)[0].files) cpSync(join(root, path), join(source, path));
   cpSync(mavenRepository, join(source, 'maven'), { recursive: true });
@@ -20,4 +20,5 @@ export async function makeNpmPackage(folder, mavenRepository) {
   delete manifest.devDependencies;
   writeFileSync(join(source, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   await run('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: source });
+  rmSync(source, { recursive: true });
 }

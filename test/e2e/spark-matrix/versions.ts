@@ -1,4 +1,5 @@
 import { defaultSpark, type PipSparkVersion, type SparkVersion } from '../../support/spark/index.js';
+import { defaultPipSpark } from '../../support/spark/pip-spark.js';
 
 interface Row extends SparkVersion {
   /** Whether spark-hadoop-cloud is available from Maven for this version. */
@@ -63,8 +64,7 @@ export function withHive(version: SparkVersion): SparkVersion {
 export function pipVersions(): [name: string, version: PipSparkVersion][] {
   return chosen()
     .flatMap((version): PipSparkVersion[] => {
-      if (version === defaultSpark)
-        return [{ ...version, venv: 'pyspark', requirements: 'clients/python/requirements-pyspark.txt' }];
+      if (version === defaultSpark) return [defaultPipSpark];
       const requirements = 'test/e2e/spark-matrix/requirements-pyspark-3.txt';
       return version === oldest ? [{ ...version, venv: 'pyspark-3', requirements, connect: '3.5.7' }] : [];
     })

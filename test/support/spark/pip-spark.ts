@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { installVenv, listens, ManagedChild, repoRoot } from '../servers/index.js';
-import { installConnectJar, installSparkJars, type SparkVersion } from './spark-jars.js';
+import { defaultSpark, installConnectJar, installSparkJars, type SparkVersion } from './spark-jars.js';
 import { patienceMs } from '../patience.js';
 
 const log4jFile = join(repoRoot, 'test/support/spark/log4j2.properties');
@@ -20,6 +20,12 @@ export interface PipSparkVersion extends SparkVersion {
   /** The version of the Spark Connect server to fetch. Only Spark 4 includes that server. */
   connect?: string;
 }
+
+export const defaultPipSpark: PipSparkVersion = {
+  ...defaultSpark,
+  venv: 'pyspark',
+  requirements: 'clients/python/requirements-pyspark.txt',
+};
 
 /** Installs PySpark. Returns its Python, and the additional jars that the tests need. */
 export async function installPipSpark(version: PipSparkVersion): Promise<{ python: string; jars: string[] }> {

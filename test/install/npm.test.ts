@@ -1,9 +1,9 @@
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { version } from '../../src/wiring/version.js';
 import { Bucket, digests, Disk, start, type Variables } from '../node/lakes.js';
 import { repoRoot, runTool } from '../support/servers/index.js';
+import { installMs, purpose, repositoryIn, tarballIn } from './packages.js';
 
 const disk = new Disk();
 const bucket = new Bucket();
@@ -29,24 +29,35 @@ function compile(home: string, file: string, ...options: string[]): Promise<void
   return run(process.execPath, [join(repoRoot, 'node_modules/typescript/bin/tsc'), '-p', home]);
 }
 
+async function npmInstall(cwd: string, ...args: string[]): Promise<void> {
+  // npm also reads these variables when it installs the build tools of a git dependency.
+  const env = { npm_config_audit: 'false', npm_config_fund: 'false', npm_config_prefer_offline: 'true' };
+  await runTool('npm', ['install', ...args], { purpose, cwd, env });
+}
+
 describe.each([
-  ['the tarball', join(repoRoot, `release/commitbridge-${version}.tgz`)],
-  ['a git URL', `git+file://${repoRoot}`],
-])('the package that is installed from %s', (_name, spec) => {
-  const home = disk.directoryWith({ 'package.json': '{ "type": "module" }' });
-  const install = (what: string) =>
-    runTool('npm', ['install', '--prefix', home, '--no-audit', '--no-fund', '--prefer-offline', what], {
-      purpose: 'an installation',
-    });
-  beforeAll(() => install(spec), 900_000);
+  {
+    name: 'npm install -g TARBALL',
+    project: 'lib',
+    command: 'bin/commitbridge',
+    install: async (prefix: string) =>
+      npmInstall(prefix, '-g', '--prefix', prefix, await tarballIn(disk.directoryWith({}))),
+  },
+  {
+    name: 'npm install GIT_URL',
+    project: '.',
+    command: 'node_modules/.bin/commitbridge',
+    install: async (prefix: string) =>
+      npmInstall(prefix, `git+file://${await repositoryIn(disk.directoryWith({}))}`),
+  },
+])('$name', ({ project, command, install }) => {
+  const prefix = disk.directoryWith({ [`${project}/package.json`]: '{ "type": "module" }' });
+  const home = join(prefix, project);
+  beforeAll(() => install(prefix), installMs);
 
   it.each(lakes)('the installed package publishes a local directory to %s', async (_lake, lake) => {
     const [files, table] = [{ 'day=1/a.csv': 'a', 'b.csv': 'b'.repeat(50_000) }, lake.newTable()];
-    await run(
-      join(home, 'node_modules/.bin/commitbridge'),
-      ['publish', disk.directoryWith(files), table],
-      lake.env,
-    );
+    await run(join(prefix, command), ['publish', disk.directoryWith(files), table], lake.env);
     expect(await lake.read(table)).toEqual(digests({ ...files, _SUCCESS: '' }));
   });
 
@@ -63,7 +74,7 @@ describe.each([
       mkdirSync(join(home, 'node_modules/@types'), { recursive: true });
       symlinkSync(join(repoRoot, 'node_modules', types), join(home, 'node_modules', types));
     }
-    copyFileSync(join(repoRoot, 'test/release/two-processes.ts.txt'), join(home, 'program.ts'));
+    copyFileSync(join(repoRoot, 'test/install/two-processes.ts.txt'), join(home, 'program.ts'));
     await compile(home, 'program.ts', 'node');
     for (const [, lake] of lakes) {
       const table = lake.newTable();
