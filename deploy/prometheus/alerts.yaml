@@ -19,12 +19,22 @@ groups:
           description: Search its log for `not started` or `failed`, and check whether it ran out of memory.
 
       - alert: CommitbridgeStoreDown
-        expr: commitbridge_store_up == 0
+        expr: commitbridge_store_up == 0 unless ignoring (root) commitbridge_root_up == 1
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: Store {{ $labels.store }} is not responding to the daemon on {{ $labels.instance }}.
           description: No job can write to this store. The log message `store does not answer` gives the cause.
+
+      - alert: CommitbridgeRootDown
+        expr: commitbridge_root_up == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The daemon on {{ $labels.instance }} cannot use the root {{ $labels.root }}.
+          description: >-
+            Jobs in this root fail, and its dead jobs are not repaired. The log message `store does not answer` gives the cause.
+            Run `commitbridge check` with the daemon's configuration to see what to change.
 
       - alert: CommitbridgeJobsFail
         expr: |
@@ -70,4 +80,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The daemon on {{ $labels.instance }} cannot reload its {{ $labels.kind }}.
-          description: It keeps using the previous ones until it restarts. The log message `{{ $labels.kind }} not read again` gives the cause.
+          description: It keeps using the previous ones until it restarts. The log message `could not reload the {{ $labels.kind }}` gives the cause.

@@ -100,8 +100,7 @@ const fetched = {
     'Getting versitygw, a second S3 server (go install; the first time it is compiled, which takes minutes)',
   minio:
     'Getting MinIO, a third S3 server (go install; the first time it is compiled, which takes ten minutes)',
-  promtool:
-    'Getting the Prometheus tool promtool (go install; the first time it is compiled, which takes minutes)',
+  promtool: 'Getting the Prometheus tool promtool (apt-get download)',
   spark: 'Getting a stock Spark and hadoop-aws (Maven; about 900 MB the first time)',
   'oss-clients': 'Getting clients of Aliyun OSS (pip, go build, Maven)',
   'python-package': 'Getting what the Python package is built and tested with (pip)',

@@ -3,6 +3,7 @@ import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import type { AppContext } from '../app/context.js';
 import type { GcOptions, GcReport } from '../app/gc/collect-garbage.js';
 import type { JobWatch } from '../app/operator/job-watch.js';
+import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';
 import type { CommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
@@ -24,10 +25,10 @@ export interface App {
   /** Repairs stale jobs and runs `gc` periodically, until the signal is aborted. */
   maintain(stop: AbortSignal): Promise<void>;
   readonly watch: Pick<JobWatch, 'look' | 'seen'>;
-  /** The stores by their configured names, wrapped with retries, timeouts and metrics. */
+  /** The stores by their configured names, wrapped with retries, timeouts and metrics. They do not wait for a probe. */
   readonly stores: ReadonlyMap<string, ObjectStore>;
-  /** The capability probe of each store. The map is empty if the app is read-only. */
-  readonly probes: ReadonlyMap<string, StoreProbe>;
+  /** The probe of each root's staging root, by the root's index. The map is empty if the app is read-only. */
+  readonly probes: ReadonlyMap<number, StoreProbe>;
   readonly clock: Clock;
   readonly random: Random;
   readonly statusOf: (error: CommitterError) => RefusalStatus;
@@ -52,8 +53,8 @@ export type BuildApp = (deps: {
 
 /** The operations behind the `jobs` command, across all roots. Each method throws a `CommitterError` on failure. */
 export interface JobsAdmin {
-  /** Lists jobs, newest first. */
-  list(query: JobsQuery): Promise<readonly JobView[]>;
+  /** Lists jobs, newest first. It skips a staging root that cannot be listed, unless none can. */
+  list(query: JobsQuery, onSkipped: (staging: SkippedStaging) => void): Promise<readonly JobView[]>;
   show(token: string): Promise<JobView>;
   /** Finishes the job's commit, as CommitJob does. */
   commit(token: string): Promise<JobView>;

@@ -51,7 +51,7 @@ export function beginMetrics(
   metrics.gauge('commitbridge_rpcs_in_flight', 0);
   metrics.begin('commitbridge_handshake_failures_total');
   metrics.begin('commitbridge_commit_wait_seconds');
-  for (const result of ['abort', 'finish', 'roll-back', 'failed'])
+  for (const result of ['abort', 'finish', 'roll-back', 'leave', 'failed'])
     metrics.begin('commitbridge_repairs_total', { result });
   for (const result of ['ok', 'failed']) metrics.begin('commitbridge_gc_runs_total', { result });
   for (const reason of errorReasons) metrics.begin('commitbridge_errors_total', { reason });

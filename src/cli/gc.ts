@@ -1,5 +1,6 @@
 import { abandonedAfterDays } from '../app/gc/abandoned-after.js';
 import type { GcJob, GcReport } from '../app/gc/collect-garbage.js';
+import { skippedError } from '../app/records/staging-roots.js';
 import { printable } from '../core/text/printable.js';
 import { olderThanOption, parseOlderThan } from './age.js';
 import type { Command } from './command.js';
@@ -49,6 +50,7 @@ export const gcCommand: Command = {
         });
         if (parsed.values['json'] === true) printJson(deps.io, report);
         else render(deps.io, report);
+        if (report.skipped !== undefined) throw skippedError(report.skipped);
         return exitCodeOf(report);
       },
       { isReadOnly: dryRun },

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { formatListen } from '../config/addresses.js';
 import type { Config } from '../config/config.js';
 import { renderEffective } from '../config/print.js';
@@ -21,7 +22,7 @@ import { print } from './io.js';
 import { loadCommandConfig } from './load-config.js';
 import { beginMetrics } from './first-metrics.js';
 import { openLogger } from './open-logger.js';
-import { distinctStagings, placeOfStaging, stagingNeeds, unfitStaging } from './check/staging-roots.js';
+import { distinctStagings, placeOfStaging, probeStaging } from './check/staging-roots.js';
 import { reload } from './reload.js';
 import { endpointOption, withRootArgument } from './root-argument.js';
 import { startPage, type StartPageDeps } from './start-page.js';
@@ -98,6 +99,8 @@ async function serve(
   let admin: AdminServer | undefined;
   let page: PageServer | undefined;
   const watching = new AbortController();
+  // The watch and the maintenance of every root listen to this signal.
+  setMaxListeners(0, watching.signal);
   try {
     reportRoots(config, logger);
     await refuseUnfitStagings(config, app, logger);
@@ -110,6 +113,7 @@ async function serve(
     const watch = new StoreWatch({
       roots: config.roots,
       stores: app.stores,
+      probes: app.probes,
       intervalMs: config.health.intervalMs,
       clock: app.clock,
       logger,
@@ -218,21 +222,14 @@ function reportRoots({ roots }: Config, logger: Logger): void {
 }
 
 /**
- * Refuses to start if a probe proves that a staging root lacks a required feature. An unreachable store is only a
+ * Refuses to start if probes prove that every staging root lacks a required feature. An unreachable store is only a
  * warning, because the outage may be brief.
  */
 async function refuseUnfitStagings(config: Config, app: App, logger: Logger): Promise<void> {
-  const signal = AbortSignal.timeout(probeDeadlineMs);
   const refusals = await Promise.all(
     distinctStagings(config.roots).map(async (root) => {
-      const probe = app.probes.get(root.store);
       try {
-        await probe?.run(signal);
-        for (const need of stagingNeeds) {
-          const seen = probe?.lacks(need);
-          if (seen !== undefined) return unfitStaging(root, need, seen);
-        }
-        return undefined;
+        return await probeStaging(root, app.probes.get(root.index), AbortSignal.timeout(probeDeadlineMs));
       } catch (error) {
         const why = explain(error, root).message;
         logger.warn('staging root not checked', { root: root.uri, store: root.store, why });
@@ -241,5 +238,7 @@ async function refuseUnfitStagings(config: Config, app: App, logger: Logger): Pr
     }),
   );
   const messages = refusals.filter((refusal) => refusal !== undefined);
-  if (messages.length > 0) throw new CommandError(exitCodes.usage, messages.join('\n'));
+  if (messages.length === refusals.length) throw new CommandError(exitCodes.usage, messages.join('\n'));
+  for (const why of messages)
+    logger.error('staging root is unfit: its jobs fail until it is fixed and the daemon restarts', { why });
 }

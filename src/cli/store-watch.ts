@@ -1,91 +1,111 @@
 import type { RootConfig } from '../config/config.js';
-import { formatPlace } from '../core/uri.js';
-import type { Clock } from '../ports/clock.js';
+import { stagingIdOf } from '../config/staging.js';
+import { formatPlace, formatUri, type StoreUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
-import type { ObjectStore } from '../ports/object-store.js';
+import type { App } from './app.js';
 import { explain } from './check/findings.js';
-import { distinctStagings } from './check/staging-roots.js';
+import { distinctStagings, probeStaging } from './check/staging-roots.js';
 
-export interface StoreWatchDeps {
+export interface StoreWatchDeps extends Pick<App, 'stores' | 'probes' | 'clock'> {
   readonly roots: readonly RootConfig[];
-  readonly stores: ReadonlyMap<string, ObjectStore>;
   readonly intervalMs: number;
-  readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-/** Lists each staging root periodically, so that /readyz can report whether the stores respond. */
-export class StoreWatch {
-  /** The error message for each staging root whose last check failed. */
-  private readonly down = new Map<string, string>();
+/** A root or a staging root, with the result of its last check. */
+interface Place {
+  /** The root whose `store` holds the place. */
+  readonly root: RootConfig;
+  readonly kind: 'location' | 'staging';
+  state: 'unknown' | 'up' | 'down';
+}
 
-  /**
-   * The staging roots whose first check has not finished. It can take seconds, because requests to an unreachable store
-   * are retried.
-   */
-  private readonly unknown: Map<string, string>;
+/** Lists each root and each staging root periodically, for /readyz and the metrics. */
+export class StoreWatch {
+  private readonly stagings: ReadonlyMap<string, Place>;
+  private readonly locations: readonly Place[];
 
   constructor(private readonly deps: StoreWatchDeps) {
-    this.unknown = new Map(
+    this.stagings = new Map(
       distinctStagings(deps.roots).map((root) => [
-        nameOf(root),
-        `store ${root.store} has not responded yet for ${placeOf(root)}`,
+        stagingIdOf(root),
+        { root, kind: 'staging', state: 'unknown' },
       ]),
+    );
+    this.locations = deps.roots.map((root) => ({ root, kind: 'location', state: 'unknown' }));
+  }
+
+  /**
+   * Why the daemon is not ready, or `undefined` if any staging root responds. All replicas see the same broken bucket,
+   * so turning unready for one of them would stop the jobs of every other root.
+   */
+  get problem(): string | undefined {
+    const stagings = [...this.stagings.values()];
+    if (stagings.some(({ state }) => state === 'up')) return undefined;
+    const describe = ({ root, state }: Place): string =>
+      `store ${root.store} ${state === 'down' ? 'does not respond' : 'has not responded yet'} for ${nameOf(root.staging)}`;
+    return stagings.map(describe).join('\n');
+  }
+
+  /** Each place has its own loop, because a check that hangs must not delay the others. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, intervalMs } = this.deps;
+    this.report();
+    await Promise.all(
+      [...this.stagings.values(), ...this.locations].map(async (place) => {
+        while (!signal.aborted) {
+          const why = await this.check(place, signal);
+          this.record(place, why, signal);
+          await clock.sleep(intervalMs, signal).catch(() => undefined);
+        }
+      }),
     );
   }
 
-  /**
-   * Why the daemon is not ready: a store failed its last check or has not responded yet. `undefined` if all stores
-   * respond.
-   */
-  get problem(): string | undefined {
-    return [...this.down.values(), ...this.unknown.values()][0];
-  }
-
-  /** Checks the stores in a loop until the signal is aborted. */
-  async run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      for (const root of distinctStagings(this.deps.roots)) await this.check(root, signal);
-      try {
-        await this.deps.clock.sleep(this.deps.intervalMs, signal);
-      } catch {
-        return;
-      }
-    }
-  }
-
-  private async check(root: RootConfig, signal: AbortSignal): Promise<void> {
-    const store = this.deps.stores.get(root.store);
-    const { bucket, key } = root.staging;
-    const name = nameOf(root);
+  /** Returns why the place cannot be used. */
+  private async check({ root, kind }: Place, signal: AbortSignal): Promise<string | undefined> {
+    const { stores, probes } = this.deps;
+    const { bucket, key } = root[kind];
+    // The delimiter keeps a disk from descending into the tables.
+    const page = { maxKeys: 1, ...(kind === 'location' && { delimiter: '/' as const }) };
     try {
-      await store?.list(bucket, `${key}/`, { maxKeys: 1 }, { signal });
-      this.unknown.delete(name);
-      if (this.down.delete(name)) this.deps.logger.info('store answers again', { store: root.store, bucket });
+      await stores.get(root.store)?.list(bucket, key && `${key}/`, page, { signal });
+      return kind === 'staging' ? await probeStaging(root, probes.get(root.index), signal) : undefined;
     } catch (error) {
-      if (signal.aborted) return;
-      const why = explain(error, root).message;
-      if (!this.down.has(name)) {
-        this.deps.logger.warn('store does not answer', { store: root.store, bucket, why });
-      }
-      this.unknown.delete(name);
-      this.down.set(name, `store ${root.store} does not respond for ${placeOf(root)}`);
+      return explain(error, root).message;
     }
-    this.deps.metrics.gauge('commitbridge_store_up', this.isUp(root.store) ? 1 : 0, { store: root.store });
   }
 
-  /** A store is up only if all of its staging roots respond, so that a healthy bucket does not hide a failing one. */
-  private isUp(store: string): boolean {
-    return !this.deps.roots.some((root) => root.store === store && this.down.has(nameOf(root)));
+  private record(place: Place, why: string | undefined, signal: AbortSignal): void {
+    const state = why === undefined ? 'up' : 'down';
+    if (signal.aborted || state === place.state) return;
+    const uri = place.root[place.kind];
+    const fields = {
+      store: place.root.store,
+      bucket: uri.bucket,
+      [place.kind === 'staging' ? 'staging' : 'root']: formatUri(uri),
+    };
+    if (state === 'down') this.deps.logger.warn('store does not answer', { ...fields, why });
+    else if (place.state === 'down') this.deps.logger.info('store answers again', fields);
+    place.state = state;
+    this.report();
+  }
+
+  private report(): void {
+    const { metrics } = this.deps;
+    const stores = new Map<string, boolean>();
+    for (const { root, state } of this.stagings.values())
+      stores.set(root.store, state === 'up' && stores.get(root.store) !== false);
+    for (const [store, isUp] of stores) metrics.gauge('commitbridge_store_up', Number(isUp), { store });
+    for (const { root, state } of this.locations) {
+      const isUp = state === 'up' && this.stagings.get(stagingIdOf(root))?.state === 'up';
+      metrics.gauge('commitbridge_root_up', Number(isUp), { root: root.uri, store: root.store });
+    }
   }
 }
 
-function placeOf({ staging }: RootConfig): string {
+function nameOf(staging: StoreUri): string {
   return staging.scheme === 'file' ? formatPlace(staging) : `bucket ${staging.bucket}`;
-}
-
-function nameOf({ store, staging }: RootConfig): string {
-  return `${store} ${staging.bucket}/${staging.key}`;
 }

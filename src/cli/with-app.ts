@@ -1,5 +1,5 @@
 import { toCommitterError } from '../app/support/store-errors.js';
-import { type ErrorReasonName, isCommitterError } from '../core/errors.js';
+import { type CommitterError, type ErrorReasonName, isCommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
 import { printable } from '../core/text/printable.js';
 import { isStoreError } from '../ports/object-store.js';
@@ -36,12 +36,16 @@ export async function withApp<T>(
   } catch (thrown) {
     const error = isStoreError(thrown) ? toCommitterError(thrown, 'the configured roots') : thrown;
     if (!isCommitterError(error)) throw error;
-    throw new CommandError(exitCodeOf(error.reason), `${printable(error.message)} (${error.reason})`);
+    throw commandErrorOf(error);
   } finally {
     progress.end();
     await app?.close();
     await logger.close();
   }
+}
+
+export function commandErrorOf({ reason, message }: CommitterError): CommandError {
+  return new CommandError(exitCodeOf(reason), `${printable(message)} (${reason})`);
 }
 
 function exitCodeOf(reason: ErrorReasonName): ExitCode {

@@ -197,7 +197,7 @@ export const schema = section('', {
     interval: duration(
       '1s',
       '1h',
-      'How often the daemon checks that the stores respond, for /readyz. Applies only if `admin.listen` is set.',
+      'How often the daemon lists each root and staging root, for /readyz and the metrics. Applies only if `admin.listen` is set.',
     ).prefault('30s'),
   }),
   reflection: flag('Serve gRPC reflection, so that grpcurl works without the protos.').prefault(true),

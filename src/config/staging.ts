@@ -1,5 +1,5 @@
 import { defaultStagingIn } from '../core/layout/staging-layout.js';
-import { isWithin, type StoreUri } from '../core/uri.js';
+import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
 import type { RootConfig } from './config.js';
 import { isDirectory, isSameMount } from './destination/local-paths.js';
 
@@ -35,4 +35,9 @@ export function stagingSideOf(root: RootConfig): RootConfig {
 /** Returns the roots whose staging roots are on the given store, converted with {@link stagingSideOf}. */
 export function stagingsOn(store: string, roots: readonly RootConfig[]): RootConfig[] {
   return roots.map(stagingSideOf).filter((root) => root.store === store);
+}
+
+/** Equal for the roots that share a staging root. */
+export function stagingIdOf({ store, stagingStore = store, staging }: RootConfig): string {
+  return `${stagingStore} ${formatUri(staging)}`;
 }

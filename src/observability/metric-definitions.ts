@@ -16,6 +16,7 @@ export const metricDefinitions: Readonly<Record<string, MetricDefinition>> = {
   commitbridge_store_up: {
     help: '1 if every staging root on the store responded to its last check, otherwise 0.',
   },
+  commitbridge_root_up: { help: '1 if the root and its staging root passed their last check, otherwise 0.' },
   commitbridge_store_requests_total: { help: 'Requests to a store, by kind and result.' },
   commitbridge_store_request_duration_seconds: {
     help: 'Duration of store requests.',

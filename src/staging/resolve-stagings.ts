@@ -61,7 +61,9 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
       return withFound(root, found);
     } catch (error) {
       if (!isStoreError(error)) throw error;
-      if (!mustStart) throw toError(error, formatUri(startOf(root)));
+      const isNeeded =
+        destination === undefined ? config.roots.length === 1 : overlaps(root.location, destination);
+      if (isNeeded && !mustStart) throw toError(error, formatUri(startOf(root)));
       logger.warn('search for a staging root failed: using the top of the bucket', { root: root.uri, error });
       return root;
     }
@@ -71,6 +73,10 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
   } finally {
     await app.close();
   }
+}
+
+function overlaps(a: StoreUri, b: StoreUri): boolean {
+  return isWithin(a, b) || isWithin(b, a);
 }
 
 /**

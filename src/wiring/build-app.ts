@@ -1,10 +1,7 @@
 import { decorate } from '../adapters/decorators/decorate.js';
-import { SplitStore } from '../adapters/decorators/split-store.js';
 import { MAX_REQUEST_MS } from '../adapters/decorators/timeout-store.js';
 import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
 import { OutputProbe } from '../adapters/probe/output-probe.js';
-import { ProbedStore } from '../adapters/probe/probed-store.js';
-import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js';
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
@@ -15,7 +12,6 @@ import { maintain } from '../app/gc/maintenance.js';
 import type { ManualEnd } from '../app/operator/end-by-hand.js';
 import { JobAdmin } from '../app/operator/job-admin.js';
 import { JobWatch } from '../app/operator/job-watch.js';
-import type { Root } from '../app/records/roots.js';
 import { abortOpenUploads, listOpenUploads } from '../app/uploads/open-uploads.js';
 import type { App, BuildApp, CleanupAdmin, JobsAdmin, JobView } from '../cli/app.js';
 import { listedRoots } from '../cli/lists/listed-roots.js';
@@ -31,9 +27,9 @@ import { countedStatusOf } from '../rpc/status.js';
 import { traced } from '../rpc/traced-service.js';
 import { OtherStagings } from '../staging/other-stagings.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
+import { buildRoots } from './build-roots.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
-import { buildProbe } from './store-probes.js';
 import { version } from './version.js';
 
 /**
@@ -62,26 +58,20 @@ export const buildApp: BuildApp = async ({
   const clock = new SystemClock();
   const random = new SystemRandom();
   const stores = new Map<string, ObjectStore>();
-  const unprobed = new Map<string, ObjectStore>();
-  const probes = new Map<string, StoreProbe>();
+  const settings = new Map<string, StoreConfig>();
   for (const [name, configured] of config.stores) {
     const store = await withSharedSettings(configured);
-    const built = await buildStore(store, config, { clock, random, logger, metrics, tracer });
-    unprobed.set(name, built);
-    if (isReadOnly === true) {
-      stores.set(name, built);
-    } else {
-      const probe = buildProbe(built, store, config, { clock, random, logger, memory: probeMemory });
-      probes.set(name, probe);
-      stores.set(name, new ProbedStore(built, probe));
-    }
+    settings.set(name, store);
+    stores.set(name, await buildStore(store, config, { clock, random, logger, metrics, tracer }));
   }
+  const probeDeps = isReadOnly === true ? undefined : { clock, random, logger, memory: probeMemory };
+  const { roots, stagingProbes, allProbes } = buildRoots({ ...config, stores: settings }, stores, probeDeps);
   const outputProbe = new OutputProbe(random, probeMemory?.outputs);
   const attributeProbe = new AttributeProbe(random);
   const otherStagings = new OtherStagings(config.roots, stores);
   const committer = new CommitterApp({
-    roots: buildRoots(config, stores, probes),
-    readRoots: buildRoots(config, unprobed, new Map()),
+    roots,
+    readRoots: buildRoots(config, stores).roots,
     tryOutput: async (root, destination, isExclusive) => {
       if (isExclusive) await refuseSplitQueue(root, destination);
       const { uri, store, staging } = root;
@@ -137,12 +127,13 @@ export const buildApp: BuildApp = async ({
     },
     watch: new JobWatch(committer.context),
     stores,
-    probes,
+    probes: stagingProbes,
     clock,
     random,
     statusOf: (error) => countedStatusOf(metrics, error),
     async close() {
       await committer.close();
+      await Promise.all(allProbes.map((probe) => probe.close()));
       await Promise.all([...stores.values()].map((store) => store.close()));
     },
   };
@@ -167,39 +158,6 @@ async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): 
   return new UploadTrackingStore(decorated, store.name, deps.logger);
 }
 
-function buildRoots(
-  config: Config,
-  stores: ReadonlyMap<string, ObjectStore>,
-  probes: ReadonlyMap<string, StoreProbe>,
-): Root[] {
-  return config.roots.map((root) => {
-    const storeOf = (name: string): ObjectStore => {
-      const store = stores.get(name);
-      if (store === undefined) throw new Error(`roots[${root.index}]: there is no store ${name}`);
-      return store;
-    };
-    const { stagingStore, staging } = root;
-    const common = {
-      uri: root.location,
-      storeName: root.store,
-      principals: root.principals,
-      readers: root.readers,
-      dataPlane: root.dataPlane,
-      listing: root.listing,
-      formerStagings: root.formerStagings,
-    };
-    if (stagingStore === undefined)
-      return { ...common, store: storeOf(root.store), staging: { bucket: staging.bucket, key: staging.key } };
-    const both = [root.store, stagingStore].flatMap((name) => probes.get(name) ?? []);
-    const store = new SplitStore(
-      storeOf(root.store),
-      { store: storeOf(stagingStore), root: staging },
-      (signal) => Promise.all(both.map((probe) => probe.run(signal))),
-    );
-    return { ...common, store, stagingStoreName: stagingStore, staging };
-  });
-}
-
 function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
   const show = async (token: string): Promise<JobView> => ({ ...(await admin.show(token)) });
   const report = async (token: string, { keys, unreadable }: ManualEnd): Promise<JobView> => {
@@ -211,8 +169,8 @@ function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
     };
   };
   return {
-    async list(query) {
-      const roots = await listedRoots(context.roots.all, query);
+    async list(query, onSkipped) {
+      const roots = await listedRoots(context.roots.all, query, onSkipped);
       return (await new JobAdmin({ ...context, roots }).list(query)).map((summary) => ({ ...summary }));
     },
     show,

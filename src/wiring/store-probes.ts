@@ -1,8 +1,8 @@
 import { StoreProbe, type StoreProbeOptions } from '../adapters/probe/store-probe.js';
 import { StoredFindings } from '../adapters/probe/stored-findings.js';
-import type { Config, StoreConfig } from '../config/config.js';
+import type { RootConfig, StoreConfig } from '../config/config.js';
 import { stagingsOn } from '../config/staging.js';
-import { formatUri, type StoreUri } from '../core/uri.js';
+import type { StoreUri } from '../core/uri.js';
 import type { Clock } from '../ports/clock.js';
 import type { ObjectStore } from '../ports/object-store.js';
 import { version } from './version.js';
@@ -15,21 +15,22 @@ const documentedByVendors = ['equalParts', 'listUploadsByPrefix'] as const;
 const documentedByOss = ['partsNeedMd5', 'listUploadsByPrefix'] as const;
 const documentedByGcs = ['partsNeedMd5', 'conditionalComplete'] as const;
 
-/** Decides where a store is probed, and for what. */
+export type ProbeDeps = Pick<StoreProbeOptions, 'random' | 'logger' | 'memory'> & { readonly clock: Clock };
+
+/** Decides where a store is probed, and for what. All the roots have the same staging root. */
 export function buildProbe(
   store: ObjectStore,
   config: StoreConfig,
-  { roots }: Config,
-  { clock, ...deps }: Pick<StoreProbeOptions, 'random' | 'logger' | 'memory'> & { readonly clock: Clock },
+  roots: readonly RootConfig[],
+  { clock, ...deps }: ProbeDeps,
 ): StoreProbe {
   const { name, type, endpoint, capabilities } = config;
-  const allStagings = stagingsOn(name, roots).map(({ staging }) => staging);
-  const stagings = oneOfEachBucket(allStagings);
+  const staging = stagingsOn(name, roots)[0]?.staging;
   const locations = oneOfEachBucket(
     roots.filter((root) => root.store === name).map(({ location }) => location),
   );
   // A store without a staging root is probed where its files go, under names that readers skip.
-  const places = stagings.length > 0 ? stagings : locations;
+  const places = staging === undefined ? locations : [staging];
   const outputs = locations.filter(({ bucket }) => !places.some((place) => place.bucket === bucket));
   const isS3Compatible = type === 's3' && endpoint !== undefined;
   const documented = [
@@ -41,9 +42,7 @@ export function buildProbe(
     ...(isS3Compatible ? [] : (['seekableListing'] as const)),
     ...(isS3Compatible || type === 'oss' || type === 'gcs' ? [] : (['ranksUploadsByStart'] as const)),
   ];
-  const testsStaging = isS3Compatible && stagings.length > 0;
-  // With several staging roots, the writers of one could change how the jobs of the others are committed.
-  const shared = new Set(allStagings.map(formatUri)).size === 1 ? stagings[0] : undefined;
+  const testsStaging = isS3Compatible && staging !== undefined;
   const isRemote = type !== 'file' && type !== 'memory';
   return new StoreProbe(store, {
     name,
@@ -53,8 +52,8 @@ export function buildProbe(
     documented,
     testsStaging,
     stored:
-      isRemote && shared !== undefined
-        ? new StoredFindings(store, clock, shared, settingsOf(config))
+      isRemote && staging !== undefined
+        ? new StoredFindings(store, clock, staging, settingsOf(config))
         : undefined,
     ...deps,
   });

@@ -43,7 +43,7 @@ export async function openOwnStore(uri: string, env: NodeJS.ProcessEnv): Promise
   });
   // The file adapter requires its root directory to exist.
   if (directory.scheme === 'file') await mkdir(`/${directory.key}`);
-  const store = new ScratchStore(app.stores.get(root.store)!, directory);
+  const store = new ScratchStore(app.engine.roots.storeOf(directory), directory);
   // Signed URLs go through the store's proxy and trust its certificate authority.
   const transport = new LeanTransport(transportOf(storeConfig, config), app.clock);
   return {
@@ -51,7 +51,7 @@ export async function openOwnStore(uri: string, env: NodeJS.ProcessEnv): Promise
     directory,
     bucket: directory.bucket,
     keyPrefix: `${directory.key}/`,
-    probe: () => app.probes.get(root.store)!.run(undefined),
+    probe: () => app.probes.get(root.index)!.run(undefined),
     async putSigned(url, headers, body) {
       const { origin } = new URL(url);
       const path = url.slice(url.indexOf('/', url.indexOf('//') + 2));

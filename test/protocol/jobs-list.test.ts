@@ -34,7 +34,7 @@ it('`jobs list` sorts newest first, can filter for open jobs, and reads no objec
   const look = async (query: JobsQuery): Promise<{ tokens: string[]; requests: number }> => {
     daemon.faults.watch();
     const { context } = daemon.app;
-    const roots = await listedRoots(context.roots.all, query);
+    const roots = await listedRoots(context.roots.all, query, () => expect.unreachable());
     const found = await new JobAdmin({ ...context, roots }).list(query);
     if (!query.open && query.newest === undefined && query.sinceMs === undefined) expect(found).toEqual(jobs);
     return { tokens: found.map(({ token }) => token), requests: daemon.faults.calls.length };

@@ -23,7 +23,7 @@ import { forgetMetadata } from './forget-metadata.js';
 import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
 import { stagingName, type Root } from '../records/roots.js';
-import { stagingRoots } from '../records/staging-roots.js';
+import { inEachStaging, stagingRoots, type SkippedStaging } from '../records/staging-roots.js';
 import { abortOpenUploads, type AbortedUploads } from '../uploads/open-uploads.js';
 
 export interface GcOptions {
@@ -78,6 +78,7 @@ export interface GcReport {
   readonly uploads?: AbortedUploads;
   /** Why the uploads under the prefix could not be checked. */
   readonly uploadsProblem?: string;
+  readonly skipped?: readonly SkippedStaging[];
 }
 
 /** The number of jobs processed concurrently. Each may read many records. */
@@ -101,7 +102,7 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
   let publishingSinceMs = Infinity;
   const all = stagingRoots(ctx.roots.all);
   const roots = options.only === undefined ? all : [options.only];
-  for (const root of roots) {
+  const skipped = await inEachStaging(roots, async (root) => {
     const nowMs = await storeNowMs(ctx, root);
     // A job in a staging root that this run does not list may have published files here, until it counts as abandoned.
     publishingSinceMs = Math.min(
@@ -128,11 +129,13 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
     await run.removeChanges();
     const scope = prefix ?? options.within;
     probeUploads.push(...(await abortProbeUploads(ctx, root, { ...options, nowMs, scope })));
-  }
-  if (!options.dryRun) await forgetMetadata(ctx, roots, publishingSinceMs);
+  });
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
-  const orphans = await abortOrphans(ctx, options);
-  return { dryRun: options.dryRun, seen, jobs, ...(probeUploads.length > 0 && { probeUploads }), ...orphans };
+  const report = { dryRun: options.dryRun, seen, jobs, ...(probeUploads.length > 0 && { probeUploads }) };
+  // A job in a skipped staging root may still need metadata and uploads in any root.
+  if (skipped.length > 0) return { ...report, skipped };
+  if (!options.dryRun) await forgetMetadata(ctx, roots, publishingSinceMs);
+  return { ...report, ...(await abortOrphans(ctx, options)) };
 }
 
 /** Runs after the jobs are processed, so that the uploads of abandoned jobs are no longer protected as running. */

@@ -12,7 +12,7 @@ import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { holdsOwnRecord } from '../records/staged-jobs.js';
-import { stagingRoots } from '../records/staging-roots.js';
+import { inEachStaging, skippedError, stagingRoots } from '../records/staging-roots.js';
 import { refuseStaleCommit } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -103,10 +103,12 @@ export class JobAdmin {
   /** Returns the job's attempts in ascending order. */
   async #find(tokenText: string): Promise<JobAttempts> {
     const token = parseToken(tokenText, 'TOKEN');
-    for (const root of stagingRoots(this.ctx.roots.all)) {
-      const attempts = await attemptsOf(root, token);
-      if (attempts !== undefined) return attempts;
-    }
+    let found: JobAttempts | undefined;
+    const skipped = await inEachStaging(stagingRoots(this.ctx.roots.all), async (root) => {
+      found ??= await attemptsOf(root, token);
+    });
+    if (found !== undefined) return found;
+    if (skipped.length > 0) throw skippedError(skipped);
     throw new CommitterError(
       'JOB_NOT_FOUND',
       `job ${token} was not found in any configured staging root. Run \`commitbridge jobs list\` to see the known jobs`,

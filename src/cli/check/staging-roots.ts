@@ -1,7 +1,8 @@
 import type { ProbedCapability } from '../../adapters/probe/capability-probes.js';
 import type { StagingProperty } from '../../adapters/probe/staging-probes.js';
+import type { StoreProbe } from '../../adapters/probe/store-probe.js';
 import type { RootConfig } from '../../config/config.js';
-import { stagingSideOf } from '../../config/staging.js';
+import { stagingIdOf, stagingSideOf } from '../../config/staging.js';
 import { stagingOptions } from '../../core/layout/staging-layout.js';
 import { formatUri, isKeyWithin } from '../../core/uri.js';
 import { ok, type Outcome } from './findings.js';
@@ -29,7 +30,23 @@ const needs = {
   },
 } as const satisfies Partial<Record<ProbedCapability | StagingProperty, unknown>>;
 
-export const stagingNeeds = Object.keys(needs) as (keyof typeof needs)[];
+/**
+ * Waits for the probe of a staging root, and returns the error message if a required feature is missing.
+ *
+ * @throws StoreError
+ */
+export async function probeStaging(
+  root: RootConfig,
+  probe: StoreProbe | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  await probe?.run(signal);
+  for (const need of Object.keys(needs) as (keyof typeof needs)[]) {
+    const seen = probe?.lacks(need);
+    if (seen !== undefined) return unfitStaging(root, need, seen);
+  }
+  return undefined;
+}
 
 /**
  * Builds the error message for a staging root whose store lacks a required feature. The message names the keys to
@@ -70,7 +87,7 @@ export function placeOfStaging({ index, location, staging, stagingStore }: RootC
 export function distinctStagings(roots: readonly RootConfig[]): RootConfig[] {
   const seen = new Map<string, RootConfig>();
   for (const root of roots.map(stagingSideOf).sort((a, b) => a.index - b.index)) {
-    const key = `${root.store} ${formatUri(root.staging)}`;
+    const key = stagingIdOf(root);
     if (!seen.has(key)) seen.set(key, root);
   }
   return [...seen.values()];

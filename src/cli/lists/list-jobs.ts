@@ -1,3 +1,4 @@
+import { skippedError, type SkippedStaging } from '../../app/records/staging-roots.js';
 import { showAge } from '../../core/text/amounts.js';
 import type { JobState } from '../../core/job/job-state.js';
 import { isWithin, parseUri } from '../../core/uri.js';
@@ -8,7 +9,7 @@ import type { CommandDeps } from '../command.js';
 import { type ExitCode, exitCodes } from '../exit-codes.js';
 import { printJsonLines, table } from '../io.js';
 import type { Options, ParsedCommand } from '../options.js';
-import { withApp } from '../with-app.js';
+import { commandErrorOf, withApp } from '../with-app.js';
 import { choiceOptions, parseLimit, parsePrefix, parseStates } from './choice.js';
 import { pagerOption, printList } from './pager.js';
 
@@ -47,6 +48,7 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
   const open = parsed.values['open'] === true;
   const isGiven = (name: string): boolean => parsed.values[name] !== undefined;
   const isNarrowed = ['state', 'older-than', 'prefix'].some(isGiven) || parsed.root !== undefined;
+  const skipped: SkippedStaging[] = [];
   const { views, nowMs } = await withApp(
     parsed,
     deps,
@@ -58,14 +60,16 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
         // Apply the limit early only if no later filter can drop jobs.
         ...(open || isNarrowed || limit === Infinity ? {} : { newest: limit }),
       };
-      return { views: await jobs.list(query), nowMs };
+      return { views: await jobs.list(query, (staging) => void skipped.push(staging)), nowMs };
     },
     { isReadOnly: true },
   );
   const wanted = views.filter((view) => isWanted(view, nowMs)).slice(0, limit);
   if (parsed.values['json'] === true) printJsonLines(deps.io, wanted);
   else if (wanted.length > 0) await printList(render(wanted, nowMs), parsed, deps);
-  else deps.io.stderr.write(`${emptyListMessage(open, isNarrowed || isGiven('newer-than'))}\n`);
+  else if (skipped.length === 0)
+    deps.io.stderr.write(`${emptyListMessage(open, isNarrowed || isGiven('newer-than'))}\n`);
+  if (skipped.length > 0) throw commandErrorOf(skippedError(skipped));
   return exitCodes.ok;
 }
 

@@ -1,7 +1,7 @@
 import { type Folders, ListedStore } from '../../adapters/decorators/listed-store.js';
-import { Roots } from '../../app/records/roots.js';
+import { Roots, type Root } from '../../app/records/roots.js';
 import { showsDone } from '../../app/records/staged-jobs.js';
-import { stagingRoots } from '../../app/records/staging-roots.js';
+import { inEachStaging, stagingRoots, type SkippedStaging } from '../../app/records/staging-roots.js';
 import { parentKey } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { JobsQuery } from '../app.js';
@@ -14,15 +14,20 @@ const clockDifferenceMs = 3_600_000;
  * hundreds of jobs, whereas the engine would send several requests per job, many for objects that do not exist. Jobs
  * that the query excludes by date, or because they are done, are omitted.
  */
-export async function listedRoots(all: Roots['all'], query: JobsQuery): Promise<Roots> {
-  const roots = stagingRoots(all).map(async (root) => {
+export async function listedRoots(
+  all: Roots['all'],
+  query: JobsQuery,
+  onSkipped: (staging: SkippedStaging) => void,
+): Promise<Roots> {
+  const listed: Root[] = [];
+  const skipped = await inEachStaging(stagingRoots(all), async (root) => {
     const { bucket, key } = root.staging;
-    return {
-      ...root,
-      store: await ListedStore.of(root.store, bucket, `${key}/`, (jobs) => chosen(jobs, query)),
-    };
+    const store = await ListedStore.of(root.store, bucket, `${key}/`, (jobs) => chosen(jobs, query));
+    // Each former staging root has its own turn.
+    listed.push({ ...root, store, formerStagings: [] });
   });
-  return new Roots(await Promise.all(roots));
+  for (const staging of skipped) onSkipped(staging);
+  return new Roots(listed);
 }
 
 function chosen(jobs: Folders, { open, sinceMs = -Infinity, newest = Infinity }: JobsQuery): Folders {

@@ -289,6 +289,27 @@ describe('staging', () => {
     expect(await daemon.stop()).toBe(0);
   });
 
+  it('serve starts and becomes ready if only some of its roots are unfit or missing', async () => {
+    const stores = {
+      main: { type: 'memory' },
+      unfit: { type: 'memory', capabilities: { conditionalPut: false } },
+      disk: { type: 'file' },
+    };
+    const roots = [
+      { uri: 's3://good', store: 'main' },
+      { uri: 's3://bad', store: 'unfit' },
+      { uri: `file://${sandbox.path('unmounted')}`, store: 'disk' },
+    ];
+    const daemon = await sandbox.serve({ stores, roots, admin: { listen: '127.0.0.1:0' } });
+    await daemon.waitForLog('admin listening');
+    const text = async (path: string): Promise<string> => (await fetch(daemon.adminUrl + path)).text();
+    await expect
+      .poll(() => text('/metrics'))
+      .toContain('commitbridge_root_up{root="s3://good",store="main"} 1');
+    expect((await text('/metrics')).match(/^commitbridge_root_up.* 0$/gm)).toHaveLength(2);
+    expect((await fetch(`${daemon.adminUrl}/readyz`)).status).toBe(200);
+  });
+
   it('serve refuses to start if the staging store does not support conditional PUT', async () => {
     const stores = { main: { type: 'memory', capabilities: { conditionalPut: false } } };
     const result = await tryToServe({ stores });

@@ -31,6 +31,7 @@ tests:
       - { series: 'up{job="commitbridge", instance="b"}', values: 1x30 0x30 }
       - { series: 'process_start_time_seconds{job="commitbridge", instance="a"}', values: 0+60x60 }
       - { series: 'commitbridge_store_up{instance="a", store="main"}', values: 1x30 0x30 }
+      - { series: 'commitbridge_root_up{instance="a", store="main", root="s3://lake"}', values: 1x30 0x30 }
       - { series: 'commitbridge_job_commit_duration_seconds_count{instance="a", result="ok"}', values: 0x60 }
       - series: commitbridge_job_commit_duration_seconds_count{instance="a", result="STORE_UNAVAILABLE"}
         values: 0x20 1x40
@@ -53,5 +54,6 @@ tests:
           - { labels: '{alertname="CommitbridgeErrors", severity="warning"}', value: 1 }
           - { labels: '{alertname="CommitbridgeJobsFail", severity="warning"}', value: 1 }
           - { labels: '{alertname="CommitbridgeRestarts", severity="warning"}', value: 1 }
+          - { labels: '{alertname="CommitbridgeRootDown", severity="critical"}', value: 1 }
           - { labels: '{alertname="CommitbridgeSecretsNotRead", severity="warning"}', value: 1 }
           - { labels: '{alertname="CommitbridgeStoreDown", severity="critical"}', value: 1 }

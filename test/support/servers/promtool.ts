@@ -1,20 +1,17 @@
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { installOnce } from './install-once.js';
-import { cacheDir } from './paths.js';
 import { runTool } from './run-tool.js';
+import { unpackDebianPackages } from './system-packages.js';
 
-/** Prometheus 3.16, whose Go module version is v0.316. */
-const version = 'v0.316.0';
+const purpose = 'The test of the alerts, which found no promtool on the PATH,';
 
-/** Builds promtool once into `.cache`, which takes minutes, and returns the path of its binary. */
+/** Returns the promtool on the PATH, or else unpacks Debian's. The Prometheus of conda-forge does not include it. */
 export async function installPromtool(): Promise<string> {
-  const directory = await installOnce(join(cacheDir, `promtool-${version}`), version, async (workDir) => {
-    // The build tag below leaves out the service discovery clients of all the clouds.
-    const source = `github.com/prometheus/prometheus/cmd/promtool@${version}`;
-    await runTool('go', ['install', '-tags=remove_all_sd', source], {
-      purpose: "promtool, which tests Prometheus's rules in `npm run test:all`,",
-      env: { GOBIN: workDir, GOFLAGS: '-mod=mod' },
-    });
-  });
-  return join(directory, 'promtool');
+  if (spawnSync('promtool', ['--version']).status === 0) return 'promtool';
+  const search = (): Promise<string> =>
+    runTool('apt-cache', ['search', '--names-only', '^(promtool|prometheus)$'], { purpose });
+  // A fresh container has no package lists.
+  const found = (await search()) || (await runTool('apt-get', ['-q', 'update'], { purpose }).then(search));
+  const name = /^promtool /m.test(found) ? 'promtool' : 'prometheus';
+  return join(await unpackDebianPackages('promtool', [name], purpose), 'usr/bin/promtool');
 }

@@ -29,12 +29,16 @@ afterEach(() => {
 it('StoreWatch reports a problem until the store has responded successfully', async () => {
   const store = new MemoryObjectStore({ buckets: ['bucket'] });
   let answer: { resolve(page: ObjectPage): void; reject(error: Error): void } | undefined;
-  const list = vi
-    .spyOn(store, 'list')
-    .mockImplementation(() => new Promise((resolve, reject) => (answer = { resolve, reject })));
+  const list = vi.spyOn(store, 'list').mockImplementation(
+    (_bucket, prefix) =>
+      new Promise((resolve, reject) => {
+        if (prefix !== 'tables/') answer = { resolve, reject };
+      }),
+  );
   const watch = new StoreWatch({
     roots: [root],
     stores: new Map([['main', store]]),
+    probes: new Map(),
     intervalMs: 1,
     clock: new SystemClock(),
     logger: silent,
@@ -44,13 +48,13 @@ it('StoreWatch reports a problem until the store has responded successfully', as
   void watch.run(over.signal);
   expect(watch.problem).toBe('store main has not responded yet for bucket bucket');
   answer?.reject(new StoreError('unavailable', 'away'));
-  await eventually(() => expect(list).toHaveBeenCalledTimes(2));
+  await eventually(() => expect(list).toHaveBeenCalledTimes(3));
   expect(watch.problem).toBe('store main does not respond for bucket bucket');
   answer?.resolve({ objects: [], prefixes: [] });
   await eventually(() => expect(watch.problem).toBeUndefined());
 });
 
-it('StoreWatch reports a store as down while any of its buckets is down', async () => {
+it('StoreWatch reports a store as down while any of its buckets is down, but stays ready', async () => {
   const other: RootConfig = { ...root, staging: { ...root.staging, bucket: 'other' } };
   const store = new MemoryObjectStore({ buckets: ['bucket', 'other'] });
   let isAway = true;
@@ -63,14 +67,21 @@ it('StoreWatch reports a store as down while any of its buckets is down', async 
   const watch = new StoreWatch({
     roots: [root, other],
     stores: new Map([['main', store]]),
+    probes: new Map(),
     intervalMs: 1,
     clock: new SystemClock(),
     logger: silent,
-    metrics: { ...unmeasured, gauge: (_name, value) => void seen.push(value) },
+    metrics: {
+      ...unmeasured,
+      gauge: (name, value) => {
+        if (name === 'commitbridge_store_up') seen.push(value);
+      },
+    },
   });
   void watch.run(over.signal);
-  await eventually(() => expect(seen.length).toBeGreaterThanOrEqual(4));
+  await eventually(() => expect(seen.length).toBe(5));
   expect(new Set(seen)).toEqual(new Set([0]));
+  expect(watch.problem).toBeUndefined();
   isAway = false;
   await eventually(() => expect(seen.at(-1)).toBe(1));
 });
