@@ -41,7 +41,6 @@ spec:
     spec:
       serviceAccountName: commitbridge
       automountServiceAccountToken: false
-      # The daemon rejects unknown variables that start with COMMITBRIDGE_, which a Service with a similar name would add.
       enableServiceLinks: false
       # This must exceed drain.notice plus twice drain.grace.
       terminationGracePeriodSeconds: 90

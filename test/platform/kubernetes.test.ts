@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -59,6 +59,124 @@ it('the Helm chart installs with a role, an admitted pod and a valid configurati
     roots: config.roots,
     auth: { tokensFile: '/etc/commitbridge/tokens/tokens' },
   });
+});
+
+const chart = 'deploy/helm/commitbridge';
+const roots = [{ uri: 's3://lake/', store: 'main' }];
+const valuesOf = (values: object) => ['--values', fileWith(JSON.stringify({ config: { roots }, ...values }))];
+const specOf = async (object: string): Promise<unknown> => JSON.parse(await get(object, '.spec'));
+const configOf = async (name: string) =>
+  loadConfig({ file: fileWith(await get(`configmap/${name}`, '.data.config\\.yaml')) }).config;
+
+it('the Helm chart applies the values that `helm create` generates', async () => {
+  const scaffold = join(disk.directoryWith({}), 'scaffold');
+  await succeed('helm', 'create', scaffold);
+  const podLabels = { 'azure.workload.identity/use': 'true' };
+  const podAnnotations = { 'prometheus.io/port': '7421' };
+  const [volume, mount] = [
+    { name: 'scratch', emptyDir: {} },
+    { name: 'scratch', mountPath: '/scratch' },
+  ];
+  const affinity = {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [
+        { topologyKey: 'zone', labelSelector: { matchLabels: podLabels } },
+      ],
+    },
+  };
+  const values = valuesOf({
+    fullnameOverride: 'renamed',
+    image: { repository: 'example/daemon', tag: 'v2', pullPolicy: 'Always' },
+    podLabels,
+    podAnnotations,
+    affinity,
+    podSecurityContext: { runAsUser: 2000 },
+    securityContext: { readOnlyRootFilesystem: false },
+    volumes: [volume],
+    volumeMounts: [mount],
+    serviceAccount: { create: false },
+    livenessProbe: { failureThreshold: 9 },
+    ingress: { enabled: true },
+    autoscaling: { enabled: true, maxReplicas: 7 },
+  });
+  await succeed('helm', 'install', 'usual', chart, '--values', join(scaffold, 'values.yaml'), ...values);
+
+  const container = {
+    image: 'example/daemon:v2',
+    imagePullPolicy: 'Always',
+    securityContext: { readOnlyRootFilesystem: false, runAsNonRoot: true },
+    livenessProbe: { failureThreshold: 9, timeoutSeconds: 5 },
+    volumeMounts: [{}, {}, {}, mount],
+  };
+  const deployment = await specOf('deployment/renamed');
+  expect(deployment).toMatchObject({
+    template: {
+      metadata: { labels: podLabels, annotations: podAnnotations },
+      spec: {
+        affinity,
+        serviceAccountName: 'default',
+        securityContext: { runAsUser: 2000 },
+        containers: [container],
+        volumes: [{}, {}, {}, volume],
+      },
+    },
+  });
+  expect(deployment).not.toHaveProperty('template.spec.containers.0.securityContext.runAsUser');
+  expect(await specOf('service/renamed')).toMatchObject({ ports: [{ port: 80 }] });
+  expect(await specOf('hpa/renamed')).toMatchObject({ maxReplicas: 7 });
+  expect(await get('ingress/renamed', '..backend.service.name')).toBe('renamed');
+});
+
+it('the Helm chart listens on IPv6, leaves the user to the cluster, and keeps a list without names closed', async () => {
+  const config = { listen: '[::]:7500', roots: [{ ...roots[0], principals: null }] };
+  const values = valuesOf({ config, replicaCount: 3, securityContext: { runAsUser: null } });
+  expect(await succeed('helm', 'install', 'six', chart, ...values)).not.toContain('WARNING');
+  expect(await configOf('six')).toMatchObject({
+    listen: [{ host: '::', port: 7500 }],
+    admin: { listen: { host: '::', port: 7421 } },
+    roots: [{ principals: [] }],
+  });
+  expect(await get('deployment/six', '.spec..containerPort')).toBe('7500 7421');
+  expect(await get('deployment/six', '.spec..runAsUser')).toBe('');
+  expect(await get('deployment/six', '.spec.replicas')).toBe('3');
+});
+
+it.each(['passed', 'reused'])('the values of the released chart still work if they are %s', async (name) => {
+  const released = 'test/platform/released-values.yaml';
+  const copy = join(disk.directoryWith({}), 'chart');
+  cpSync(chart, copy, { recursive: true });
+  // `helm upgrade --reuse-values` takes the defaults of the earlier chart too.
+  if (name === 'reused') copyFileSync(released, join(copy, 'values.yaml'));
+  const config = { roots, listen: ['127.0.0.1:7420'], admin: { listen: '127.0.0.1:7421' } };
+  const values = valuesOf({ config, replicas: 5, image: 'example/daemon:v1' });
+  const notes = await succeed('helm', 'install', name, copy, '--values', released, ...values);
+  expect(notes.match(/(?<=WARNING: The chart has set )\S+/g)).toEqual([
+    'config.listen',
+    'config.admin.listen',
+  ]);
+  expect(await configOf(name)).toMatchObject({ listen: [{ host: '0.0.0.0', port: 7420 }] });
+  expect(await specOf(`deployment/${name}`)).toMatchObject({
+    replicas: 5,
+    selector: {
+      matchLabels: { 'app.kubernetes.io/name': 'commitbridge', 'app.kubernetes.io/instance': name },
+    },
+    template: {
+      spec: {
+        serviceAccountName: name,
+        containers: [{ image: 'example/daemon:v1', readinessProbe: { httpGet: { path: '/readyz' } } }],
+      },
+    },
+  });
+});
+
+it.each([
+  ['podLables', { podLables: {} }],
+  ['anotations', { serviceAccount: { anotations: {} } }],
+  ['httpRoute', { httpRoute: { enabled: true } }],
+])('the Helm chart refuses the value %s, which it would ignore', async (name, values) => {
+  const { code, stderr } = await cluster.run('helm', 'template', chart, ...valuesOf(values));
+  expect(code).toBe(1);
+  expect(stderr).toContain(name);
 });
 
 it('the Helm chart refuses to install without roots', async () => {

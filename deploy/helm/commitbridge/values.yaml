@@ -1,14 +1,10 @@
-# Build this image from deploy/Dockerfile, and push it to your registry.
-image: commitbridge:0.1.0
-imagePullSecrets: []
-replicas: 2
-
-# The daemon's configuration (docs/configuration.md). The chart sets `listen`, `admin.listen` and the paths of the
-# secrets below. This is stored in a ConfigMap, so keep credentials out of it.
+# The daemon's configuration (docs/configuration.md). It is stored in a ConfigMap, so keep credentials out of it.
+# The chart sets the paths of the secrets below.
 config:
+  # For IPv6, set `listen: ['[::]:7420']`. The admin port then listens on IPv6 too.
   stores:
     main: { type: s3 }
-  # Required. For example: [{ uri: 's3://my-bucket/', store: main }]
+  # Required. For example: [{ uri: 's3://my-bucket/', store: main, principals: [etl] }]
   roots: []
 
 # An existing TLS secret, with a certificate for RELEASE.NAMESPACE.svc.
@@ -18,16 +14,69 @@ tokensSecret: commitbridge-tokens
 # An existing secret with environment variables, such as access keys. Leave it empty if the service account has a role.
 environmentSecret: ''
 
+# Build the image from deploy/Dockerfile, and push it to your registry. One string, such as commitbridge:0.1.0, works too.
+# image:
+#   repository: commitbridge
+#   tag: '' # Default: the chart's version
+#   pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The earlier name `replicas` still works, and takes precedence.
+replicaCount: 2
+autoscaling:
+  enabled: false
+  minReplicas: 2
+  maxReplicas: 10
+  targetCPUUtilizationPercentage: 80
+
+# The label app.kubernetes.io/name. It cannot change in an upgrade.
+nameOverride: ''
+# The name of all objects. Default: the release's name.
+fullnameOverride: ''
+
 serviceAccount:
+  create: true
+  name: ''
+  automount: false
   # IRSA on EKS:  eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/commitbridge
   # RRSA on ACK:  pod-identity.alibabacloud.com/role-name: commitbridge
   # RRSA also needs the label pod-identity.alibabacloud.com/injection=on on the namespace.
+  # AKS:          azure.workload.identity/client-id: ID, with the pod label azure.workload.identity/use: 'true'
   annotations: {}
+
+podAnnotations: {}
+podLabels: {}
+
+# The container runs as user 1000 under Pod Security `restricted`, with a read-only file system. Each key here replaces
+# that default. On OpenShift, set `securityContext.runAsUser: null`.
+podSecurityContext: {}
+securityContext: {}
+
+service:
+  type: ClusterIP
+  port: 7420
+  annotations: {}
+
+# The daemon speaks gRPC over TLS, so tell your controller that, as with nginx.ingress.kubernetes.io/backend-protocol: GRPCS.
+ingress:
+  enabled: false
+  className: ''
+  annotations: {}
+  # For example: [{ host: commitbridge.example.com, paths: [{ path: /, pathType: Prefix }] }]
+  hosts: []
+  tls: []
+
+# The probes request /healthz and /readyz on the port `admin`. Each key here replaces that default.
+livenessProbe: {}
+readinessProbe: {}
 
 resources:
   requests: { cpu: 500m, memory: 512Mi }
   limits: { memory: 1Gi }
+volumes: []
+volumeMounts: []
 nodeSelector: {}
 tolerations: []
+affinity: {}
 # This must exceed drain.notice plus twice drain.grace.
 terminationGracePeriodSeconds: 90

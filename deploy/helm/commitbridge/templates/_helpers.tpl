@@ -1,10 +1,48 @@
-{{- define "commitbridge.labels" -}}
-{{ dict "app.kubernetes.io/name" "commitbridge" "app.kubernetes.io/instance" .Release.Name | toJson }}
+{{/* After `helm upgrade --reuse-values`, values that an earlier chart did not have are missing, so the templates have defaults too. */}}
+
+{{- define "commitbridge.fullname" -}}
+{{ .Values.fullnameOverride | default .Release.Name | quote }}
 {{- end }}
 
-{{- define "commitbridge.fixedKeys" -}}
-listen: ["0.0.0.0:7420"]
-admin: { listen: "0.0.0.0:7421" }
-tls: { cert: /etc/commitbridge/tls/tls.crt, key: /etc/commitbridge/tls/tls.key }
-auth: { tokensFile: /etc/commitbridge/tokens/tokens }
+{{- define "commitbridge.labels" -}}
+{{ dict "app.kubernetes.io/name" (.Values.nameOverride | default "commitbridge") "app.kubernetes.io/instance" .Release.Name | toJson }}
+{{- end }}
+
+{{- define "commitbridge.serviceAccountName" -}}
+{{- if .Values.serviceAccount.name }}{{ quote .Values.serviceAccount.name }}
+{{- else if dig "create" true .Values.serviceAccount }}{{ include "commitbridge.fullname" . }}
+{{- else }}default
+{{- end }}
+{{- end }}
+
+{{/* The daemon's configuration. The Service and the probes can reach only an address on all interfaces. */}}
+{{- define "commitbridge.config" -}}
+{{- $config := deepCopy .Values.config }}
+{{- $everywhere := `^(0\.0\.0\.0|\[::\]):[1-9]\d*$` }}
+{{- $listen := list }}
+{{- range kindIs "string" $config.listen | ternary (list $config.listen) $config.listen }}
+  {{- if regexMatch $everywhere . }}{{ $listen = append $listen . }}{{ end }}
+{{- end }}
+{{- $listen = $listen | default (list "0.0.0.0:7420") }}
+{{- $admin := regexFind $everywhere (($config.admin).listen | default "") | default (regexReplaceAll `\d+$` (first $listen) "7421") }}
+{{- $tls := dict "cert" "/etc/commitbridge/tls/tls.crt" "key" "/etc/commitbridge/tls/tls.key" }}
+{{- $auth := dict "tokensFile" "/etc/commitbridge/tokens/tokens" }}
+{{- merge (dict "listen" $listen "admin" (dict "listen" $admin) "tls" $tls "auth" $auth) (omit $config "listen") | toYaml }}
+{{- end }}
+
+{{- define "commitbridge.securityContext" -}}
+{{- $context := dict "runAsNonRoot" true "runAsUser" 1000 "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true
+  "capabilities" (dict "drop" (list "ALL")) "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- /* A default of the container would hide the pod's setting. */}}
+{{- range $key, $_ := .Values.podSecurityContext }}{{ $context = unset $context $key }}{{ end }}
+{{- range $key, $value := .Values.securityContext }}{{ $context = set $context $key $value }}{{ end }}
+{{- toJson $context }}
+{{- end }}
+
+{{- define "commitbridge.probe" -}}
+{{- $probe := mergeOverwrite .timing (.given | default dict) }}
+{{- if not (pick $probe "httpGet" "exec" "grpc" "tcpSocket") }}
+  {{- $probe = set $probe "httpGet" (dict "path" .path "port" "admin") }}
+{{- end }}
+{{- toJson $probe }}
 {{- end }}

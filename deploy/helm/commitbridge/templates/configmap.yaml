@@ -4,7 +4,8 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "commitbridge.fullname" . }}
+  labels: {{ include "commitbridge.labels" . }}
 data:
   config.yaml: |
-    {{- merge (include "commitbridge.fixedKeys" . | fromYaml) .Values.config | toYaml | nindent 4 }}
+    {{- include "commitbridge.config" . | nindent 4 }}

@@ -1,28 +1,34 @@
+{{- $config := include "commitbridge.config" . | fromYaml }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "commitbridge.fullname" . }}
+  labels: {{ include "commitbridge.labels" . }}
 spec:
-  replicas: {{ .Values.replicas }}
+  {{- if not (.Values.autoscaling).enabled }}
+  replicas: {{ kindIs "invalid" .Values.replicas | ternary .Values.replicaCount .Values.replicas }}
+  {{- end }}
   strategy:
     rollingUpdate: { maxUnavailable: 0 }
   selector:
     matchLabels: {{ include "commitbridge.labels" . }}
   template:
     metadata:
-      labels: {{ include "commitbridge.labels" . }}
+      labels: {{ merge (include "commitbridge.labels" . | fromJson) (.Values.podLabels | default dict) | toJson }}
       annotations:
         # The daemon reads its configuration only at startup, so a change must replace the pods.
         checksum/config: {{ toJson .Values.config | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      serviceAccountName: {{ .Release.Name }}
-      automountServiceAccountToken: false
-      # The daemon rejects unknown variables that start with COMMITBRIDGE_, which a Service with a similar name would add.
+      serviceAccountName: {{ include "commitbridge.serviceAccountName" . }}
+      automountServiceAccountToken: {{ .Values.serviceAccount.automount | default false }}
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ toJson .Values.terminationGracePeriodSeconds }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
+      affinity: {{ toJson .Values.affinity }}
+      securityContext: {{ toJson .Values.podSecurityContext }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -31,37 +37,33 @@ spec:
             matchLabels: {{ include "commitbridge.labels" . }}
       containers:
         - name: commitbridge
+          {{- if kindIs "string" .Values.image }}
           image: {{ quote .Values.image }}
+          {{- else }}
+          image: "{{ (.Values.image).repository | default "commitbridge" }}:{{ (.Values.image).tag | default .Chart.Version }}"
+          imagePullPolicy: {{ (.Values.image).pullPolicy | default "IfNotPresent" }}
+          {{- end }}
           args: [serve, --config, /etc/commitbridge/config/config.yaml]
           {{- with .Values.environmentSecret }}
           envFrom:
             - secretRef: { name: {{ quote . }} }
           {{- end }}
           ports:
-            - { name: grpc, containerPort: 7420 }
-            - { name: admin, containerPort: 7421 }
-          readinessProbe:
-            httpGet: { path: /readyz, port: admin }
-            periodSeconds: 2
+            - { name: grpc, containerPort: {{ first $config.listen | splitList ":" | last }} }
+            - { name: admin, containerPort: {{ $config.admin.listen | splitList ":" | last }} }
+          readinessProbe: {{ include "commitbridge.probe" (dict "path" "/readyz" "given" .Values.readinessProbe "timing" (dict "periodSeconds" 2)) }}
           # /healthz does not depend on the store, because a restart would not fix a store.
-          livenessProbe:
-            httpGet: { path: /healthz, port: admin }
-            timeoutSeconds: 5
-            failureThreshold: 6
+          livenessProbe: {{ include "commitbridge.probe" (dict "path" "/healthz" "given" .Values.livenessProbe "timing" (dict "timeoutSeconds" 5 "failureThreshold" 6)) }}
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: 1000
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-            seccompProfile: { type: RuntimeDefault }
+          securityContext: {{ include "commitbridge.securityContext" . }}
           # Without subPath, rotated certificates and tokens reach the running daemon.
           volumeMounts:
             - { name: config, mountPath: /etc/commitbridge/config, readOnly: true }
             - { name: tls, mountPath: /etc/commitbridge/tls, readOnly: true }
             - { name: tokens, mountPath: /etc/commitbridge/tokens, readOnly: true }
+            {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - { name: config, configMap: { name: {{ .Release.Name }} } }
+        - { name: config, configMap: { name: {{ include "commitbridge.fullname" . }} } }
         - { name: tls, secret: { secretName: {{ quote .Values.tlsSecret }} } }
         - { name: tokens, secret: { secretName: {{ quote .Values.tokensSecret }} } }
+        {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}

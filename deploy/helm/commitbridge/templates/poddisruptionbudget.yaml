@@ -1,7 +1,8 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "commitbridge.fullname" . }}
+  labels: {{ include "commitbridge.labels" . }}
 spec:
   maxUnavailable: 1
   selector:

@@ -2,8 +2,11 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "commitbridge.fullname" . }}
+  labels: {{ include "commitbridge.labels" . }}
+  annotations: {{ (.Values.service).annotations | default dict | toJson }}
 spec:
+  type: {{ (.Values.service).type | default "ClusterIP" }}
   selector: {{ include "commitbridge.labels" . }}
   ports:
-    - { name: grpc, port: 7420, targetPort: grpc }
+    - { name: grpc, port: {{ (.Values.service).port | default 7420 }}, targetPort: grpc }
