@@ -30,7 +30,7 @@ async function engineOn(double: S3Double) {
     app,
     store: root.store,
     probes: {
-      store: () => app.probes.get('main')!.run(undefined),
+      store: () => app.probes.get(0)!.run(undefined),
       output: () => app.engine.tryOutput!(root, table, false),
       attributes: () => app.engine.tryAttributes!(root, table, { tags: [{ key: 'a', value: 'b' }] }),
     },
