@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Bucket, digests, Disk, start, type Variables } from '../node/lakes.js';
+import { Bucket, digests, Disk, start, type Lake, type Variables } from '../node/lakes.js';
 import { repoRoot, runTool } from '../support/servers/index.js';
 import { installMs, purpose, repositoryIn, tarballIn } from './packages.js';
 
@@ -29,11 +29,26 @@ function compile(home: string, file: string, ...options: string[]): Promise<void
   return run(process.execPath, [join(repoRoot, 'node_modules/typescript/bin/tsc'), '-p', home]);
 }
 
-async function npmInstall(cwd: string, ...args: string[]): Promise<void> {
+function npm(cwd: string, ...args: string[]): Promise<string> {
   // npm also reads these variables when it installs the build tools of a git dependency.
   const env = { npm_config_audit: 'false', npm_config_fund: 'false', npm_config_prefer_offline: 'true' };
-  await runTool('npm', ['install', ...args], { purpose, cwd, env });
+  return runTool('npm', args, { purpose, cwd, env });
 }
+
+const gitUrl = async (): Promise<string> => `git+file://${await repositoryIn(disk.directoryWith({}))}`;
+
+async function expectToPublish(command: string, lake: Lake): Promise<void> {
+  const [files, table] = [{ 'day=1/a.csv': 'a', 'b.csv': 'b'.repeat(50_000) }, lake.newTable()];
+  await run(command, ['publish', disk.directoryWith(files), table], lake.env);
+  expect(await lake.read(table)).toEqual(digests({ ...files, _SUCCESS: '' }));
+}
+
+it('npm install -g "$(npm pack --silent GIT_URL)" installs the command', { timeout: installMs }, async () => {
+  const prefix = disk.directoryWith({});
+  const packed = await npm(prefix, 'pack', '--silent', await gitUrl());
+  await npm(prefix, 'install', '-g', '--prefix', prefix, packed.trimEnd());
+  await expectToPublish(join(prefix, 'bin/commitbridge'), disk);
+});
 
 describe.each([
   {
@@ -41,25 +56,24 @@ describe.each([
     project: 'lib',
     command: 'bin/commitbridge',
     install: async (prefix: string) =>
-      npmInstall(prefix, '-g', '--prefix', prefix, await tarballIn(disk.directoryWith({}))),
+      npm(prefix, 'install', '-g', '--prefix', prefix, await tarballIn(disk.directoryWith({}))),
   },
   {
     name: 'npm install GIT_URL',
     project: '.',
     command: 'node_modules/.bin/commitbridge',
-    install: async (prefix: string) =>
-      npmInstall(prefix, `git+file://${await repositoryIn(disk.directoryWith({}))}`),
+    install: async (prefix: string) => npm(prefix, 'install', await gitUrl()),
   },
 ])('$name', ({ project, command, install }) => {
   const prefix = disk.directoryWith({ [`${project}/package.json`]: '{ "type": "module" }' });
   const home = join(prefix, project);
-  beforeAll(() => install(prefix), installMs);
+  beforeAll(async () => {
+    await install(prefix);
+  }, installMs);
 
-  it.each(lakes)('the installed package publishes a local directory to %s', async (_lake, lake) => {
-    const [files, table] = [{ 'day=1/a.csv': 'a', 'b.csv': 'b'.repeat(50_000) }, lake.newTable()];
-    await run(join(prefix, command), ['publish', disk.directoryWith(files), table], lake.env);
-    expect(await lake.read(table)).toEqual(digests({ ...files, _SUCCESS: '' }));
-  });
+  it.each(lakes)('the installed package publishes a local directory to %s', (_name, lake) =>
+    expectToPublish(join(prefix, command), lake),
+  );
 
   it('the installed package’s type declarations pass tsc --strict without any other package', async () => {
     const program = `import { runJob } from 'commitbridge';
