@@ -224,11 +224,16 @@ await scenario(`${tasks * 2} ended jobs in the staging root add no requests to a
 await scenario(`${tasks / 10} jobs leave the handles and the memory of a daemon flat`, () =>
   runDaemonJobs(tasks / 10),
 );
-await scenario('a million committed files are listed within the memory of a sidecar', async () => {
-  const program = fileURLToPath(new URL('./large-listing.ts', import.meta.url));
-  const { status } = spawnSync(process.execPath, [...process.execArgv, program], { stdio: 'inherit' });
-  return status === 0 ? undefined : `exit status ${status}`;
-});
+for (const [title, file] of [
+  ['a million committed files are listed within the memory of a sidecar', './large-listing.ts'],
+  ['ls prints a million files within 400 MB', './large-ls.ts'],
+] as const) {
+  await scenario(title, async () => {
+    const program = fileURLToPath(new URL(file, import.meta.url));
+    const { status } = spawnSync(process.execPath, [...process.execArgv, program], { stdio: 'inherit' });
+    return status === 0 ? undefined : `exit status ${status}`;
+  });
+}
 await app.close();
 await stop();
 console.log(`${passed} passed, ${failed} failed`);

@@ -71,7 +71,8 @@ export class Channels {
   readAll<Request, Response>(
     method: Method<Request, Response>,
     request: NoInfer<Request>,
-  ): Promise<Response[]> {
+    onMessage: (message: Response) => void,
+  ): Promise<void> {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + longTimeoutMs };
     return this.#try(path, undefined, async (client, metadata) => {
@@ -83,8 +84,7 @@ export class Channels {
         metadata,
         options,
       );
-      const messages: unknown[] = await stream.toArray();
-      return messages as Response[];
+      for await (const message of stream) onMessage(message as Response);
     });
   }
 

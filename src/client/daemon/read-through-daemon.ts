@@ -1,3 +1,4 @@
+import { PackedList } from '../../core/collections/packed-list.js';
 import type { RelativeFile } from '../../core/destination/file-list.js';
 import type { Daemon } from '../api.js';
 import { retry } from '../retry.js';
@@ -8,20 +9,20 @@ import { jobService } from './wire.js';
 const patienceMs = 5_000;
 
 /** Asks a daemon for the committed files of a directory. */
-export async function readThroughDaemon(daemon: Daemon, directory: string): Promise<RelativeFile[]> {
+export async function readThroughDaemon(daemon: Daemon, directory: string): Promise<Iterable<RelativeFile>> {
   const channels = new Channels(daemon);
-  try {
-    const request = { directories: [directory] };
-    const messages = await retry(() => channels.readAll(jobService.ListCommittedFiles, request), {
-      patienceMs,
+  const read = async (): Promise<Iterable<RelativeFile>> => {
+    const found = new PackedList<RelativeFile>();
+    await channels.readAll(jobService.ListCommittedFiles, { directories: [directory] }, ({ files }) => {
+      for (const { path, sizeBytes, modifyTime } of files) {
+        const lastModifiedMs = Number(modifyTime?.seconds ?? 0) * 1_000 + (modifyTime?.nanos ?? 0) / 1e6;
+        found.add({ path, sizeBytes: Number(sizeBytes), lastModifiedMs });
+      }
     });
-    return messages
-      .flatMap(({ files }) => files)
-      .map(({ path, sizeBytes, modifyTime }) => ({
-        path,
-        sizeBytes: Number(sizeBytes),
-        lastModifiedMs: Number(modifyTime?.seconds ?? 0) * 1_000 + (modifyTime?.nanos ?? 0) / 1e6,
-      }));
+    return found;
+  };
+  try {
+    return await retry(read, { patienceMs });
   } finally {
     channels.close();
   }
