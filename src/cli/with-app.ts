@@ -12,6 +12,10 @@ import { loadCommandConfig } from './load-config.js';
 import { openLogger } from './open-logger.js';
 import type { ParsedCommand } from './options.js';
 
+/** Errors of a job recommend these commands, also to teams that have nothing but a token. */
+const whoCanRun =
+  "This command does not go through a daemon, so it needs the daemon's configuration and store credentials. If you have only a token, ask the daemon's operator to run it.";
+
 /** Runs a command that accesses the stores directly, without a daemon. It maps engine errors to exit codes. */
 export async function withApp<T>(
   parsed: ParsedCommand,
@@ -19,7 +23,7 @@ export async function withApp<T>(
   work: (app: App, config: Config) => Promise<T>,
   { isReadOnly }: { readonly isReadOnly: boolean },
 ): Promise<T> {
-  const { config: loaded } = loadCommandConfig(parsed, deps);
+  const loaded = loadOperatorConfig(parsed, deps);
   const logger = openLogger(loaded, deps.io);
   const progress = new Progress(deps.io);
   let app: App | undefined;
@@ -44,8 +48,19 @@ export async function withApp<T>(
   }
 }
 
+function loadOperatorConfig(parsed: ParsedCommand, deps: CommandDeps): Config {
+  try {
+    return loadCommandConfig(parsed, deps).config;
+  } catch (error) {
+    // A recommended command always names its destination.
+    if (!(error instanceof CommandError) || parsed.root === undefined) throw error;
+    throw new CommandError(error.exitCode, `${error.message}\n${whoCanRun}`);
+  }
+}
+
 export function commandErrorOf({ reason, message }: CommitterError): CommandError {
-  return new CommandError(exitCodeOf(reason), `${printable(message)} (${reason})`);
+  const advice = reason === 'STORE_ACCESS_DENIED' ? `\n${whoCanRun}` : '';
+  return new CommandError(exitCodeOf(reason), `${printable(message)} (${reason})${advice}`);
 }
 
 function exitCodeOf(reason: ErrorReasonName): ExitCode {

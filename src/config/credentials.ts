@@ -1,3 +1,4 @@
+import { withoutLineEnd } from '../core/text/text-file.js';
 import type { AccessKeyConfig, CredentialsConfig, OssCredentialsConfig, RoleConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
 import { Secret } from './secret.js';
@@ -123,10 +124,10 @@ function keyInEnvironment(
   env: Environment,
 ): { readonly key: AccessKeyConfig; readonly tokenName: string } | undefined {
   for (const [idName, secretName, tokenName] of ossVariables) {
-    const accessKeyId = env[idName];
-    const secretAccessKey = env[secretName];
+    const [accessKeyId, secretAccessKey, token] = [idName, secretName, tokenName].map((name) =>
+      withoutLineEnd(env[name] ?? ''),
+    );
     if (isEmpty(accessKeyId) || isEmpty(secretAccessKey)) continue;
-    const token = env[tokenName];
     const sessionToken = isEmpty(token) ? undefined : new Secret(token);
     return { key: { accessKeyId, secretAccessKey: new Secret(secretAccessKey), sessionToken }, tokenName };
   }

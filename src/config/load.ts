@@ -51,6 +51,8 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const derived =
     settings.has('roots') || problems.length > 0 ? undefined : sources.derive?.(settings.has('stores'));
   settings.put([], derived, ranks.derived, () => 'derived from the destination');
+  const misplaced = settings.misplacedSecrets();
+  if (misplaced.length > 0) throw new ConfigError([...problems, ...misplaced]);
   settings.readSecrets(readText);
   const { values, effective } = resolve(settings, problems);
   if (values === undefined || problems.length > 0) {

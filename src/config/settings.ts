@@ -1,4 +1,6 @@
+import { withoutLineEnd } from '../core/text/text-file.js';
 import { dotted, keyAt, type Path } from './keys.js';
+import { looksLikePath, misplacedSecrets } from './misplaced-secrets.js';
 import { escapesInPath, hasEscapes, missingQuotes } from './quotes.js';
 
 /** The precedence of configuration sources. For each key, the source with the highest rank wins. */
@@ -66,6 +68,16 @@ export class Settings {
     return `${dotted(path)} (${this.originOf(path)})`;
   }
 
+  /** Describes each secret that is not under a secret key, without showing it. */
+  misplacedSecrets(): string[] {
+    return [...this.#settings.values()].flatMap(({ path, raw, originOf }) =>
+      Array.from(
+        misplacedSecrets(raw, path),
+        ([at, why]) => `${dotted(at) || 'The configuration'} (${originOf(path)}) ${why}`,
+      ),
+    );
+  }
+
   /** Returns all settings as one nested object, for validation by the schema. */
   nested(): unknown {
     const root = emptySection();
@@ -121,7 +133,11 @@ export class Settings {
           this.put(path, text, file.rank, () => origin);
         } catch (error) {
           this.#missingSecrets++;
-          this.problems.push(`${subject} names a file that can't be read: ${(error as Error).message}.`);
+          const { message, code = message } = error as NodeJS.ErrnoException;
+          const why = looksLikePath(file.raw)
+            ? message
+            : `${code}. If the value is the secret itself, use ${dotted(path)}`;
+          this.problems.push(`${subject} names a file that can't be read: ${why}.`);
         }
       }
     }
@@ -135,12 +151,13 @@ export class Settings {
 }
 
 /**
- * Unsets the keys without a value in the items of a list. A list stays, as an empty one: `principals:` is what remains
- * when the last name is removed, and must not turn into the default.
+ * Drops final line breaks, and unsets the keys without a value in the items of a list. A list stays, as an empty one:
+ * `principals:` is what remains when the last name is removed, and must not turn into the default.
  */
 function withoutBlanks(raw: unknown, path: Path): unknown {
   if (raw === null) return keyAt(path)?.items === undefined ? undefined : [];
   if (Array.isArray(raw)) return raw.map((item, index) => withoutBlanks(item, [...path, index]));
+  if (typeof raw === 'string') return withoutLineEnd(raw);
   if (typeof raw !== 'object') return raw;
   // A misspelled key is kept for the schema to report, because it may have been meant to close a root.
   return Object.fromEntries(
@@ -155,6 +172,8 @@ function emptySection(): Record<string, unknown> {
 
 /** Formats a value for an error message, on one line and with at most 80 characters. */
 export function show(raw: unknown): string {
+  // A wrong indentation can move a secret into any list or map.
+  if (typeof raw === 'object' && raw !== null) return Array.isArray(raw) ? 'a list' : 'a map';
   const shown = JSON.stringify(raw);
   return shown.length > 80 ? `${shown.slice(0, 77)}…` : shown;
 }

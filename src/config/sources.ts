@@ -1,8 +1,8 @@
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { isMap, isScalar } from 'yaml';
 import { dotted, fixedKeys, isNested, keyAt, type Path } from './keys.js';
 import { nearest } from './nearest.js';
-import { backslashes } from './quotes.js';
 import { ranks, type Settings } from './settings.js';
+import { parseYaml } from './yaml.js';
 
 export const envPrefix = 'COMMITBRIDGE_';
 
@@ -13,23 +13,23 @@ const otherVariables = /^COMMITBRIDGE_(CONFIG$|TEST_)/;
  * set.
  */
 const clientVariables = /^COMMITBRIDGE_(ENDPOINTS|AUTH_TOKEN_FILE|TLS_(ENABLED|CA_FILE|CERT_FILE|KEY_FILE))$/;
-/** Kubernetes sets these in every pod of a namespace that has a Service called `commitbridge`. */
-const serviceLinks = /^COMMITBRIDGE_(SERVICE_HOST|SERVICE_PORT\w*|PORT|PORT_\d+\w*)$/;
+/**
+ * Kubernetes sets these in every pod of a namespace that has a Service called `commitbridge` or `commitbridge-…`. The
+ * pattern matches `NAME=VALUE`, so that a misspelled setting such as `COMMITBRIDGE_ADMIN_PORT=7421` is still reported.
+ */
+const serviceLinks =
+  /^COMMITBRIDGE_PORT(_\d\w*)?=|^\w+_(SERVICE_HOST=|SERVICE_PORT\w*=|PORT_\d+_(TCP|UDP|SCTP)\w*=|PORT=(tcp|udp|sctp):)/;
 
 export function putFile(settings: Settings, text: string, fileName: string, problems: string[]): void {
-  const lines = new LineCounter();
-  const document = parseDocument(withPlainSpace(text), { lineCounter: lines });
-  for (const error of document.errors) {
-    const line = error.linePos?.[0].line ?? 1;
-    const hint = error.code === 'BAD_DQ_ESCAPE' ? ` ${backslashes}` : '';
-    problems.push(`${fileName} line ${line} is not valid YAML: ${error.message.split('\n')[0] ?? ''}${hint}`);
-  }
-  if (document.errors.length > 0) return;
+  const document = parseYaml(withPlainSpace(text), (line, why) => {
+    problems.push(`${fileName} line ${line} is not valid YAML: ${why}`);
+  });
+  if (document === undefined) return;
   if (document.contents !== null && !isMap(document.contents)) {
     problems.push(`The configuration (${fileName} line 1) must be a map of keys and values.`);
     return;
   }
-  settings.put([], document.toJS(), ranks.file, (path) => {
+  settings.put([], document.value, ranks.file, (path) => {
     let node: unknown = document.contents;
     let offset = 0;
     for (const key of path) {
@@ -40,7 +40,7 @@ export function putFile(settings: Settings, text: string, fileName: string, prob
       offset = (isScalar(pair.key) ? pair.key.range?.[0] : undefined) ?? offset;
       node = pair.value;
     }
-    return `${fileName} line ${lines.linePos(offset).line}`;
+    return `${fileName} line ${document.lineAt(offset)}`;
   });
 }
 
@@ -71,7 +71,7 @@ export function putEnv(
     if (!name.startsWith(envPrefix) || text === undefined) continue;
     if (
       otherVariables.test(name) ||
-      serviceLinks.test(name) ||
+      serviceLinks.test(`${name}=${text}`) ||
       (hasClientEndpoints && clientVariables.test(name))
     )
       continue;
@@ -103,12 +103,9 @@ export function putText(
   // Parse sections and bracketed lists as YAML. A list needs both brackets, because an IPv6 address also starts with
   // one.
   if (key !== undefined && (isNested(key) || (key.items !== undefined && /^\s*\[.*\]\s*$/s.test(text)))) {
-    const document = parseDocument(text);
-    if (document.errors.length > 0) {
-      problems.push(`${dotted(path)} (${origin}) is not valid YAML.`);
-      return;
-    }
-    raw = document.toJS();
+    raw = parseYaml(text, (_line, why) => {
+      problems.push(`${dotted(path)} (${origin}) is not valid YAML: ${why}`);
+    })?.value;
   } else if (key?.items !== undefined) {
     raw = text
       .split(',')

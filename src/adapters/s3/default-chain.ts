@@ -2,6 +2,7 @@ import { Agent } from 'node:https';
 import { homedir } from 'node:os';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { loadSharedConfigFiles } from '@smithy/core/config';
+import { withoutLineEnd } from '../../core/text/text-file.js';
 import type { Clock } from '../../ports/clock.js';
 import { isStoreError, StoreError } from '../../ports/object-store.js';
 import { CREDENTIALS_DEADLINE_MS, fetchInTime } from '../credentials/credentials-deadline.js';
@@ -28,13 +29,23 @@ export function defaultChain(
     isFound = true;
     const asked = provider;
     try {
-      return await fetchInTime(clock, "the AWS SDK's default chain", () => asked(options));
+      return withoutLineEnds(await fetchInTime(clock, "the AWS SDK's default chain", () => asked(options)));
     } catch (error) {
       // The provider would make every later caller wait for the same request, and that request cannot be cancelled.
       if (isStoreError(error, 'timeout') && provider === asked) provider = newProvider(profile, caBundles);
       await requireProfile(profile);
       throw error;
     }
+  };
+}
+
+function withoutLineEnds(credentials: AwsCredentials): AwsCredentials {
+  const { accessKeyId, secretAccessKey, sessionToken } = credentials;
+  return {
+    ...credentials,
+    accessKeyId: withoutLineEnd(accessKeyId),
+    secretAccessKey: withoutLineEnd(secretAccessKey),
+    ...(sessionToken !== undefined && { sessionToken: withoutLineEnd(sessionToken) }),
   };
 }
 

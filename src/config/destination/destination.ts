@@ -3,6 +3,7 @@ import { isCommitterError } from '../../core/errors.js';
 import { canonicalScheme, formatUri, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
+import { secretInAddress } from '../misplaced-secrets.js';
 import { searchedStaging } from '../staging.js';
 import { azureAccountOf, azureCloudOf } from './cloud-stores.js';
 import { realPathOf } from './local-paths.js';
@@ -37,6 +38,11 @@ export function isPlainPath(text: string): boolean {
 export function parseDestination(text: string, env: Environment, isLocal = true): Destination {
   try {
     if (isPlainPath(text)) return requireUtf8(parsePath(text));
+    const secret = secretInAddress(text);
+    if (secret !== undefined)
+      throw new ConfigError([
+        `The destination must not contain ${secret}. Put credentials in the environment.`,
+      ]);
     const uri = parseUri(withKnownScheme(text, env), 'The destination');
     const authority = text.split('/')[2] ?? '';
     if (uri.scheme === 'oss' && authority !== uri.bucket) return { ...requireUtf8(uri), ossHost: authority };

@@ -37,11 +37,7 @@ export function storeOf(
 ): StoreConfig {
   const path = `stores.${name}`;
   if (store.endpoint !== undefined && !isHttpUrl(store.endpoint)) {
-    problems.push(
-      store.endpoint.includes('@')
-        ? `${path}.endpoint must be an http or https URL without a user name or password. Put credentials in ${path}.credentials.`
-        : `${path}.endpoint must be an http or https URL without a path, not "${store.endpoint}".`,
-    );
+    problems.push(`${path}.endpoint must be an http or https URL without a path, not "${store.endpoint}".`);
   }
   if (store.type === 'azure')
     return azureStoreOf(commonOf(name, store, env, problems), store, uris, problems);
@@ -235,11 +231,7 @@ function proxyOf(
     if (username !== undefined || password !== undefined) problems.push(`${path}.url is missing.`);
     return undefined;
   }
-  if (url.includes('@')) {
-    problems.push(
-      `${path}.url must not contain a user name or password. Put them in ${path}.username and ${path}.password.`,
-    );
-  } else if (!isHttpUrl(url) || !url.toLowerCase().startsWith('http:')) {
+  if (!isHttpUrl(url) || !url.toLowerCase().startsWith('http:')) {
     problems.push(
       `${path}.url must be an http URL without a path, such as http://proxy.example.com:3128, not "${url}".`,
     );

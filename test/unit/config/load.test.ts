@@ -376,7 +376,7 @@ const refusals: readonly (readonly [string, Sources, readonly string[]])[] = [
     'an endpoint with a password, without printing the password',
     { yaml: s3('endpoint: "http://user:hunter2@h"') },
     [
-      'stores.main.endpoint must be an http or https URL without a user name or password. Put credentials in stores.main.credentials.',
+      'stores.main.endpoint (config.yaml line 3) must not contain a user name or password. Put credentials in stores.NAME.credentials, or in stores.NAME.proxy for a proxy.',
     ],
   ],
   [

@@ -59,7 +59,7 @@ describe('a Windows path in double quotes', () => {
 
   it('a double-quoted Windows path that causes a YAML syntax error gets advice to use single quotes', () => {
     expect(problemsOf('caFile: "C:\\Data\\ca.pem"')[0]).toMatch(
-      /^config\.yaml line 2 is not valid YAML: Invalid escape sequence \\D .* put a path in single quotes\.$/,
+      /^config\.yaml line 2 is not valid YAML: Invalid escape sequence\. .* put a path in single quotes\.$/,
     );
   });
 
