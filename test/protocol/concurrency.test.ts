@@ -94,8 +94,9 @@ describe('AbortJob overlapping CommitJob', () => {
       const ends = new Set<string>();
       for (let n = 1; ; n++) {
         const memory = newMemoryStore();
-        const committer = await startMemoryDaemon({ memory, completeConcurrency: 1 });
-        const aborter = where === 'one daemon' ? committer : await startMemoryDaemon({ memory });
+        const committer = await startMemoryDaemon({ isDirect: true, memory, completeConcurrency: 1 });
+        const aborter =
+          where === 'one daemon' ? committer : await startMemoryDaemon({ isDirect: true, memory });
         const job = await prepare(committer);
         const held = gate();
         committer.faults.watch(({ index }) => (index === n ? { hold: when, until: held.opened } : undefined));
@@ -124,8 +125,8 @@ describe('AbortJob overlapping CommitJob', () => {
     async (when: When) => {
       for (let n = 1; ; n++) {
         const memory = newMemoryStore();
-        const aborter = await startMemoryDaemon({ memory });
-        const committer = await startMemoryDaemon({ memory, completeConcurrency: 1 });
+        const aborter = await startMemoryDaemon({ isDirect: true, memory });
+        const committer = await startMemoryDaemon({ isDirect: true, memory, completeConcurrency: 1 });
         const job = await prepare(committer);
         const held = gate();
         aborter.faults.watch(({ index }) => (index === n ? { hold: when, until: held.opened } : undefined));
@@ -149,8 +150,8 @@ describe('AbortJob overlapping CommitJob', () => {
   it('a commit that resumes in the middle of a rollback leaves all files or none', async () => {
     for (let n = 1; ; n++) {
       const memory = newMemoryStore();
-      const aborter = await startMemoryDaemon({ memory });
-      const committer = await startMemoryDaemon({ memory, completeConcurrency: 1 });
+      const aborter = await startMemoryDaemon({ isDirect: true, memory });
+      const committer = await startMemoryDaemon({ isDirect: true, memory, completeConcurrency: 1 });
       const job = await prepare(committer);
       let completes = 0;
       committer.faults.watch(({ op }) =>
@@ -189,8 +190,8 @@ describe('CommitJob twice at once', () => {
   it('concurrent CommitJob calls on two daemons return the same result, wherever the first call is paused', async () => {
     for (let n = 1; ; n++) {
       const memory = newMemoryStore();
-      const one = await startMemoryDaemon({ memory, completeConcurrency: 1 });
-      const two = await startMemoryDaemon({ memory });
+      const one = await startMemoryDaemon({ isDirect: true, memory, completeConcurrency: 1 });
+      const two = await startMemoryDaemon({ isDirect: true, memory });
       const job = await prepare(one);
       const held = gate();
       one.faults.watch(({ index }) => (index === n ? { hold: 'before', until: held.opened } : undefined));
@@ -215,7 +216,7 @@ describe('CommitJob twice at once', () => {
   });
 
   it('CommitJob keeps publishing after its client disconnects', async () => {
-    const daemon = await startMemoryDaemon({ completeConcurrency: 1 });
+    const daemon = await startMemoryDaemon({ isDirect: true, completeConcurrency: 1 });
     const job = await prepare(daemon);
     const held = gate();
     daemon.faults.watch(({ op }) => (op === 'complete' ? { hold: 'before', until: held.opened } : undefined));
@@ -236,11 +237,12 @@ describe('CommitTask overlapping the end of the job', () => {
   it.each(['commit', 'abort'] as const)(
     'if CommitTask races the job’s %s, the file is published only if CommitTask succeeded',
     async (end) => {
+      // CommitTask sends two requests: it writes its record, and then it reads the decision.
       for (let n = 1; n <= 2; n++) {
         for (const when of ['before', 'after'] as const) {
           const memory = newMemoryStore();
-          const executor = await startMemoryDaemon({ memory });
-          const driver = await startMemoryDaemon({ memory });
+          const executor = await startMemoryDaemon({ isDirect: true, memory });
+          const driver = await startMemoryDaemon({ isDirect: true, memory });
           const job = await prepare(executor);
           const attempt = job.attempt(7);
           await attempt.write('late', 'late');
@@ -274,9 +276,13 @@ describe('AbortTask overlapping CommitJob', () => {
   it('AbortTask racing CommitJob never removes a published attempt’s files and leaves no task record', async () => {
     for (let n = 1; ; n++) {
       const memory = newMemoryStore();
-      const committer = await startMemoryDaemon({ memory, completeConcurrency: 1 });
+      const committer = await startMemoryDaemon({ isDirect: true, memory, completeConcurrency: 1 });
       const committed = gate();
-      const other = await startMemoryDaemon({ memory, clock: clockWaitingFor(committed.opened) });
+      const other = await startMemoryDaemon({
+        isDirect: true,
+        memory,
+        clock: clockWaitingFor(committed.opened),
+      });
       const job = await prepare(committer);
       const victim = await job.runTask(3, { victim: 'v' });
       const held = gate();

@@ -69,37 +69,40 @@ describe('gc of an ended job', () => {
     expect(job.staged()).toEqual([]);
   });
 
-  it('if gc is interrupted at any delete, the job stays ended and the next gc run finishes the cleanup', async () => {
-    for (let k = 1; k <= 4; k++) {
-      const job = scene.newJob();
-      await job.setup();
-      await job.runTask(0, { a: 'a' });
-      await job.commit();
-      await scene.daemon.idle();
-      scene.later(8 * day);
-      scene.operator.faults.watch(({ op, key }) => {
-        if (op !== 'delete' || !key.includes(job.token)) return undefined;
-        const left = job.staged().length;
-        return left === 5 - k ? { fail: k % 2 === 0 ? 'before' : 'after' } : undefined;
-      });
-      expect((await scene.gc()).jobs).toMatchObject([{ problem: expect.stringMatching(/fault/) }]);
-      scene.operator.faults.watch();
-      const { client } = await scene.startDaemon();
-      const late = job.through(client);
-      if (job.staged().length > 0) {
-        await expectError(late.setup(), 'JOB_COMMITTED');
-        await late.abort().catch(() => undefined);
-        await late.commit().catch(() => undefined);
-        // gc may have deleted the outcome already. That must not be mistaken for a publication to roll back.
-        expect(job.fact('outcome.json')?.['outcome']).not.toBe('rollback');
+  it.each(['before', 'after'] as const)(
+    'if gc is interrupted %s any delete, the job stays ended and the next gc run finishes the cleanup',
+    async (when) => {
+      for (let k = 1; k <= 4; k++) {
+        const job = scene.newJob();
+        await job.setup();
+        await job.runTask(0, { a: 'a' });
+        await job.commit();
+        await scene.daemon.idle();
+        scene.later(8 * day);
+        scene.operator.faults.watch(({ op, key }) => {
+          if (op !== 'delete' || !key.includes(job.token)) return undefined;
+          const left = job.staged().length;
+          return left === 5 - k ? { fail: when } : undefined;
+        });
+        expect((await scene.gc()).jobs).toMatchObject([{ problem: expect.stringMatching(/fault/) }]);
+        scene.operator.faults.watch();
+        const { client } = await scene.startDaemon();
+        const late = job.through(client);
+        if (job.staged().length > 0) {
+          await expectError(late.setup(), 'JOB_COMMITTED');
+          await late.abort().catch(() => undefined);
+          await late.commit().catch(() => undefined);
+          // gc may have deleted the outcome already. That must not be mistaken for a publication to roll back.
+          expect(job.fact('outcome.json')?.['outcome']).not.toBe('rollback');
+        }
+        expect(job.visible()).toEqual({ a: 'a' });
+        scene.later(8 * day);
+        await scene.gc();
+        expect(job.visible()).toEqual({ a: 'a' });
+        expect(job.staged()).toEqual([]);
       }
-      expect(job.visible()).toEqual({ a: 'a' });
-      scene.later(8 * day);
-      await scene.gc();
-      expect(job.visible()).toEqual({ a: 'a' });
-      expect(job.staged()).toEqual([]);
-    }
-  });
+    },
+  );
 
   // OSS has no conditional DELETE, whatever the configuration says.
   it.each(

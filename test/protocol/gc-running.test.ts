@@ -5,7 +5,7 @@ import { closeAllDaemons, type TestJob } from '../support/memory-daemon/index.js
 
 let scene: GcScene;
 beforeEach(async () => {
-  scene = await GcScene.start();
+  scene = await GcScene.start({}, { isDirect: true });
 });
 afterEach(closeAllDaemons);
 

@@ -446,33 +446,36 @@ describe('AbortJob', () => {
 });
 
 describe('a daemon killed', () => {
-  it('if a daemon is killed at any request of CommitJob, the next daemon finishes the commit without duplicates', async () => {
-    for (let n = 1; ; n++) {
-      const job = new TestJob(daemon.client, daemon.memory);
-      await job.setup();
-      await job.runTask(0, { a: 'a', b: 'b' });
-      await job.runTask(1, { c: 'c' }, 0);
-      await job.runTask(1, { c: 'C' }, 1);
-      const doomed = await startMemoryDaemon({ memory: daemon.memory, completeConcurrency: 1 });
-      doomed.faults.watch(killAt(n, n % 2 === 0 ? 'before' : 'after'));
-      const call = job
-        .through(doomed.client)
-        .commit()
-        .then(
-          () => 'answered' as const,
-          () => 'failed' as const,
-        );
-      const end = await Promise.race([
-        call,
-        doomed.faults.reached(({ index }) => index === n).then(() => 'killed' as const),
-      ]);
-      await new Promise((resolve) => setTimeout(resolve, 5));
-      doomed.kill();
-      if (end === 'answered') break;
-      await job.commit();
-      await expectEnd(daemon, job, { a: 'a', b: 'b', c: 'C' });
-      expect(job.marker()).toBeDefined();
-      expect(n).toBeLessThan(100);
-    }
-  });
+  it.each(['before', 'after'] as const)(
+    'if a daemon is killed %s any request of CommitJob, the next daemon finishes the commit without duplicates',
+    async (when) => {
+      for (let n = 1; ; n++) {
+        const job = new TestJob(daemon.client, daemon.memory);
+        await job.setup();
+        await job.runTask(0, { a: 'a', b: 'b' });
+        await job.runTask(1, { c: 'c' }, 0);
+        await job.runTask(1, { c: 'C' }, 1);
+        const doomed = await startMemoryDaemon({ memory: daemon.memory, completeConcurrency: 1 });
+        doomed.faults.watch(killAt(n, when));
+        const call = job
+          .through(doomed.client)
+          .commit()
+          .then(
+            () => 'answered' as const,
+            () => 'failed' as const,
+          );
+        const end = await Promise.race([
+          call,
+          doomed.faults.reached(({ index }) => index === n).then(() => 'killed' as const),
+        ]);
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        doomed.kill();
+        if (end === 'answered') break;
+        await job.commit();
+        await expectEnd(daemon, job, { a: 'a', b: 'b', c: 'C' });
+        expect(job.marker()).toBeDefined();
+        expect(n).toBeLessThan(100);
+      }
+    },
+  );
 });

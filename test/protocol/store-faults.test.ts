@@ -1,17 +1,19 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { testSeed } from '../../scripts/lib/seed.mjs';
+import { collectGarbage } from '../../src/app/gc/collect-garbage.js';
 import type { StoreErrorKind } from '../../src/ports/object-store.js';
+import { day } from '../support/gc-scene.js';
 import {
   bucket,
   closeAllDaemons,
   expectError,
   failNth,
-  type Faults,
-  type RpcError,
+  RpcError,
   startMemoryDaemon,
   TestJob,
   type MemoryDaemon,
   type TestAttempt,
-  type When,
+  type Faults,
 } from '../support/memory-daemon/index.js';
 
 afterEach(closeAllDaemons);
@@ -42,19 +44,18 @@ async function committed(daemon: MemoryDaemon): Promise<{ job: TestJob; attempts
   return { job, attempts };
 }
 
+const hasFailedBatchDelete = new WeakSet<MemoryDaemon>();
+
 async function expectEnd(daemon: MemoryDaemon, job: TestJob, visible: Record<string, string>): Promise<void> {
   await daemon.idle();
   expect(job.visible()).toEqual(visible);
   expect(job.openUploads()).toEqual([]);
+  // No call waits for the deletion of records, so a retry does not repeat it. It is left to gc.
+  if (hasFailedBatchDelete.has(daemon)) {
+    await collectGarbage(daemon.app.context, { olderThanMs: day, ttlMs: day, dryRun: false });
+    await daemon.idle();
+  }
   expect(job.recordsLeft()).toEqual([]);
-}
-
-/**
- * Fails the nth request unless it is a background delete. No call waits for those, so a retry would not repeat them.
- */
-function failForegroundNth(n: number, when: When, kind?: StoreErrorKind): Faults {
-  const faults = failNth(n, when, kind);
-  return (call) => (call.op === 'deleteMany' ? undefined : faults(call));
 }
 
 const published = { a: 'a', b: 'b', c: 'later' };
@@ -114,6 +115,7 @@ const calls: Readonly<Record<string, Prepare>> = {
       check: async () => {
         await job.abort();
         // If the initiate response is lost, no ledger lists the upload. Only `gc` and lifecycle rules can find it.
+        // The upload of the retry is still open too, because this daemon has not written its ledger yet.
         expect(job.openUploads().length).toBeLessThanOrEqual(2);
       },
     };
@@ -242,74 +244,62 @@ const calls: Readonly<Record<string, Prepare>> = {
   },
 };
 
+/**
+ * Makes the call once per store request, with a fault at that request. A call that fails is repeated without faults.
+ *
+ * @returns the distinct reasons for which the calls failed.
+ */
+async function failEachRequest(
+  prepare: Prepare,
+  faultsAt: (n: number) => Faults,
+  retry = false,
+): Promise<string[]> {
+  const reasons = new Set<string>();
+  for (let n = 1, isReached = true; isReached; n++) {
+    expect(n).toBeLessThan(mostRequests);
+    const daemon = await startMemoryDaemon({ retry, isDirect: true });
+    const { call, check } = await prepare(daemon);
+    daemon.faults.watch(faultsAt(n));
+    const first = call();
+    const reason = await first.then(
+      () => undefined,
+      (error: unknown) => (error instanceof RpcError ? error.reason : String(error)),
+    );
+    const failed = daemon.faults.calls[n - 1];
+    isReached = failed !== undefined;
+    if (failed?.op === 'deleteMany' && !retry) hasFailedBatchDelete.add(daemon);
+    daemon.faults.watch();
+    if (reason !== undefined) {
+      reasons.add(reason);
+      await expectError(first, reason as Parameters<typeof expectError>[1]);
+      await call();
+    }
+    await check();
+    await daemon.close();
+  }
+  return [...reasons];
+}
+
+/** The engine handles these alike, so each request gets one of them. */
+const permanent: readonly StoreErrorKind[] = ['access-denied', 'no-such-bucket', 'expired-credentials'];
+
 describe.each(Object.entries(calls))('%s', (_, prepare) => {
-  describe.each(['before', 'after'] as const)('whose nth store request fails %s its effect', (when: When) => {
+  describe.each(['before', 'after'] as const)('whose nth store request fails %s its effect', (when) => {
     it('a call succeeds when the client retries it, whichever of its store requests failed', async () => {
-      let refused = 0;
-      for (let n = 1; ; n++) {
-        const daemon = await startMemoryDaemon();
-        const { call, check } = await prepare(daemon);
-        daemon.faults.watch(failForegroundNth(n, when));
-        const first = call();
-        const isRefused = await first.then(
-          () => false,
-          () => true,
-        );
-        const isReached = daemon.faults.calls.length >= n;
-        daemon.faults.watch();
-        if (isRefused) {
-          refused++;
-          await expectError(first, 'STORE_UNAVAILABLE');
-          await call();
-        }
-        await check();
-        await daemon.close();
-        if (!isReached) break;
-        expect(n).toBeLessThan(mostRequests);
-      }
-      expect(refused).toBeGreaterThan(0);
+      expect(await failEachRequest(prepare, (n) => failNth(n, when))).toEqual(['STORE_UNAVAILABLE']);
     });
 
     it('a call succeeds without a client retry if the daemon retries the failed store request', async () => {
-      for (let n = 1; ; n++) {
-        const daemon = await startMemoryDaemon({ retry: true });
-        const { call, check } = await prepare(daemon);
-        daemon.faults.watch(failForegroundNth(n, when));
-        await call();
-        const isReached = daemon.faults.calls.length >= n;
-        daemon.faults.watch();
-        await check();
-        await daemon.close();
-        if (!isReached) break;
-        expect(n).toBeLessThan(mostRequests);
-      }
+      expect(await failEachRequest(prepare, (n) => failNth(n, when), true)).toEqual([]);
     });
   });
 
-  it('a call reports a permanent error from any of its store requests, and succeeds once the error is gone', async () => {
-    const kinds: readonly StoreErrorKind[] = ['access-denied', 'no-such-bucket', 'expired-credentials'];
-    let refused = 0;
-    for (let n = 1; ; n++) {
-      const daemon = await startMemoryDaemon();
-      const { call, check } = await prepare(daemon);
-      daemon.faults.watch(failForegroundNth(n, 'before', kinds[n % kinds.length]));
-      const error = await call().then(
-        () => undefined,
-        (thrown: unknown) => thrown,
-      );
-      const isReached = daemon.faults.calls.length >= n;
-      daemon.faults.watch();
-      if (error !== undefined) {
-        refused++;
-        expect((error as RpcError).reason).toMatch(/^(STORE_ACCESS_DENIED|BUCKET_NOT_FOUND)$/);
-        await call();
-      }
-      await check();
-      await daemon.close();
-      if (!isReached) break;
-      expect(n).toBeLessThan(mostRequests);
-    }
-    expect(refused).toBeGreaterThan(0);
+  it('a call reports a permanent error from any of its store requests, and succeeds once the error is gone (the seed chooses one of three errors)', async () => {
+    const reasons = await failEachRequest(prepare, (n) =>
+      failNth(n, 'before', permanent[(n + testSeed()) % permanent.length]),
+    );
+    expect(reasons).not.toEqual([]);
+    expect(['STORE_ACCESS_DENIED', 'BUCKET_NOT_FOUND']).toEqual(expect.arrayContaining(reasons));
   });
 });
 

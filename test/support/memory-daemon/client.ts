@@ -29,12 +29,14 @@ export class DaemonClient {
 
   constructor(
     readonly address: string,
-    options: { readonly bearerToken?: string } = {},
+    options: { readonly bearerToken?: string; readonly channel?: Client } = {},
   ) {
-    this.#client = new Client(address, credentials.createInsecure(), {
-      'grpc.max_send_message_length': -1,
-      'grpc.use_local_subchannel_pool': 1,
-    });
+    this.#client =
+      options.channel ??
+      new Client(address, credentials.createInsecure(), {
+        'grpc.max_send_message_length': -1,
+        'grpc.use_local_subchannel_pool': 1,
+      });
     if (options.bearerToken !== undefined)
       this.#metadata.set('authorization', `Bearer ${options.bearerToken}`);
   }

@@ -19,6 +19,7 @@ import { type Identity, startServer } from '../../../src/rpc/server/server.js';
 import { createServices } from '../../../src/rpc/services.js';
 import { statusOf } from '../../../src/rpc/status.js';
 import { DaemonClient } from './client.js';
+import { directChannel } from './direct-channel.js';
 import { FaultyStore } from './faulty-store.js';
 import { newOssMemory, stopDoubles, type OssMemoryOptions } from './oss-memory.js';
 
@@ -65,6 +66,8 @@ export interface MemoryDaemonOptions {
   readonly clock?: Clock;
   readonly maxMessageBytes?: number;
   readonly unixSocket?: boolean;
+  /** Whether `client` uses a {@link directChannel} instead of a connection. */
+  readonly isDirect?: boolean;
 }
 
 export interface LogEvent {
@@ -192,6 +195,7 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
   }
   const listen = parseListen(options.unixSocket === true ? `unix://${dir}/daemon.sock` : '127.0.0.1:0');
   if (typeof listen === 'string') throw new Error(listen);
+  const services = createServices(app.context);
   const server = await startServer({
     config: {
       listen: [listen],
@@ -207,7 +211,7 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
       drain: { noticeMs: 0, graceMs: 2_000 },
       reflection: false,
     },
-    services: createServices(app.context),
+    services,
     statusOf,
     logger,
     metrics,
@@ -232,7 +236,8 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
     app,
     logs,
     connect,
-    client: connect(),
+    client:
+      options.isDirect === true ? new DaemonClient(address, { channel: directChannel(services) }) : connect(),
     identity: server.identity,
     idle: () => app.context.background.idle(),
     drain: () => server.drain(),
