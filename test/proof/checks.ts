@@ -25,6 +25,9 @@ export interface Facts {
   readonly keepsFiles: boolean;
 }
 
+/** The checks read these keys after every write, so they are built only once. */
+type StateKeys = Pick<JobLayout, 'decision' | 'outcome' | 'plan'>;
+
 const maxJobAttempts = 5;
 
 /** Returns the ETag of a single PUT, in lower case. Some stores use upper case. */
@@ -48,7 +51,7 @@ function isRecord(key: string): boolean {
 export class Checks {
   private readonly foreignObjects = new Map<string, string>();
   private readonly foreignUploads = new Set<string>();
-  private readonly layouts = new Map<string, readonly JobLayout[]>();
+  private readonly layouts = new Map<string, readonly StateKeys[]>();
   /** The jobs that gc was allowed to purge, by token, with the keys that they had published. */
   private readonly collected = new Map<string, { readonly files: string; readonly wasPublished: boolean }>();
   /**
@@ -232,8 +235,10 @@ export class Checks {
   markerAt(destination: string): string | undefined {
     const marker = this.world.raw.peek({ bucket, key: `${destination}/_SUCCESS` });
     if (marker === undefined || marker.body.byteLength === 0) return undefined;
-    const text = Buffer.from(marker.body).toString();
-    return text.startsWith('{') ? (JSON.parse(text) as { jobId: string }).jobId : undefined;
+    return decodedOnce(marker.body, (body) => {
+      const text = Buffer.from(body).toString();
+      return text.startsWith('{') ? (JSON.parse(text) as { jobId: string }).jobId : undefined;
+    });
   }
 
   /** Returns the plans of the job's commit decisions that were not rolled back. */
@@ -560,11 +565,14 @@ export class Checks {
     return false;
   }
 
-  private layoutsOf(token: string): readonly JobLayout[] {
+  private layoutsOf(token: string): readonly StateKeys[] {
     const known = this.layouts.get(token);
     if (known !== undefined) return known;
     const numbers = Array.from({ length: maxJobAttempts }, (_, jobAttempt) => jobAttempt);
-    const layouts = numbers.map((number) => new JobLayout(stagingKey, token as JobToken, number));
+    const layouts = numbers.map((number): StateKeys => {
+      const layout = new JobLayout(stagingKey, token as JobToken, number);
+      return { decision: layout.decision, outcome: layout.outcome, plan: (hash) => layout.plan(hash) };
+    });
     this.layouts.set(token, layouts);
     return layouts;
   }

@@ -1,15 +1,15 @@
 import { writeSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { testSeed } from '../../scripts/lib/seed.mjs';
 import type { RequestKind } from '../../src/adapters/decorators/intercepted-store.js';
-import { appliesTo, isRead, killingModes, livingModes, type Fault } from './faults.js';
+import { oneOfEach } from '../support/sampling.js';
+import { appliesTo, faultModes, killingModes, type Fault } from './faults.js';
 import { formatReplay } from './replay.js';
 import { onStore } from './scenarios/stores.js';
 import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from './stage.js';
 import type { MakeWorldStore } from './world-store.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_ALL'] === '1';
-/** Each run starts a store. By default, a scenario therefore runs only one in this many of its faults. */
-const stride = isAll ? 1 : 3;
+const isAll = process.env['COMMITBRIDGE_TEST_FAULTS'] === 'all';
 
 /** Starts a real adapter for each run, on a disk or against a fake HTTP server of its store. */
 export interface Sites {
@@ -27,33 +27,31 @@ async function runOnDouble(sites: Sites, scenario: Scenario, plan: RunPlan): Pro
   }
 }
 
+/** The modes that test an adapter most. The others mainly change the timing, which the proof covers in memory. */
+const sampledModes: readonly Fault['mode'][] = ['before', 'after', 'lost', 'failed', 'expired'];
+
 /**
- * Returns the faults to inject at the nth request of a scenario.
- * - A scenario that is not chosen gets one fault per request, and the fault modes rotate.
- * - A chosen scenario gets a death before and after the request, a lost response and a lost request. A PUT or DELETE
- *   also gets expired credentials. A read needs only a death and a lost response.
- * - With `npm run test:oss` or `npm run test:all`, a chosen scenario gets every mode, and two recoveries per death.
+ * Returns the faults to inject at the nth request of a scenario. Each run starts a store, so there are few of them.
+ * - With `COMMITBRIDGE_TEST_FAULTS=all`, a chosen scenario gets every mode, and two recoveries per death.
+ * - Otherwise it gets one of those faults, which the seed chooses.
+ * - Any other scenario gets one fault. It is fixed, because no larger run has shown that every choice passes.
  */
-export function plansAt(request: number, kind: RequestKind | undefined, isChosen: boolean): RunPlan[] {
+function plansAt(request: number, kind: RequestKind | undefined, isChosen: boolean): RunPlan[] {
   const plan = (mode: Fault['mode'], turn: number): RunPlan => ({
     seed: 1,
     faults: [{ request, mode, ...(mode === 'late' ? { delayRequests: 1 + (turn % 4) } : {}) }],
     recovery: isKilling(mode) ? recoveries[turn % recoveries.length]! : 'clients',
     retries: turn % 2 === 0,
   });
-  const all = [...killingModes, ...livingModes];
-  if (!isChosen) return [plan(all[request % all.length]!, request)];
-  if (!isAll) {
-    if (isRead(kind)) return [plan('before', request), plan('lost', request + 1)];
-    const isFenced = kind === 'put' || kind === 'delete' || kind === 'delete_many';
-    const some = ['before', 'after', 'lost', 'failed', ...(isFenced ? (['expired'] as const) : [])] as const;
-    return some.map((mode, index) => plan(mode, request + index));
+  if (!isChosen) {
+    const mode = faultModes[request % faultModes.length]!;
+    return [plan(appliesTo(mode, kind) ? mode : 'lost', request)];
   }
-  return all.flatMap((mode, index) =>
-    isKilling(mode)
-      ? [plan(mode, request + index), plan(mode, request + index + 2)]
-      : [plan(mode, request + index)],
-  );
+  const plans = faultModes.flatMap((mode, index) => {
+    if (!appliesTo(mode, kind) || !(isAll || sampledModes.includes(mode))) return [];
+    return (isKilling(mode) ? [0, 2] : [0]).map((step) => plan(mode, request + index + step));
+  });
+  return isAll ? plans : oneOfEach(plans, () => `${request} ${kind}`, testSeed());
 }
 
 function isKilling(mode: Fault['mode']): boolean {
@@ -70,6 +68,16 @@ export function crashPoints(
   const isChosen = ({ name: of }: Scenario): boolean => chosenNames.includes(of);
   const tested = isAll ? scenarios : scenarios.filter(isChosen);
   describe(`${name}, on the adapter ${sites.store}`, { timeout: 1_800_000 }, () => {
+    beforeAll(() => {
+      const extent = isAll
+        ? `every fault in ${chosenNames.length} of them, and one fault per request in the others`
+        : `one fault per request, chosen by the seed ${testSeed()}; COMMITBRIDGE_TEST_FAULTS=all runs the rest`;
+      writeSync(
+        2,
+        `${sites.store}, ${name}: ${tested.length} of ${scenarios.length} scenarios, with ${extent}\n`,
+      );
+    });
+
     it('every chosen scenario name exists', () => {
       expect(scenarios.filter(isChosen).map((each) => each.name)).toHaveLength(chosenNames.length);
     });
@@ -86,11 +94,9 @@ export function crashPoints(
         });
         expect(base.violations).toEqual([]);
         const violated: string[] = [];
-        let [planned, runs, faults] = [0, 0, 0];
+        let [runs, faults] = [0, 0];
         for (let request = 1; request <= base.requests; request++) {
           for (const plan of plansAt(request, base.asked[request - 1]?.kind, isChosen(scenario))) {
-            if (!plan.faults.every(({ mode }) => appliesTo(mode, base.asked[request - 1]?.kind))) continue;
-            if (planned++ % stride !== 0) continue;
             const { violations, triggered } = await runOnDouble(sites, onIt, plan);
             runs++;
             if (triggered.length > 0) faults++;

@@ -4,6 +4,7 @@ import { kindOf } from './request-kinds.js';
 import { chooseSequels, chooseTrials } from './sample.js';
 import { Stage, type RunPlan, type RunResult, type Scenario } from './stage.js';
 import { countRun, emptyTally, type Tally } from './tally.js';
+import { faultName } from './telling-faults.js';
 import { sequelsOf, trialsOf, type Trial } from './trials.js';
 import type { Unit } from './units.js';
 
@@ -21,8 +22,13 @@ export async function runScenario(scenario: Scenario, unit: Unit, coverage: Cove
   const isOver = (): boolean => coverage.stops === true && tally.violations > 0;
   const run = async (plan: RunPlan): Promise<RunResult> => {
     const result = await Stage.run(scenario, plan);
+    const [first] = result.failed;
+    const triggered = result.triggered.map((text, index) =>
+      index === 0 ? `${text} [${faultName(plan, first!)}]` : text,
+    );
     countRun(tally, String(plan.faults[0]?.request), {
       ...result,
+      triggered,
       replay: formatReplay(scenario.name, plan),
     });
     for (const request of result.failed) failedKinds.add(kindOf(request));

@@ -54,6 +54,10 @@ export async function mutate(options: Options, print: (line: string) => void): P
   };
   await Promise.all(Array.from({ length: options.workers }, work));
   const { passed, failed, ...totals } = score(judged, percent);
+  if (isSample(options) && totals.missed.length > 0)
+    print(
+      'To find a fault that shows a missed bug, run --mutate NAME. Add it to test/proof/telling-faults.ts.',
+    );
   print(JSON.stringify({ ...totals, left_out: mutations.length - judged.length }));
   print(`${passed} passed, ${failed} failed`);
   return failed === 0;

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { testSeed } from '../../scripts/lib/extent.mjs';
+import { testSeed } from '../../scripts/lib/seed.mjs';
 import { storeNames } from './scenarios/stores.js';
 import type { Part } from './units.js';
 

@@ -214,6 +214,7 @@ class RealRun {
     const found = new Set<string>();
     let isMarked = false;
     for (const { key } of await this.reader.listObjects(`${job.token}/`)) {
+      // Some servers list a temporary file while a request is writing an object.
       if (isBeingWritten(key)) continue;
       if (key === `${job.token}/_SUCCESS`) {
         isMarked = true;

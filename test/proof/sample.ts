@@ -3,6 +3,7 @@ import type { Coverage } from './extent.js';
 import { isRead, type FaultMode } from './faults.js';
 import { kindOf } from './request-kinds.js';
 import type { RunPlan } from './stage.js';
+import { faultName, tellingFaults } from './telling-faults.js';
 import type { Trial } from './trials.js';
 
 /** Besides its core, the sample fails one in this many requests. That keeps it within about four CPU minutes. */
@@ -16,10 +17,9 @@ export function chooseTrials(
   trials: readonly Trial[],
   { extent, seed }: Coverage,
 ): readonly Trial[] {
-  if (extent === 'core') return core(name, trials);
-  if (extent === 'sample') return [...new Set([...core(name, trials), ...rotating(name, trials, seed)])];
-  if (extent === 'quick') return [...new Set([...core(name, trials), ...quick(name, trials, seed)])];
-  return trials;
+  if (extent === 'full' || extent === 'all') return trials;
+  const more = extent === 'core' ? [] : { sample: rotating, quick }[extent](name, trials, seed);
+  return [...new Set([...core(name, trials), ...more])];
 }
 
 export function chooseSequels(sequels: readonly RunPlan[], { extent, seed }: Coverage): readonly RunPlan[] {
@@ -31,17 +31,23 @@ export function chooseSequels(sequels: readonly RunPlan[], { extent, seed }: Cov
  * The faults that each kind of request gets with every seed. The clients recover, so the scenario's own checks apply.
  * - A lost response, if possible without store retries, makes the engine find out what has happened.
  * - A death after a write makes another daemon continue from that state.
+ * - A slow write lets every request that does not wait for it overtake it.
+ *
+ * The scenario's {@link tellingFaults} are added at every request of their kind.
  */
 function core(name: string, trials: readonly Trial[]): Trial[] {
   const byClients = trials.filter(({ recovery }) => recovery === 'clients');
   const withMode = (mode: FaultMode): Trial[] => byClients.filter(({ faults }) => faults[0].mode === mode);
   const onePerKind = (some: readonly Trial[]): Trial[] =>
     oneOfEach(some, ({ target }) => `${name} ${kindOf(target)}`, 0);
+  const isWrite = ({ target }: Trial): boolean => !isRead(target.kind);
   const lost = withMode('lost');
   const bareKinds = new Set(lost.filter(({ retries }) => !retries).map(({ target }) => kindOf(target)));
   return [
     ...onePerKind(lost.filter(({ retries, target }) => !retries || !bareKinds.has(kindOf(target)))),
-    ...onePerKind(withMode('after').filter(({ target }) => !isRead(target.kind))),
+    ...onePerKind(withMode('after').filter(isWrite)),
+    ...onePerKind(withMode('slow').filter(isWrite)),
+    ...trials.filter((trial) => tellingFaults[name]?.includes(faultName(trial, trial.target))),
   ];
 }
 

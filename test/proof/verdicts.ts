@@ -15,7 +15,8 @@ export function verdictOfFailure(output: string): Verdict {
   if (at === -1 || /(Type|Reference|Syntax)Error/.test(output))
     return { kind: 'crashed', detail: `the mutated code crashes: ${output.slice(-1_000)}` };
   const [scenario = ''] = (lines[at] ?? '').split(': ');
-  return { kind: 'caught', detail: `${scenario}: ${(lines[at + 2] ?? '').trim()}` };
+  const [fault, violation] = lines.slice(at + 1).map((line) => line.trim());
+  return { kind: 'caught', detail: `${scenario}: ${fault}: ${violation}` };
 }
 
 export function isExpected({ kind, isHarmless }: Judged): boolean {

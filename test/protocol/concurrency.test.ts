@@ -216,7 +216,7 @@ describe('CommitJob twice at once', () => {
   });
 
   it('CommitJob keeps publishing after its client disconnects', async () => {
-    const daemon = await startMemoryDaemon({ isDirect: true, completeConcurrency: 1 });
+    const daemon = await startMemoryDaemon({ completeConcurrency: 1 });
     const job = await prepare(daemon);
     const held = gate();
     daemon.faults.watch(({ op }) => (op === 'complete' ? { hold: 'before', until: held.opened } : undefined));

@@ -21,15 +21,15 @@ export function directChannel(services: readonly GrpcService[]): Client {
   const start = (path: string, deserialize: Deserialize, callback: Callback, request?: Buffer): Writable => {
     const { method, handle } = methods.find((each) => each.method.path === path)!;
     const metadata = new Metadata();
-    attachContext(metadata, { principal: 'anonymous', requestId: 'direct', over: () => undefined });
+    attachContext(metadata, { principal: 'local', requestId: 'direct', over: () => undefined });
     const call = Object.assign(new PassThrough({ objectMode: true }), {
       metadata,
       cancelled: false,
       getDeadline: () => Infinity,
       request: request && (method.requestDeserialize(request) as unknown),
     });
-    // As on a connection, the daemon's background work can run before the client sees the response.
-    handle(call, (error, response) => {
+    // As on a connection, other work can run before the request arrives, and again before the response does.
+    setImmediate(handle, call, (error: ServiceError | null, response?: unknown) => {
       setImmediate(
         callback,
         error,

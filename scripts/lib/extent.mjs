@@ -1,1 +1,0 @@
-export { testSeed } from './seed.mjs';
