@@ -154,7 +154,7 @@ const table = [
       [n, `proof/full/${n}`,        proof(part)],
       [n, `proof/oss/${n}`,         proof(part, '--store=oss')],
       [n, `mutations/full/${n}`,    proof(part, '--mutate')],
-      [n, `kills/${n}`,             proof('--real=125', `--seeds=${n}`),         s3],
+      [n, `kills/${n}`,             proof(part, '--real=1000'),                  s3],
     ];
   }),
 ];

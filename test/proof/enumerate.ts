@@ -18,7 +18,8 @@ function schedulesOf({ isRace = false }: Scenario, { extent, schedules }: Covera
 export async function runScenario(scenario: Scenario, unit: Unit, coverage: Coverage): Promise<Tally> {
   const isAll = coverage.extent === 'all';
   const tally = emptyTally();
-  const failedKinds = new Set<string>();
+  /** The kinds of requests that the scenario sends, and that have had no fault yet. */
+  const spared = new Set<string>();
   const isOver = (): boolean => coverage.stops === true && tally.violations > 0;
   const run = async (plan: RunPlan): Promise<RunResult> => {
     const result = await Stage.run(scenario, plan);
@@ -31,7 +32,7 @@ export async function runScenario(scenario: Scenario, unit: Unit, coverage: Cove
       triggered,
       replay: formatReplay(scenario.name, plan),
     });
-    for (const request of result.failed) failedKinds.add(kindOf(request));
+    if (first !== undefined) spared.delete(kindOf(first));
     return result;
   };
 
@@ -40,6 +41,8 @@ export async function runScenario(scenario: Scenario, unit: Unit, coverage: Cove
     const retried = await run({ seed, faults: [], recovery: 'clients', retries: true });
     const bare = await run({ seed, faults: [], recovery: 'clients', retries: false });
     if (isOver()) return tally;
+    for (const { asked, requests } of [retried, bare])
+      for (const request of asked.slice(0, requests)) spared.add(kindOf(request));
     trials = trials.concat(trialsOf(scenario, { seed, retried, bare }, isAll));
   }
   const isOwn = ({ faults: [{ request }] }: Trial): boolean => (request - 1) % unit.slices === unit.slice;
@@ -52,10 +55,11 @@ export async function runScenario(scenario: Scenario, unit: Unit, coverage: Cove
     }
     if (isOver()) return tally;
   }
-  // A slice cannot know which kinds the other slices have failed.
-  if (unit.slices === 1) {
-    const kinds = new Set(trials.map(({ target }) => kindOf(target)));
-    tally.spared.push(...[...kinds].filter((kind) => !failedKinds.has(kind)));
+  if (coverage.extent !== 'sample') return tally;
+  // A fault can miss its target, because the random readers of a scenario depend on the planned fault.
+  for (const kind of spared) {
+    const aimed = trials.filter(({ target }) => kindOf(target) === kind);
+    for (const trial of new Set([...aimed, ...trials])) if (spared.has(kind)) await run(trial);
   }
-  return tally;
+  return { ...tally, spared: [...spared] };
 }

@@ -122,9 +122,16 @@ describe('the report', () => {
     });
   });
 
+  it('tries further faults if the chosen ones miss a kind of request', async () => {
+    const keysOf = ({ world }: Stage) => [
+      (world.options.faults[0]?.mode ?? 'expired') === 'expired' ? 'out/_SUCCESS' : 'out/a',
+    ];
+    expect(await reportOf(keysOf, 'sample')).toMatchObject({ failed: 0 });
+  });
+
   it('fails a scenario in which a kind of request got no fault', async () => {
     const keysOf = ({ world }: Stage) => [world.options.faults.length === 0 ? 'out/_SUCCESS' : 'out/a'];
-    expect(await reportOf(keysOf, 'core')).toMatchObject({ totals: { violations: 0 }, failed: 1 });
+    expect(await reportOf(keysOf, 'sample')).toMatchObject({ totals: { violations: 0 }, failed: 1 });
   });
 });
 
