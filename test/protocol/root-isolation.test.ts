@@ -1,5 +1,9 @@
-import { expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { Refusal, type KnownCall } from '../support/aws-rules/index.js';
+import { runInProcess } from '../support/daemon/command.js';
 import { expectError } from '../support/memory-daemon/index.js';
 import { S3Scene, startDouble, written } from './s3-scene.js';
 
@@ -82,3 +86,14 @@ it.each([
     expect(scene.double.memory.uploads()).toEqual([]);
   },
 );
+
+it('a missing directory does not keep the uploads of another root on the disk from being listed', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'commitbridge-roots-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  mkdirSync(join(home, 'lake'));
+  const roots = ['lake', 'unmounted'].map((name) => ({ uri: `file://${home}/${name}`, store: 'disk' }));
+  const env = { COMMITBRIDGE_STORES_DISK_TYPE: 'file', COMMITBRIDGE_ROOTS: JSON.stringify(roots) };
+  expect(await runInProcess(['uploads', 'list', '--prefix', `file://${home}/lake`], env)).toMatchObject({
+    code: 0,
+  });
+});

@@ -20,13 +20,13 @@ export interface KeptUploads {
  * follow.
  */
 export async function listKeptUploads(
-  { stagings }: RootPlaces,
+  places: RootPlaces,
   wanted: { readonly bucket: string; readonly prefix: string },
   { maxUploads = 1_000, continuation }: UploadPageOptions,
   read: (bucket: string, prefix: string, page: ListPageOptions) => Promise<KeptUploads>,
 ): Promise<UploadPage> {
   const [index = '0', within] = continuation === undefined ? [] : decodeContinuation(continuation);
-  const [staging, following] = stagings.slice(Number(index));
+  const [staging, following] = places.stagingsFor(wanted).slice(Number(index));
   if (staging === undefined) return { uploads: [] };
   const page = { maxKeys: maxUploads, ...(within !== undefined && { continuation: within }) };
   const kept = await read(staging.bucket, `${staging.key}/${uploadsDirectory}/`, page);

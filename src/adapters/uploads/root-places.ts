@@ -29,6 +29,14 @@ export class RootPlaces {
     this.#roots = roots.toSorted((a, b) => b.location.key.length - a.location.key.length);
   }
 
+  /** The staging roots that can record an upload with this prefix. Another one may be unreachable, and must not matter. */
+  stagingsFor({ bucket, prefix }: { readonly bucket: string; readonly prefix: string }): ObjectRef[] {
+    const overlaps = (place: ObjectRef): boolean =>
+      place.bucket === bucket && (place.key.startsWith(prefix) || isKeyWithin(place.key, prefix));
+    const near = this.#roots.filter(({ location, staging }) => overlaps(location) || overlaps(staging));
+    return this.stagings.filter((each) => near.some(({ staging }) => holds(staging, each)));
+  }
+
   /** Returns the root whose staging root or output location contains the object. */
   of(object: ObjectRef): RootPlace {
     const root =
