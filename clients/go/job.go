@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -240,6 +241,9 @@ func (j *Job) Commit(ctx context.Context) (Published, error) {
 		return Published{}, err
 	}
 	j.committed = true
+	for _, warning := range answer.GetWarnings() {
+		slog.WarnContext(ctx, warning, "job", j.Token)
+	}
 	return Published{Files: answer.GetFiles(), Bytes: answer.GetBytes(), Tasks: answer.GetTasks()}, nil
 }
 

@@ -36,6 +36,27 @@ groups:
             Jobs in this root fail, and its dead jobs are not repaired. The log message `store does not answer` gives the cause.
             Run `commitbridge check` with the daemon's configuration to see what to change.
 
+      # Every daemon of a staging root reports the same tables.
+      - alert: CommitbridgeTableDamaged
+        expr: max by (job, store, staging) (commitbridge_damaged_tables) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A table whose job state is in {{ $labels.staging }} holds only a part of a job.
+          description: >-
+            Readers may get wrong rows. With the daemon's configuration, `commitbridge jobs list --state damaged` names the job, and
+            `commitbridge jobs show TOKEN` lists the files. Overwrite the table or fix those files. To keep the table as it is, run
+            `commitbridge jobs repair TOKEN --accept`.
+
+      - alert: CommitbridgeTableBlocked
+        expr: max by (job, store, staging) (commitbridge_blocked_tables) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: A dead job in {{ $labels.staging }} has not been repaired, and blocks its table.
+          description: >-
+            With the daemon's configuration, `commitbridge jobs list --state blocked` names the job. Fix the cause that the log
+            message `job not repaired` gives, if there is one. Then run `commitbridge jobs repair TOKEN`.
+
       - alert: CommitbridgeJobsFail
         expr: |
           sum without (result) (increase(commitbridge_job_commit_duration_seconds_count{result!="ok"}[30m]))

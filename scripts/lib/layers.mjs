@@ -22,6 +22,7 @@ const appModules = [
   'decision',
   'repair',
   'publication',
+  'damage',
   'queue',
   'task',
   'cleanup',

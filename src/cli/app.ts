@@ -63,7 +63,8 @@ export interface JobsAdmin {
    * affected keys.
    */
   abort(token: string, options: { readonly force: boolean }): Promise<JobView>;
-  repair(token: string): Promise<JobView>;
+  /** Ends a dead job. `accept` also declares that its table is right, even if it holds only a part of the job. */
+  repair(token: string, options: { readonly accept: boolean }): Promise<JobView>;
 }
 
 export interface JobsQuery {

@@ -36,7 +36,7 @@ const retryReasons: readonly StoreErrorKind[] = [...transient, 'expired-credenti
 const failuresOfJobCommits: readonly ErrorReasonName[] = [
   ...(['JOB_NOT_FOUND', 'DESTINATION_EXISTS', 'DUPLICATE_KEY', 'WINNER_NOT_COMMITTED'] as const),
   ...(['JOB_ABORTED', 'JOB_SUPERSEDED', 'JOB_COMMITTED', 'FOREIGN_OBJECT', 'RECORD_UNREADABLE'] as const),
-  ...(['STORE_UNAVAILABLE', 'STORE_ACCESS_DENIED', 'TOO_MANY_FILES', 'INTERNAL'] as const),
+  ...(['STORE_UNAVAILABLE', 'STORE_ACCESS_DENIED', 'TOO_MANY_FILES', 'TABLE_DAMAGED', 'INTERNAL'] as const),
 ];
 
 /**

@@ -38,6 +38,11 @@ export const jobsCommand: Command = {
         'With `abort`: end a job even if it can be neither committed nor rolled back, or has unreadable records. ' +
         'Prints every key and record that is left behind.',
     },
+    accept: {
+      type: 'boolean',
+      of: ['repair'],
+      doc: 'With `repair`: keep a damaged table as it is. Consistent reads work again, and the next job writes _SUCCESS.',
+    },
     yes: {
       type: 'boolean',
       of: ['commit'],
@@ -105,9 +110,11 @@ async function runAction(
     case 'abort':
     case 'repair': {
       const force = parsed.values['force'] === true;
-      const view = await (action === 'abort' ? jobs.abort(token, { force }) : jobs.repair(token));
+      const accept = parsed.values['accept'] === true;
+      const view = await (action === 'abort' ? jobs.abort(token, { force }) : jobs.repair(token, { accept }));
       if (action === 'abort' && view.state === 'done')
         printNotice(io, `Job ${token} was already published. Nothing was aborted, and its output stays.`);
+      if (typeof view['advice'] === 'string') printNotice(io, `${printable(view['advice'])}.`);
       const unreadable = view['unreadable'];
       if (Array.isArray(unreadable)) printNotice(io, unreadableRecordsWarning(unreadable));
       printView(io, view, isJson);
@@ -158,7 +165,15 @@ function unreadableRecordsWarning(unreadable: readonly unknown[]): string {
 
 function printView(io: CliIo, view: JobView, isJson: boolean): void {
   if (isJson) printJson(io, view);
-  else print(io, table(Object.entries(view).map(([key, value]) => [key, showValue(value)])));
+  else print(io, table(Object.entries(view).map(([key, value]) => [key, showValue(shortened(key, value))])));
+}
+
+const shownFiles = 20;
+
+/** A damaged table can have very many files. */
+function shortened(key: string, value: unknown): unknown {
+  if (!key.endsWith('Files') || !Array.isArray(value) || value.length <= shownFiles) return value;
+  return `${JSON.stringify(value.slice(0, shownFiles))} and ${value.length - shownFiles} more (see --json)`;
 }
 
 function showValue(value: unknown): string {

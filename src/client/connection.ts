@@ -20,7 +20,7 @@ export interface Connection {
     setup: JobSetup,
     signal?: AbortSignal,
   ): Promise<{ readonly warnings: readonly string[] }>;
-  commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Totals>;
+  commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Committed>;
   /** Says what the job is waiting for. The text is empty if the job does not wait. */
   explainWait(job: JobRef): Promise<string>;
   /** Returns true if the job was published before, and therefore stays. */
@@ -37,6 +37,10 @@ export interface Connection {
   /** Rejects if a read-only check shows that `setupJob` would. A daemon has no such call. */
   previewSetup?(destination: string, options: JobOptions): Promise<void>;
   close(): Promise<void>;
+}
+
+export interface Committed extends Totals {
+  readonly warnings: readonly string[];
 }
 
 export interface Limits {

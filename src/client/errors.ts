@@ -41,3 +41,7 @@ export function engineFailure(reason: string, message: string, cause: unknown): 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+export function emitWarnings(warnings: readonly string[]): void {
+  for (const warning of warnings) process.emitWarning(warning, 'CommitbridgeWarning');
+}

@@ -3,8 +3,8 @@ import type { AttemptRef } from '../app/requests/attempt-ref.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { quote } from '../core/uri.js';
 import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
-import type { Connection, Totals } from './connection.js';
-import { failure, hasReason, messageOf } from './errors.js';
+import type { Committed, Connection } from './connection.js';
+import { emitWarnings, failure, hasReason, messageOf } from './errors.js';
 import { fileWriter } from './file-writer.js';
 import { setupOf, shortened } from './job-options.js';
 import { JobOutput } from './job-output.js';
@@ -41,7 +41,8 @@ export async function runJobOn(
   const stopReports = request.onWait && reportWaits(session, request.onWait);
   try {
     await setUp(session, request);
-    const { files, bytes } = await commit(session, await write(session, request, work));
+    const { files, bytes, warnings } = await commit(session, await write(session, request, work));
+    emitWarnings(warnings);
     return { token, destination, files, bytes };
   } finally {
     stopReports?.();
@@ -68,7 +69,7 @@ async function setUp(session: Session, request: JobRequest): Promise<void> {
     await refuseExistingData(session, request);
     const setup = setupOf(request.options);
     const { warnings } = await session.firstCall((connection) => connection.setupJob(job, setup, signal));
-    for (const warning of warnings) process.emitWarning(warning, 'CommitbridgeWarning');
+    emitWarnings(warnings);
   } catch (error) {
     throw signal.aborted ? signal.reason : error;
   }
@@ -130,9 +131,9 @@ async function write(
 }
 
 /** Rejects only if nothing is published, or with the reason OUTCOME_UNKNOWN. */
-async function commit(session: Session, winners: readonly AttemptRef[]): Promise<Totals> {
+async function commit(session: Session, winners: readonly AttemptRef[]): Promise<Committed> {
   const { connection, job, signal, token } = session;
-  const commitJob = (): Promise<Totals> => connection.commitJob(job, winners);
+  const commitJob = (): Promise<Committed> => connection.commitJob(job, winners);
   // A commit may wait for minutes for its turn. An abort races it in the store, and exactly one of them wins.
   let interruption: Promise<unknown> | undefined;
   const interrupt = (): void => {

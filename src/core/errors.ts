@@ -42,6 +42,7 @@ const codeOfReason = {
   LIMIT_EXCEEDED: 'RESOURCE_EXHAUSTED',
   RECORD_UNREADABLE: 'DATA_LOSS',
   FOREIGN_OBJECT: 'DATA_LOSS',
+  TABLE_DAMAGED: 'DATA_LOSS',
   STORE_ACCESS_DENIED: 'PERMISSION_DENIED',
   BUCKET_NOT_FOUND: 'NOT_FOUND',
   INTERNAL: 'INTERNAL',
@@ -49,20 +50,31 @@ const codeOfReason = {
 
 export type ErrorReasonName = keyof typeof codeOfReason;
 
+/** A `damaged` table holds a part of a job. A `blocked` table has a dead job that no repair has ended. */
+export type TableState = 'damaged' | 'blocked';
+
 /** The error that RPC handlers throw. It has a reason for programs and a message for people. */
 export class CommitterError extends Error {
   override readonly name = 'CommitterError';
   readonly code: ErrorCode;
   /** If set, the client may retry the call after this delay. */
   readonly retryAfterMs: number | undefined;
+  /** The call failed because the table is blocked. An error inherits this from its cause. */
+  readonly isTableBlocked: boolean;
 
   constructor(
     readonly reason: ErrorReasonName,
     message: string,
-    options: { readonly cause?: unknown; readonly retryAfterMs?: number } = {},
+    options: {
+      readonly cause?: unknown;
+      readonly retryAfterMs?: number;
+      readonly isTableBlocked?: true;
+    } = {},
   ) {
     super(message, { cause: options.cause });
     this.code = codeOfReason[reason];
+    this.isTableBlocked =
+      options.isTableBlocked ?? (isCommitterError(options.cause) && options.cause.isTableBlocked);
     this.retryAfterMs = options.retryAfterMs ?? (this.code === 'UNAVAILABLE' ? 1_000 : undefined);
   }
 }

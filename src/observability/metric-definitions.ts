@@ -37,6 +37,10 @@ export const metricDefinitions: Readonly<Record<string, MetricDefinition>> = {
   commitbridge_repairs_total: {
     help: 'Stale jobs that this daemon has ended, by result: abort, finish, roll-back, leave or failed.',
   },
+  commitbridge_damaged_tables: {
+    help: 'Tables that hold a part of a job which a repair had to leave, by staging root.',
+  },
+  commitbridge_blocked_tables: { help: 'Tables with a dead job that no repair has ended, by staging root.' },
   commitbridge_gc_runs_total: { help: 'Automatic gc runs of this daemon, by result: ok or failed.' },
   commitbridge_task_commits_total: { help: 'Commits of task attempts, by result.' },
   commitbridge_handshake_failures_total: {

@@ -4,7 +4,7 @@ export const advice: Readonly<Record<string, string>> = {
     'Run commitbridge check. Clients retry their calls for two minutes, and job commits retry for retry.patience.',
   'staging root not checked': 'Run commitbridge check to test the store.',
   'job repaired':
-    'The job’s daemon and driver died during its commit. Unless the result is finish, run the job again. The result leave means that its visible files were kept.',
+    'The job’s daemon and driver died during its commit. After the result abort or roll-back, run the job again. After leave, check the table first, because the job’s visible files were kept.',
   'job not repaired':
     'Conflicting commits cannot proceed until this job has ended. Fix the cause, or run the command that the error names.',
   'commit queue not read': 'Dead jobs are not repaired while this lasts. Run commitbridge check.',

@@ -16,6 +16,7 @@ export interface Classification {
 export interface Step {
   /** The action of the `commitbridge jobs` command. */
   readonly action: 'show' | 'abort' | 'repair';
+  readonly flag?: '--accept';
   readonly does: string;
 }
 
@@ -31,12 +32,19 @@ const repairJob: Step = { action: 'repair', does: 'If the driver is dead, end th
 const commitStuckAfterMs = 10 * 60_000;
 
 export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number): Classification {
+  if (job.table !== undefined) return classifyTable(job);
   const silentMs = Math.max(0, nowMs - job.lastSignMs);
   switch (job.state) {
     case 'done':
-      if (job.reason !== undefined) return { standing: 'failed', why: job.reason, next: [showJob] };
       return { standing: 'done', why: '', next: [] };
+    case 'copy':
+      return {
+        standing: 'done',
+        why: 'This is a copy of job state from another staging root. It is ignored.',
+        next: [],
+      };
     case 'aborted':
+    case 'left':
     case 'rolled-back':
       return { standing: 'failed', why: job.reason ?? '', next: [showJob] };
     case 'unreadable':
@@ -75,6 +83,27 @@ export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number
     case 'rolling-back':
       return classifyDecided(job, phases[job.state], nowMs, stuckAfterMs);
   }
+}
+
+function classifyTable({ table, state, reason, description }: WatchedJob): Classification {
+  const unreadable = state === 'unreadable' ? ` One of the job’s records cannot be read: ${description}` : '';
+  if (table === 'damaged') {
+    const cause = reason === undefined ? '' : ` Why the job was ended: ${reason}.`;
+    return {
+      standing: 'stuck',
+      why: `Readers may get wrong rows. The table gets no _SUCCESS until you overwrite it, fix its files or accept it.${cause}${unreadable}`,
+      next: [
+        { action: 'show', does: 'List the visible, missing and old files' },
+        { action: 'repair', flag: '--accept', does: 'If the table is right as it is, accept it' },
+      ],
+    };
+  }
+  const isDecided = state === 'publishing' || state === 'published' || state === 'rolling-back';
+  return {
+    standing: 'stuck',
+    why: `The job died, and no repair has ended it, so conflicting commits cannot run.${isDecided ? ` ${phases[state].left}.` : unreadable}`,
+    next: [showJob, { action: 'repair', does: 'Fix the cause of any error, then end the job' }],
+  };
 }
 
 interface Phase {

@@ -12,12 +12,18 @@ interface Words {
 }
 
 const words: Readonly<Record<JobCategory, Words>> = {
-  stuck: { title: 'Stuck', none: 'No job is stuck.', states: 'undecided,publishing,published,rolling-back' },
-  failed: { title: 'Recently failed', none: 'No job has failed.', states: 'aborted,rolled-back' },
+  stuck: {
+    title: 'Stuck',
+    none: 'No job is stuck.',
+    states: 'damaged,blocked,undecided,publishing,published,rolling-back',
+  },
+  failed: { title: 'Recently failed', none: 'No job has failed.', states: 'aborted,rolled-back,left' },
   committing: { title: 'Committing', none: 'No job is being committed.', states: 'publishing,published' },
   running: { title: 'Running', none: 'No job is running.', states: 'undecided' },
   done: { title: 'Recently done', none: 'No job has finished.', states: 'done' },
 };
+
+const tableLabels = { damaged: 'Damaged table: ', blocked: 'Blocked table: ' } as const;
 
 export const refreshSeconds = 30;
 /** The page reloads after this many seconds while a scan of the stores is still in progress. */
@@ -120,7 +126,7 @@ function sectionOf({ standing, count, jobs }: Group, { at, isComplete }: PageVie
 function cardOf(job: JobCard, at: string): Html {
   const { token, jobAttempt, destination, description, why, lastError, files, bytes, tasks } = job;
   return html`<li class="card">
-    <h3><bdi>${destination === '' ? token : destination}</bdi></h3>
+    <h3>${job.table && tableLabels[job.table]}<bdi>${destination === '' ? token : destination}</bdi></h3>
     ${description === '' ? undefined : html`<p class="quiet"><bdi>${description}</bdi></p>`}
     ${why === '' ? undefined : html`<p>${why}</p>`}
     ${lastError === undefined ? undefined : html`<p>Last error on this daemon: ${lastError}</p>`}

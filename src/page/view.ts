@@ -1,4 +1,5 @@
 import type { WatchedJob, WatchedRoot } from '../app/operator/job-watch.js';
+import type { TableState } from '../core/errors.js';
 import { isoTime } from '../core/text/iso-time.js';
 import { jobCommand } from '../core/text/job-command.js';
 import type { RecentError } from '../observability/recent-errors.js';
@@ -37,6 +38,7 @@ export interface JobCard {
   readonly token: string;
   readonly jobAttempt: number;
   readonly state: string;
+  readonly table?: TableState;
   readonly destination: string;
   /** The description that the client sent, usually its application name and user. */
   readonly description: string;
@@ -120,10 +122,10 @@ export function viewOf(sources: Sources): PageView {
 }
 
 /**
- * Ranks undecided jobs last, because none of their files are visible. Other jobs may be showing partial output to
- * readers.
+ * Ranks damaged and blocked tables first. Undecided jobs come last, because none of their files are visible.
  */
-function urgencyOf({ state }: WatchedJob): number {
+function urgencyOf({ state, table }: WatchedJob): number {
+  if (table !== undefined) return table === 'damaged' ? 3 : 2;
   return state === 'undecided' ? 0 : 1;
 }
 
@@ -150,11 +152,16 @@ function problemsOf({ nowMs, isServing, roots, readingSinceMs }: Sources): strin
 function cardOf(job: WatchedJob, { why, next }: Omit<Classification, 'standing'>, sources: Sources): JobCard {
   const { token, jobAttempt, state, destination, description, createdAt, files, bytes } = job;
   const tasks = job.tasks ?? (job.taskRecords === 0 ? undefined : job.taskRecords);
-  const lastError = sources.errors.find((error) => error.job?.split(',').includes(token) === true)?.why;
+  // The log message about a table repeats the card, and would hide the error that caused the trouble.
+  const causes = sources.errors.filter(
+    ({ message }) => message !== 'table damaged' && message !== 'table blocked',
+  );
+  const lastError = causes.find((error) => error.job?.split(',').includes(token) === true)?.why;
   return {
     token,
     jobAttempt,
     state,
+    ...(job.table === undefined ? {} : { table: job.table }),
     destination,
     ...withoutRepetition(why, lastError ?? ''),
     description: state === 'unreadable' ? '' : description,
@@ -190,7 +197,7 @@ function errorView({ message, about, why, job, times, atMs }: RecentError, sourc
 }
 
 function nextStep(
-  { action, does }: Step,
+  { action, flag, does }: Step,
   { token, destination }: WatchedJob,
   { configFile, commandOptions = [] }: Sources,
 ): NextStep {
@@ -198,5 +205,5 @@ function nextStep(
     configFile === undefined
       ? [destination, ...commandOptions].filter((word) => word !== '')
       : ['--config', configFile];
-  return { does, command: jobCommand(action, token, where) };
+  return { does, command: jobCommand(action, token, flag === undefined ? where : [...where, flag]) };
 }

@@ -44,10 +44,12 @@ const filesPerMessage = 500;
 export function* committedFiles({
   files,
   unservedDirectories,
+  warnings,
 }: CommittedFiles): Generator<ListCommittedFilesResponse> {
-  let message: { files: CommittedFile[]; unservedDirectories?: number[] } = {
+  let message: ListCommittedFilesResponse & { files: CommittedFile[] } = {
     files: [],
     unservedDirectories,
+    warnings,
   };
   for (const { directory, path, sizeBytes, lastModifiedMs } of files) {
     if (message.files.length === filesPerMessage) {

@@ -32,7 +32,13 @@ const shapes = protobuf.Root.fromJSON({
                 details: { rule: 'repeated', type: 'google.protobuf.Any', id: 3 },
               },
             },
-            ErrorInfo: { fields: { reason: { type: 'string', id: 1 }, domain: { type: 'string', id: 2 } } },
+            ErrorInfo: {
+              fields: {
+                reason: { type: 'string', id: 1 },
+                domain: { type: 'string', id: 2 },
+                metadata: { keyType: 'string', type: 'string', id: 3 } as protobuf.IMapField,
+              },
+            },
             RetryInfo: { fields: { retry_delay: { type: 'google.protobuf.Duration', id: 1 } } },
           },
         },
@@ -65,7 +71,8 @@ const codes: Readonly<Record<ErrorCode, Status>> = {
 export function statusOf(error: CommitterError): Pick<StatusObject, 'code' | 'details' | 'metadata'> {
   const code = codes[error.code];
   const message = truncate(error.message);
-  const details = [anyOf(ErrorInfoShape, { reason: error.reason, domain: errorDomain })];
+  const about = error.isTableBlocked ? { table: 'blocked' } : {};
+  const details = [anyOf(ErrorInfoShape, { reason: error.reason, domain: errorDomain, metadata: about })];
   if (error.retryAfterMs !== undefined) {
     const seconds = Math.floor(error.retryAfterMs / 1_000);
     const nanos = Math.round((error.retryAfterMs % 1_000) * 1_000_000);

@@ -27,7 +27,8 @@ export async function readDirectly(
   const app = await buildApp({ config, logger, metrics: noMetrics, isReadOnly: true });
   const uri = formatUri(directory);
   try {
-    const { files } = await listCommittedFiles(app.engine, { directories: [uri] }, 'local');
+    const { files, warnings } = await listCommittedFiles(app.engine, { directories: [uri] }, 'local');
+    for (const why of warnings) logger.warn('unfinished job not listed', { why });
     const problem = ignoredStaging(app.engine, directory) ?? (await missingState(app.engine, directory));
     if (problem !== undefined) {
       const why = `${problem}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/reading.md).`;

@@ -7,7 +7,7 @@ import type { Logger } from '../ports/logger.js';
 import { noMetrics, type Metrics } from '../ports/metrics.js';
 import { isStoreError, type ObjectStore } from '../ports/object-store.js';
 import { searchStaging, type Found } from './search.js';
-import { unreachableCommits } from './split-queues.js';
+import { splitWarning, unreachableCommits } from './split-queues.js';
 
 /** What this folder needs of the composition root. */
 export type BuildStores = (deps: {
@@ -56,6 +56,8 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
       const search = { store, random: app.random, isReadOnly, call };
       const found = await searchStaging(search, startOf(root));
       if (found === undefined) return root;
+      if (found.splitsQueue === true)
+        logger.warn('staging root needs attention', { why: splitWarning(found.directory) });
       for (const why of await unreachableCommits(search, found, startOf(root)))
         logger.warn('staging root needs attention', { why });
       return withFound(root, found);
@@ -83,7 +85,7 @@ function overlaps(a: StoreUri, b: StoreUri): boolean {
  * Narrows the root to the staging root's directory. Otherwise a record that was written with rights on one prefix could
  * make a writer with wider rights delete files outside it.
  */
-function withFound(root: RootConfig, { directory, ...stagings }: Found): RootConfig {
+function withFound(root: RootConfig, { directory, splitsQueue: _, ...stagings }: Found): RootConfig {
   if (isWithin(directory, root.location)) return { ...root, ...stagings };
   return { ...root, ...stagings, location: directory, uri: formatUri(directory) };
 }

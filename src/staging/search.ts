@@ -4,6 +4,7 @@ import { defaultStagingIn, stagingMarkerName } from '../core/layout/staging-layo
 import { joinKey, parentKey, type StoreUri } from '../core/uri.js';
 import type { Random } from '../ports/clock.js';
 import { isStoreError, type CallOptions, type ObjectStore } from '../ports/object-store.js';
+import { recognizeStaging } from './recognize.js';
 
 export interface Search {
   readonly store: ObjectStore;
@@ -16,6 +17,8 @@ export interface Search {
 export type Found = Pick<RootConfig, 'staging' | 'formerStagings'> & {
   /** The directory that holds the staging root. */
   readonly directory: StoreUri;
+  /** The search has created the staging root below the top of the bucket. */
+  readonly splitsQueue?: boolean;
 };
 
 /**
@@ -28,18 +31,25 @@ export type Found = Pick<RootConfig, 'staging' | 'formerStagings'> & {
 export async function searchStaging(search: Search, location: StoreUri): Promise<Found | undefined> {
   const directories = ancestorsOf(location);
   const states = await Promise.all(directories.map((directory) => inspect(search, directory)));
-  const usable = directories.filter((_, index) => states[index] === 'usable');
+  const usable = directories.filter((_, index) => states[index] === 'marked' || states[index] === 'unmarked');
   // Azure's adapter looks for an upload in one staging root only, so it could not end the jobs of a former one.
   const [nearest, ...higher] = location.scheme === 'abfss' ? usable.slice(-1) : usable;
-  if (nearest !== undefined)
+  if (nearest !== undefined) {
+    // A daemon for the whole bucket looks only for the marker.
+    if (states[directories.indexOf(nearest)] === 'unmarked') await create(search, nearest);
     return {
       directory: nearest,
       staging: defaultStagingIn(nearest),
       formerStagings: higher.map(defaultStagingIn),
     };
+  }
   for (const directory of directories.filter((_, index) => states[index] === 'absent').reverse()) {
     if (await isAllowed(create(search, directory)))
-      return { directory, staging: defaultStagingIn(directory) };
+      return {
+        directory,
+        staging: defaultStagingIn(directory),
+        splitsQueue: directory.key !== '' && !search.isReadOnly,
+      };
   }
   return undefined;
 }
@@ -61,12 +71,18 @@ export async function holdsObjects(
   return objects.length > 0 || next !== undefined;
 }
 
-async function inspect(search: Search, directory: StoreUri): Promise<'usable' | 'absent' | 'refused'> {
+async function inspect(
+  search: Search,
+  directory: StoreUri,
+): Promise<'marked' | 'unmarked' | 'absent' | 'refused'> {
+  const { store, call } = search;
   const staging = defaultStagingIn(directory);
-  const exists = holdsObjects(search.store, staging, search.call);
-  if (!(await isAllowed(exists))) return 'refused';
-  if (!(await exists)) return 'absent';
-  return (await isAllowed(probe(search, staging))) ? 'usable' : 'refused';
+  const found =
+    directory.key === ''
+      ? holdsObjects(store, staging, call).then((exists) => (exists ? 'marked' : 'absent'))
+      : recognizeStaging(store, directory, call);
+  if (!(await isAllowed(found))) return 'refused';
+  return (await found) === 'absent' || (await isAllowed(probe(search, staging))) ? found : 'refused';
 }
 
 /** Many policies allow listing or reading a whole bucket, but writing only below one prefix. */
@@ -85,8 +101,15 @@ async function probe({ store, random, isReadOnly, call }: Search, { bucket, key 
 async function create(search: Search, directory: StoreUri): Promise<void> {
   const staging = defaultStagingIn(directory);
   if (search.isReadOnly || directory.key === '') return probe(search, staging);
-  const marker = { bucket: staging.bucket, key: joinKey(staging.key, stagingMarkerName) };
-  await search.store.put(marker, new Uint8Array(), {}, search.call);
+  await writeStagingMarker(search.store, staging, search.call);
+}
+
+export async function writeStagingMarker(
+  store: ObjectStore,
+  { bucket, key }: StoreUri,
+  call?: CallOptions,
+): Promise<void> {
+  await store.put({ bucket, key: joinKey(key, stagingMarkerName) }, new Uint8Array(), {}, call);
 }
 
 async function isAllowed(request: Promise<unknown>): Promise<boolean> {

@@ -6,6 +6,7 @@ import { CommitterError } from '../core/errors.js';
 import { intentFor } from '../core/queue/layout.js';
 import { areasOverlap } from '../core/queue/order.js';
 import { defaultStagingIn } from '../core/layout/staging-layout.js';
+import { jobCommand } from '../core/text/job-command.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
 import { isStoreError } from '../ports/object-store.js';
 import { ancestorsOf, type Found, type Search } from './search.js';
@@ -33,8 +34,18 @@ export async function refuseSplitQueue(
   if (team === undefined) return;
   throw new CommitterError(
     'UNSUPPORTED',
-    `other writers of ${formatUri(destination)} use the staging root ${formatUri(defaultStagingIn(team))}, so their commits would not wait for this job and files could be lost. Give the daemon a root for ${formatUri(team)} with that staging root (roots[].staging or --staging), or add ${formatUri(team)} to commitbridge.daemon.roots`,
+    `other writers of ${formatUri(destination)} use the staging root ${formatUri(defaultStagingIn(team))}, so their commits would not wait for this job and files could be lost. Give the daemon a root for ${formatUri(team)} with that staging root (roots[].staging or --staging), or add ${formatUri(team)} to commitbridge.daemon.roots. ${undoAdvice(team)}`,
   );
+}
+
+/** Tells the writer that has created a staging root in this directory what that means for other writers. */
+export function splitWarning(directory: StoreUri): string {
+  return `Created the staging root ${formatUri(defaultStagingIn(directory))}, because these credentials cannot write to a higher one. A daemon that uses a higher one now refuses to overwrite tables below ${formatUri(directory)}, until it gets a root for that prefix. ${undoAdvice(directory)}.`;
+}
+
+function undoAdvice(directory: StoreUri): string {
+  const list = jobCommand('list', formatUri(directory), ['--open']);
+  return `If that staging root is not needed any more, check that \`${list}\` shows no job, and delete everything below ${formatUri(defaultStagingIn(directory))}/`;
 }
 
 /** Describes the commits to a destination in higher staging roots, which this writer can list but not use. */

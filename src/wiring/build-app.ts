@@ -10,12 +10,12 @@ import { CommitterApp } from '../app/app.js';
 import { collectGarbage } from '../app/gc/collect-garbage.js';
 import { maintain } from '../app/gc/maintenance.js';
 import type { ManualEnd } from '../app/operator/end-by-hand.js';
-import { JobAdmin } from '../app/operator/job-admin.js';
 import { JobWatch } from '../app/operator/job-watch.js';
 import { abortOpenUploads, listOpenUploads } from '../app/uploads/open-uploads.js';
 import type { App, BuildApp, CleanupAdmin, JobsAdmin, JobView } from '../cli/app.js';
 import { listedRoots } from '../cli/lists/listed-roots.js';
 import type { Config, StoreConfig } from '../config/config.js';
+import { isCommitterError } from '../core/errors.js';
 import { formatUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -27,6 +27,7 @@ import { countedStatusOf } from '../rpc/status.js';
 import { traced } from '../rpc/traced-service.js';
 import { OtherStagings } from '../staging/other-stagings.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
+import { StagingMarkers } from '../staging/staging-markers.js';
 import { buildRoots } from './build-roots.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
@@ -69,6 +70,7 @@ export const buildApp: BuildApp = async ({
   const outputProbe = new OutputProbe(random, probeMemory?.outputs);
   const attributeProbe = new AttributeProbe(random);
   const otherStagings = new OtherStagings(config.roots, stores);
+  const stagingMarkers = new StagingMarkers(config.roots);
   const committer = new CommitterApp({
     roots,
     readRoots: buildRoots(config, stores).roots,
@@ -79,6 +81,7 @@ export const buildApp: BuildApp = async ({
       const [warnings] = await Promise.all([
         otherStagings.warningsForJob(destination),
         outputProbe.run(formatUri(uri), trial),
+        stagingMarkers.ensure(root),
       ]);
       for (const why of warnings) logger.warn('staging root needs attention', { why });
     },
@@ -171,16 +174,26 @@ function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
   return {
     async list(query, onSkipped) {
       const roots = await listedRoots(context.roots.all, query, onSkipped);
-      return (await new JobAdmin({ ...context, roots }).list(query)).map((summary) => ({ ...summary }));
+      return (await admin.list(query, roots)).map((summary) => ({ ...summary }));
     },
-    show,
+    show: (token) =>
+      show(token).catch(async (error: unknown) => {
+        // The state of a table matters even if the job's own records are unreadable.
+        const summary = isCommitterError(error, 'RECORD_UNREADABLE') ? await admin.summary(token) : undefined;
+        if (summary?.table === undefined) throw error;
+        return { ...summary };
+      }),
     async commit(token) {
       await admin.commit(token);
       return show(token);
     },
     abort: async (token, { force }) =>
       report(token, await admin.abort(token, 'aborted by an operator', force)),
-    repair: async (token) => report(token, await admin.repair(token, 'repaired by an operator')),
+    async repair(token, { accept }) {
+      const ended = await admin.repair(token, 'repaired by an operator');
+      if (accept) await admin.accept(token);
+      return report(token, ended);
+    },
   };
 }
 

@@ -32,7 +32,8 @@ async function abandonJob(table: string, env: Variables): Promise<string> {
     });`;
   const { stdout, stderr } = await start(process.execPath, ['--input-type=module', '-e', program, table], env)
     .result;
-  expect(stderr).toBe('');
+  // The first writer with rights on one prefix is warned of the staging root that it creates.
+  expect(stderr).toMatch(/^$|^.*CommitbridgeWarning.*\n.*Created the staging root.*\n(\(Use .*\n)?$/);
   return stdout;
 }
 

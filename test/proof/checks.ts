@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { parseDamageKey } from '../../src/core/layout/damage-layout.js';
 import { decodeDecision } from '../../src/core/records/decision.js';
 import { decodeOutcome } from '../../src/core/records/outcome.js';
 import { decodePlan, type Plan } from '../../src/core/records/plan.js';
@@ -102,6 +103,13 @@ export class Checks {
       isStoreError(error) && error.isTransient ? put() : Promise.reject(error as Error),
     );
     this.noteForeign(key, content);
+  }
+
+  /** Another writer takes a key of a job that has already decided to commit. */
+  async disturb(key: string): Promise<void> {
+    this.isDisturbed = true;
+    this.lostToOthers.add(key);
+    await this.addForeignObject(key);
   }
 
   private noteForeign(key: string, content: string): void {
@@ -272,8 +280,12 @@ export class Checks {
   }
 
   nothingQueued(): void {
-    for (const [key] of this.world.raw.entries(bucket))
-      if (key.startsWith(`${stagingKey}/.queue/`)) this.violate(`${key} is left in the commit queue`);
+    for (const [key] of this.world.raw.entries(bucket)) {
+      if (!key.startsWith(`${stagingKey}/.queue/`)) continue;
+      const damage = parseDamageKey(stagingKey, key);
+      if (damage === undefined || !this.isRightlyLeft(damage.token))
+        this.violate(`${key} is left in the commit queue`);
+    }
   }
 
   /** Discards what was remembered about a purged job, so that a new job can reuse its token. */

@@ -340,4 +340,5 @@ const finalReasons = [
   'JOB_SUPERSEDED',
   'DESTINATION_EXISTS',
   'DUPLICATE_KEY',
+  'TABLE_DAMAGED',
 ] as const;

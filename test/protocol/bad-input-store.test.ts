@@ -64,7 +64,7 @@ async function writeAndCommitTask(client: DaemonClient, job: wire.JobRef): Promi
 }
 
 async function expectPublished(client: DaemonClient, job: wire.JobRef): Promise<void> {
-  expect(await client.commitJob({ job })).toEqual({ files: '1', bytes: '1', tasks: '1' });
+  expect(await client.commitJob({ job })).toEqual({ files: '1', bytes: '1', tasks: '1', warnings: [] });
   const prefix = job.destination!.replace(`s3a://${bucket}/`, '');
   expect((await reader.listObjects(`${prefix}/`)).map(({ key }) => key.slice(prefix.length + 1))).toEqual([
     '_SUCCESS',

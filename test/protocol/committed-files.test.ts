@@ -228,16 +228,16 @@ describe('the requests that a listing adds to a flat listing', () => {
     return reader.faults.calls.filter(({ key }) => key !== 't/').map(({ op }) => op);
   }
 
-  it('are two, and four after any number of recent commits, although another table is busy', async () => {
+  it('are three, and five after any number of recent commits, although another table is busy', async () => {
     await (await new SharedTable(memory, `s3a://${bucket}/busy`).job(['a', 'b'], append)).dieHalfway();
     await put('t/old');
-    expect(await added()).toEqual(['list', 'list']);
+    expect(await added()).toEqual(Array(3).fill('list'));
     const on = await commit(['first'], append);
     for (const name of 'abcdefgh') await commit([name], append, { on });
-    expect(await added()).toEqual(['list', 'list', 'list', 'list']);
+    expect(await added()).toEqual(Array(5).fill('list'));
   });
 
-  it('are three next to thousands of recent commits to other tables', async () => {
+  it('are four next to thousands of recent commits to other tables', async () => {
     const keys = Array.from({ length: 5_000 }, (_, index) => {
       const area = areaOf({ scheme: 's3', bucket, key: `busy-${index % 50}` });
       return changeKey(staging, {
@@ -248,7 +248,7 @@ describe('the requests that a listing adds to a flat listing', () => {
       });
     });
     await put('t/old', ...keys);
-    expect(await added()).toEqual(['list', 'list', 'list']);
+    expect(await added()).toEqual(Array(4).fill('list'));
     await (await table.job(['a', 'b'], append)).dieHalfway();
     expect(await listed()).toEqual(['old']);
   });

@@ -72,7 +72,7 @@ async function expectAllOrNone(
   if (Object.keys(visible).length > 0) {
     expect(visible).toEqual(all);
     expect(abort.reply).toEqual({ published: true });
-    expect(commit.reply).toEqual({ files: '3', bytes: '7', tasks: '2' });
+    expect(commit.reply).toEqual({ files: '3', bytes: '7', tasks: '2', warnings: [] });
     expect(job.marker()).toBeDefined();
     return 'all';
   }
@@ -182,7 +182,7 @@ describe('CommitJob twice at once', () => {
     const job = await prepare(daemon);
     daemon.faults.watch();
     const replies = await Promise.all([job.commit(), job.commit(), job.commit()]);
-    expect(replies).toEqual(Array(3).fill({ files: '3', bytes: '7', tasks: '2' }));
+    expect(replies).toEqual(Array(3).fill({ files: '3', bytes: '7', tasks: '2', warnings: [] }));
     expect(daemon.faults.calls.filter(({ op }) => op === 'complete')).toHaveLength(3);
     expect(job.visible()).toEqual(all);
   });
@@ -203,7 +203,7 @@ describe('CommitJob twice at once', () => {
       const fast = await answerOf(job.through(two.client).commit());
       await two.idle();
       held.open();
-      const expected = { reply: { files: '3', bytes: '7', tasks: '2' } };
+      const expected = { reply: { files: '3', bytes: '7', tasks: '2', warnings: [] } };
       expect([n, await slow, fast]).toEqual([n, expected, expected]);
       await one.idle();
       expect(job.visible()).toEqual(all);

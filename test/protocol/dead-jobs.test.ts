@@ -159,8 +159,8 @@ describe('a table that somebody has changed since the crash', () => {
     const daemon = await start();
     await run(['x'], append, daemon);
     await gc(daemon);
-    await expectError(dead.through(daemon.client).commit(), 'JOB_ABORTED');
-    await dead.through(daemon.client).abort();
+    await expectError(dead.through(daemon.client).commit(), 'TABLE_DAMAGED');
+    await expectError(dead.through(daemon.client).abort(), 'TABLE_DAMAGED');
     await daemon.idle();
     expect([table.names(), memory.uploads(bucket)]).toEqual([[...names, 'x'], []]);
     expect(daemon.logs.find(({ message }) => message === 'job repaired')?.fields).toMatchObject({
@@ -197,7 +197,7 @@ describe('a table that somebody has changed since the crash', () => {
     const daemon = await start();
     await gc(daemon);
     expect([table.names(), dead.marker()]).toEqual([['old'], undefined]);
-    await expectError(dead.through(daemon.client).commit(), 'FOREIGN_OBJECT', /left as it was/);
+    await expectError(dead.through(daemon.client).commit(), 'TABLE_DAMAGED', /left as it was/);
   });
 
   it('keeps a later version whichever command the operator runs', async () => {

@@ -137,7 +137,7 @@ describe('CommitJobWithPendingsets', () => {
     }
     sets.push(await driverHeldTask(10, {}));
     const seen = watchRequests();
-    expect(await job.submit(...sets)).toEqual({ files: '20', bytes: '30', tasks: '11' });
+    expect(await job.submit(...sets)).toEqual({ files: '20', bytes: '30', tasks: '11', warnings: [] });
     await expectEnd(expected);
     const claims = seen.filter(({ key }) => key.includes('/claims/'));
     expect(claims.map(({ op }) => op).filter((op) => op === 'put')).toEqual(['put']);

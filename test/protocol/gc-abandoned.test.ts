@@ -96,8 +96,8 @@ describe('gc of an abandoned job', () => {
     expect(job.recordsLeft()).toEqual([]);
   });
 
-  /** Runs a job that overwrites `a` and creates `b`. Its daemon dies before either file is visible. */
-  async function runAndDie(): Promise<TestJob> {
+  /** Runs a job that overwrites `a` and creates `b`. Its daemon dies before it publishes a key with that ending. */
+  async function runAndDie(ending = ''): Promise<TestJob> {
     const job = scene.newJob();
     await scene.put(job, 'a', 'before');
     scene.later(1_000);
@@ -105,14 +105,14 @@ describe('gc of an abandoned job', () => {
     await job.runTask(0, { a: 'a', b: 'b' });
     await scene.dieAt(
       () => job.commit(),
-      (_, op) => op === 'complete',
+      (key, op) => op === 'complete' && key.endsWith(ending),
     );
     scene.later(1_000);
     return job;
   }
 
-  it('gc finishes the commit of an abandoned job that overwrites objects', async () => {
-    const job = await runAndDie();
+  it('gc finishes the commit of an abandoned job that has only overwrites left', async () => {
+    const job = await runAndDie('/a');
     scene.later(8 * day);
     expect((await scene.gc()).jobs).toMatchObject([{ state: 'publishing', ending: 'finish' }]);
     expect(job.visible()).toEqual({ a: 'a', b: 'b' });

@@ -89,7 +89,11 @@ describe('gc of an ended job', () => {
         const { client } = await scene.startDaemon();
         const late = job.through(client);
         if (job.staged().length > 0) {
-          await expectError(late.setup(), 'JOB_COMMITTED');
+          // Without the outcome, nothing shows whether the job was published or rolled back.
+          await expectError(
+            late.setup(),
+            job.fact('outcome.json') === undefined ? 'JOB_EXISTS' : 'JOB_COMMITTED',
+          );
           await late.abort().catch(() => undefined);
           await late.commit().catch(() => undefined);
           // gc may have deleted the outcome already. That must not be mistaken for a publication to roll back.

@@ -26,8 +26,8 @@ it('`jobs list` sorts newest first, can filter for open jobs, and reads no objec
   expect(jobs.map(({ token, state }) => `${token} ${state}`)).toEqual(['a aborted', 'c done', 'b undecided']);
   const requests = daemon.faults.calls.map(({ op, key }) => `${op} ${key}`);
   expect(new Set(requests).size).toBe(requests.length);
-  // One listing of the staging root, three requests per job (attempts, job.json, decision), and one outcome.
-  expect(requests).toHaveLength(1 + 3 * 3 + 1);
+  // Listings of the staging root and the queue, three requests per job (attempts, job.json, decision), and one outcome.
+  expect(requests).toHaveLength(2 + 3 * 3 + 1);
   expect((await daemon.app.admin.list({ open: true })).map(({ token }) => token)).toEqual(['b']);
 
   // The command lists the staging root once and requests only the state files that exist.
@@ -39,9 +39,9 @@ it('`jobs list` sorts newest first, can filter for open jobs, and reads no objec
     if (!query.open && query.newest === undefined && query.sinceMs === undefined) expect(found).toEqual(jobs);
     return { tokens: found.map(({ token }) => token), requests: daemon.faults.calls.length };
   };
-  expect(await look({ open: false })).toEqual({ tokens: ['a', 'c', 'b'], requests: 1 + 3 + 2 + 1 });
+  expect(await look({ open: false })).toEqual({ tokens: ['a', 'c', 'b'], requests: 2 + 3 + 2 + 1 });
   expect((await look({ open: true })).tokens).toEqual(['b']);
-  expect(await look({ open: false, newest: 1 })).toEqual({ tokens: ['a'], requests: 1 + 2 });
+  expect(await look({ open: false, newest: 1 })).toEqual({ tokens: ['a'], requests: 2 + 2 });
   const soon = Date.now() + 2 * 3_600_000;
-  expect(await look({ open: false, sinceMs: soon })).toEqual({ tokens: [], requests: 1 });
+  expect(await look({ open: false, sinceMs: soon })).toEqual({ tokens: [], requests: 2 });
 });

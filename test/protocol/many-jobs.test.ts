@@ -79,7 +79,8 @@ it.each([100, 1_000])('`jobs list --open` and gc read none of %d jobs that are d
   await addHistory(daemon, count);
   const pages = Math.ceil((4 * count) / 1_000);
   const listing = await countRounds(daemon.faults, async () => expect(await listOpen(daemon)).toEqual([]));
-  expect(listing.requests).toBeLessThanOrEqual(pages + 1);
+  // One of the requests lists the commit queue, for damaged and blocked tables.
+  expect(listing.requests).toBeLessThanOrEqual(pages + 2);
   const gc = await countRounds(daemon.faults, () =>
     collectGarbage(daemon.app.context, { olderThanMs: 0, ttlMs: hour, dryRun: false }),
   );

@@ -80,7 +80,7 @@ describe('exact winners', () => {
     await job.runTask(0, { a: 'zombie' }, 1);
     const other = await job.runTask(1, { b: 'b' });
     await job.runTask(2, { c: 'not named' });
-    expect(await job.commit([chosen, other])).toEqual({ files: '2', bytes: '7', tasks: '2' });
+    expect(await job.commit([chosen, other])).toEqual({ files: '2', bytes: '7', tasks: '2', warnings: [] });
     await expectEnd({ a: 'chosen', b: 'b' });
   });
 

@@ -30,7 +30,7 @@ describe('two attempts of one task', () => {
   it('if two attempts of a task commit, the later attempt is published and the earlier is aborted (HADOOP-17258)', async () => {
     await job.runTask(0, { 'part-0': 'earlier', extra: 'x' }, 0);
     await job.runTask(0, { 'part-0': 'later' }, 1);
-    expect(await job.commit()).toEqual({ files: '1', bytes: '5', tasks: '1' });
+    expect(await job.commit()).toEqual({ files: '1', bytes: '5', tasks: '1', warnings: [] });
     await expectEnd({ 'part-0': 'later' });
   });
 

@@ -28,6 +28,9 @@ const (
 // the domain `commitbridge.io`, whose `reason` is one of these names without
 // the prefix `ERROR_REASON_`. UNAVAILABLE always comes with a
 // google.rpc.RetryInfo and means that the call can be retried unchanged.
+//
+// If a call fails because a dead job in its table cannot be repaired, the
+// ErrorInfo has the metadata `table: blocked`.
 type ErrorReason int32
 
 const (
@@ -129,6 +132,10 @@ const (
 	// A job that overwrites existing objects is rolled back if it has overwritten
 	// none yet. Otherwise rerun it, or end it with `commitbridge jobs repair`.
 	ErrorReason_ERROR_REASON_FOREIGN_OBJECT ErrorReason = 81
+	// DATA_LOSS: a repair could neither finish a job nor roll it back, so a part
+	// of that job may be visible. `commitbridge jobs show TOKEN` says whether the
+	// table is still damaged, and lists the files.
+	ErrorReason_ERROR_REASON_TABLE_DAMAGED ErrorReason = 82
 	// PERMISSION_DENIED: the store denied a request that the daemon sent.
 	ErrorReason_ERROR_REASON_STORE_ACCESS_DENIED ErrorReason = 90
 	// NOT_FOUND: the bucket does not exist.
@@ -169,6 +176,7 @@ var (
 		70: "ERROR_REASON_LIMIT_EXCEEDED",
 		80: "ERROR_REASON_RECORD_UNREADABLE",
 		81: "ERROR_REASON_FOREIGN_OBJECT",
+		82: "ERROR_REASON_TABLE_DAMAGED",
 		90: "ERROR_REASON_STORE_ACCESS_DENIED",
 		91: "ERROR_REASON_BUCKET_NOT_FOUND",
 		99: "ERROR_REASON_INTERNAL",
@@ -203,6 +211,7 @@ var (
 		"ERROR_REASON_LIMIT_EXCEEDED":           70,
 		"ERROR_REASON_RECORD_UNREADABLE":        80,
 		"ERROR_REASON_FOREIGN_OBJECT":           81,
+		"ERROR_REASON_TABLE_DAMAGED":            82,
 		"ERROR_REASON_STORE_ACCESS_DENIED":      90,
 		"ERROR_REASON_BUCKET_NOT_FOUND":         91,
 		"ERROR_REASON_INTERNAL":                 99,
@@ -240,7 +249,7 @@ var File_commitbridge_v1_errors_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_errors_proto_rawDesc = "" +
 	"\n" +
-	"\x1ccommitbridge/v1/errors.proto\x12\x0fcommitbridge.v1*\xc1\b\n" +
+	"\x1ccommitbridge/v1/errors.proto\x12\x0fcommitbridge.v1*\xe1\b\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aERROR_REASON_INVALID_FIELD\x10\x01\x12)\n" +
@@ -271,7 +280,8 @@ const file_commitbridge_v1_errors_proto_rawDesc = "" +
 	"\x15ERROR_REASON_DRAINING\x10=\x12\x1f\n" +
 	"\x1bERROR_REASON_LIMIT_EXCEEDED\x10F\x12\"\n" +
 	"\x1eERROR_REASON_RECORD_UNREADABLE\x10P\x12\x1f\n" +
-	"\x1bERROR_REASON_FOREIGN_OBJECT\x10Q\x12$\n" +
+	"\x1bERROR_REASON_FOREIGN_OBJECT\x10Q\x12\x1e\n" +
+	"\x1aERROR_REASON_TABLE_DAMAGED\x10R\x12$\n" +
 	" ERROR_REASON_STORE_ACCESS_DENIED\x10Z\x12!\n" +
 	"\x1dERROR_REASON_BUCKET_NOT_FOUND\x10[\x12\x19\n" +
 	"\x15ERROR_REASON_INTERNAL\x10cBL\n" +

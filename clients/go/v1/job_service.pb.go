@@ -1465,7 +1465,10 @@ type CommitJobResponse struct {
 	// The total size of those files.
 	Bytes int64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The number of tasks published.
-	Tasks         int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
+	Tasks int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
+	// Says that the table is damaged or blocked, and may get no success marker.
+	// A client SHOULD show these to its user. A retry may omit them.
+	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1519,6 +1522,13 @@ func (x *CommitJobResponse) GetTasks() int64 {
 		return x.Tasks
 	}
 	return 0
+}
+
+func (x *CommitJobResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // A message of the stream that CommitJobWithPendingsets reads.
@@ -1720,7 +1730,10 @@ type CommitJobWithPendingsetsResponse struct {
 	// The total size of those files.
 	Bytes int64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The number of tasks published.
-	Tasks         int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
+	Tasks int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
+	// Says that the table is damaged or blocked, and may get no success marker.
+	// A client SHOULD show these to its user. A retry may omit them.
+	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1774,6 +1787,13 @@ func (x *CommitJobWithPendingsetsResponse) GetTasks() int64 {
 		return x.Tasks
 	}
 	return 0
+}
+
+func (x *CommitJobWithPendingsetsResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // The request of GetCommitStatus.
@@ -2907,8 +2927,11 @@ type ListCommittedFilesResponse struct {
 	// The indexes of the requested directories that the daemon does not serve.
 	// Only set in the first message.
 	UnservedDirectories []int32 `protobuf:"varint,2,rep,packed,name=unserved_directories,json=unservedDirectories,proto3" json:"unserved_directories,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Names the unfinished jobs that the list omits, and that may still be
+	// published. Only set in the first message.
+	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesResponse) Reset() {
@@ -2951,6 +2974,13 @@ func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
 func (x *ListCommittedFilesResponse) GetUnservedDirectories() []int32 {
 	if x != nil {
 		return x.UnservedDirectories
+	}
+	return nil
+}
+
+func (x *ListCommittedFilesResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
 	}
 	return nil
 }
@@ -3110,11 +3140,12 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12B\n" +
 	"\rexact_winners\x18\x02 \x01(\v2\x1d.commitbridge.v1.ExactWinnersR\fexactWinners\"K\n" +
 	"\fExactWinners\x12;\n" +
-	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"U\n" +
+	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"q\n" +
 	"\x11CommitJobResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
-	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\"\x9e\x01\n" +
+	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\x12\x1a\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\"\x9e\x01\n" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
 	"\x06header\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batchB\t\n" +
@@ -3123,11 +3154,12 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12)\n" +
 	"\x10pendingset_count\x18\x02 \x01(\x03R\x0fpendingsetCount\"/\n" +
 	"\vPendingsets\x12 \n" +
-	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\"d\n" +
+	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\"\x80\x01\n" +
 	" CommitJobWithPendingsetsResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
-	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\"C\n" +
+	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\x12\x1a\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\"C\n" +
 	"\x16GetCommitStatusRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"X\n" +
 	"\x17GetCommitStatusResponse\x12\x1b\n" +
@@ -3194,10 +3226,11 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"b\n" +
 	"\x19ListCommittedFilesRequest\x12 \n" +
 	"\vdirectories\x18\x01 \x03(\tR\vdirectories\x12#\n" +
-	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\x85\x01\n" +
+	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\xa1\x01\n" +
 	"\x1aListCommittedFilesResponse\x124\n" +
 	"\x05files\x18\x01 \x03(\v2\x1e.commitbridge.v1.CommittedFileR\x05files\x121\n" +
-	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\"\x9d\x01\n" +
+	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\x12\x1a\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x9d\x01\n" +
 	"\rCommittedFile\x12\x1c\n" +
 	"\tdirectory\x18\x01 \x01(\x05R\tdirectory\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1d\n" +

@@ -76,7 +76,8 @@ type JobServiceClient interface {
 	//
 	// Errors:
 	//
-	//	ALREADY_EXISTS JOB_EXISTS: use a new token, or end the old job.
+	//	ALREADY_EXISTS JOB_EXISTS: use a new token, or end the old job. This is
+	//	  also the answer while the job's commit can still be rolled back.
 	//	FAILED_PRECONDITION JOB_ABORTED, JOB_COMMITTED, JOB_SUPERSEDED: the token
 	//	  has been used; use a new one, or a higher job attempt. JOB_COMMITTED is
 	//	  also returned if an operator committed an earlier job attempt. That
@@ -161,7 +162,8 @@ type JobServiceClient interface {
 	// Records the decision to commit the job, and then publishes exactly one
 	// attempt of each committed task. Returns when all files are visible and the
 	// success marker is written. If another job with this destination is still
-	// publishing at that point, that job writes the marker instead.
+	// publishing at that point, that job writes the marker instead. A damaged
+	// table gets no marker, and the response has a warning.
 	//
 	// The call first waits for conflicting commits that came earlier. Two commits
 	// conflict if they touch the same directory and at least one of them deletes
@@ -201,6 +203,8 @@ type JobServiceClient interface {
 	//	  the call names no attempts.
 	//	DATA_LOSS FOREIGN_OBJECT: one file cannot be published. The message names
 	//	  the file and the fix; ErrorReason describes the four causes.
+	//	DATA_LOSS TABLE_DAMAGED: a repair has ended this job, and had to leave
+	//	  some of its files or of the files that it replaces.
 	CommitJob(ctx context.Context, in *CommitJobRequest, opts ...grpc.CallOption) (*CommitJobResponse, error)
 	// The form of CommitJob for a job with TASK_RECORDS_DRIVER. It publishes
 	// exactly the attempts whose pendingsets the driver sends. The first message
@@ -255,6 +259,8 @@ type JobServiceClient interface {
 	//	FAILED_PRECONDITION OVERWROTE_OBJECTS: the commit has overwritten
 	//	  objects, so it cannot be rolled back. Finish it with CommitJob.
 	//	FAILED_PRECONDITION JOB_SUPERSEDED: a later job attempt owns the output.
+	//	DATA_LOSS TABLE_DAMAGED: as for CommitJob. The job has ended and its
+	//	  uploads are aborted, but it is neither published nor invisible.
 	AbortJob(ctx context.Context, in *AbortJobRequest, opts ...grpc.CallOption) (*AbortJobResponse, error)
 	// Returns whether CommitJob may be retried after a failure. The result is
 	// always true.
@@ -371,6 +377,8 @@ type JobServiceClient interface {
 	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
 	//	  same files. The message names a job.
 	//	FAILED_PRECONDITION UNSUPPORTED: a directory holds a symbolic link.
+	//	DATA_LOSS TABLE_DAMAGED: a directory holds a part of a job that a repair
+	//	  had to leave. The message says how to end that.
 	ListCommittedFiles(ctx context.Context, in *ListCommittedFilesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListCommittedFilesResponse], error)
 }
 
@@ -603,7 +611,8 @@ type JobServiceServer interface {
 	//
 	// Errors:
 	//
-	//	ALREADY_EXISTS JOB_EXISTS: use a new token, or end the old job.
+	//	ALREADY_EXISTS JOB_EXISTS: use a new token, or end the old job. This is
+	//	  also the answer while the job's commit can still be rolled back.
 	//	FAILED_PRECONDITION JOB_ABORTED, JOB_COMMITTED, JOB_SUPERSEDED: the token
 	//	  has been used; use a new one, or a higher job attempt. JOB_COMMITTED is
 	//	  also returned if an operator committed an earlier job attempt. That
@@ -688,7 +697,8 @@ type JobServiceServer interface {
 	// Records the decision to commit the job, and then publishes exactly one
 	// attempt of each committed task. Returns when all files are visible and the
 	// success marker is written. If another job with this destination is still
-	// publishing at that point, that job writes the marker instead.
+	// publishing at that point, that job writes the marker instead. A damaged
+	// table gets no marker, and the response has a warning.
 	//
 	// The call first waits for conflicting commits that came earlier. Two commits
 	// conflict if they touch the same directory and at least one of them deletes
@@ -728,6 +738,8 @@ type JobServiceServer interface {
 	//	  the call names no attempts.
 	//	DATA_LOSS FOREIGN_OBJECT: one file cannot be published. The message names
 	//	  the file and the fix; ErrorReason describes the four causes.
+	//	DATA_LOSS TABLE_DAMAGED: a repair has ended this job, and had to leave
+	//	  some of its files or of the files that it replaces.
 	CommitJob(context.Context, *CommitJobRequest) (*CommitJobResponse, error)
 	// The form of CommitJob for a job with TASK_RECORDS_DRIVER. It publishes
 	// exactly the attempts whose pendingsets the driver sends. The first message
@@ -782,6 +794,8 @@ type JobServiceServer interface {
 	//	FAILED_PRECONDITION OVERWROTE_OBJECTS: the commit has overwritten
 	//	  objects, so it cannot be rolled back. Finish it with CommitJob.
 	//	FAILED_PRECONDITION JOB_SUPERSEDED: a later job attempt owns the output.
+	//	DATA_LOSS TABLE_DAMAGED: as for CommitJob. The job has ended and its
+	//	  uploads are aborted, but it is neither published nor invisible.
 	AbortJob(context.Context, *AbortJobRequest) (*AbortJobResponse, error)
 	// Returns whether CommitJob may be retried after a failure. The result is
 	// always true.
@@ -898,6 +912,8 @@ type JobServiceServer interface {
 	//	UNAVAILABLE STORE_UNAVAILABLE: also returned if jobs kept changing the
 	//	  same files. The message names a job.
 	//	FAILED_PRECONDITION UNSUPPORTED: a directory holds a symbolic link.
+	//	DATA_LOSS TABLE_DAMAGED: a directory holds a part of a job that a repair
+	//	  had to leave. The message says how to end that.
 	ListCommittedFiles(*ListCommittedFilesRequest, grpc.ServerStreamingServer[ListCommittedFilesResponse]) error
 	mustEmbedUnimplementedJobServiceServer()
 }

@@ -81,6 +81,7 @@ pub struct Job {
     own: OnceCell<Attempt>,
     replaces: bool,
     receipts: Mutex<Receipts>,
+    warnings: OnceCell<Vec<String>>,
     /// Keeps `create` from beginning the job's own attempt after a commit has found none.
     committing: RwLock<()>,
 }
@@ -144,6 +145,7 @@ impl Job {
             own: OnceCell::new(),
             replaces,
             receipts: Mutex::default(),
+            warnings: OnceCell::new(),
             committing: RwLock::default(),
         })
     }
@@ -223,7 +225,14 @@ impl Job {
             self.receipts().is_sealed = false;
         }
         let answer = answer?;
+        // A repeated commit keeps the first warnings.
+        self.warnings.set(answer.warnings).ok();
         Ok(Published { files: answer.files, bytes: answer.bytes, tasks: answer.tasks })
+    }
+
+    /// The warnings of a successful commit, such as that the table is damaged. Show them to the user.
+    pub fn warnings(&self) -> &[String] {
+        self.warnings.get().map_or(&[], Vec::as_slice)
     }
 
     async fn check_receipts(&self) -> Result<(), Error> {

@@ -8,7 +8,8 @@ import type { CallSignal } from '../../ports/call-signal.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { expiredChanges } from '../publication/record-changes.js';
-import { listQueue, type QueuedJob } from '../queue/list-queue.js';
+import { listQueue, type Queue } from '../queue/list-queue.js';
+import { isCopy } from '../records/copies.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
 import { endAbandoned, previewEnding } from '../repair/end-abandoned.js';
@@ -110,8 +111,8 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
       roots.length < all.length ? nowMs - options.olderThanMs : nowMs,
     );
     // This comes first, so that no ticket outlives its job and passes to the next job with that token.
-    const queued = (await listQueue(root)).jobs;
-    if (!options.dryRun) await removeLeftoverEntries(ctx, root, queued, nowMs);
+    const queue = await listQueue(root);
+    if (!options.dryRun) await removeLeftoverEntries(ctx, root, queue.jobs, nowMs);
     const run = new StagingRun(ctx, root, nowMs, options, prefix);
     const probes: ListedObject[] = [];
     await eachLimit(
@@ -121,7 +122,7 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
         options.stop?.throwIfAborted();
         seen++;
         if (staged.hasRecords) publishingSinceMs = Math.min(publishingSinceMs, staged.oldestMs);
-        const job = await run.tend(staged, queued);
+        const job = await run.tend(staged, queue);
         if (job !== undefined) jobs.push(job);
       },
     );
@@ -162,12 +163,14 @@ class StagingRun {
     private readonly prefix: StoreUri | undefined,
   ) {}
 
-  async tend(staged: StagedJob, queued: readonly QueuedJob[]): Promise<GcJob | undefined> {
+  async tend(staged: StagedJob, { jobs: queued, damage }: Queue): Promise<GcJob | undefined> {
     const { root, options } = this;
     // A commit that waits or publishes writes nothing but its entries in the queue.
     const renewals = queued.filter(({ token }) => token === staged.token).map(({ renewedMs }) => renewedMs);
     const isOld = Math.max(staged.newestMs, ...renewals) <= this.nowMs - options.olderThanMs;
-    const isExpired = staged.newestMs <= this.nowMs - options.ttlMs;
+    // The job's state tells its driver and the operator why the table is damaged.
+    const isExpired =
+      !damage.some(({ token }) => token === staged.token) && staged.newestMs <= this.nowMs - options.ttlMs;
     const isDone = staged.hasDoneAttempt === true && staged.jobAttempts.length === 1;
     // The job is running, or it has ended and left no records. Skip it without a request.
     if ((!isOld || isDone) && !isExpired && !staged.hasRecords) return undefined;
@@ -177,6 +180,7 @@ class StagingRun {
     try {
       const last = await this.#lastSetUp(staged);
       destination = last?.record.destination ?? '';
+      if (last !== undefined && isCopy(this.ctx.roots, last)) return undefined;
       if (options.only !== undefined && last !== undefined && !isServed(this.ctx, last)) return undefined;
       if (options.within !== undefined && last !== undefined && !isUnder(options.within, destination))
         return undefined;

@@ -14,6 +14,7 @@ import { repairJob } from '../repair/repair-job.js';
 import { deleteAll } from '../support/delete-all.js';
 import { abandonedAfterDays } from './abandoned-after.js';
 import { collectGarbage } from './collect-garbage.js';
+import { TableMonitor } from './table-monitor.js';
 
 export interface GcSchedule {
   /** 0 turns automatic `gc` off. */
@@ -43,20 +44,25 @@ export async function maintain(ctx: AppContext, schedule: GcSchedule, stop: Call
 export class Maintenance {
   /** The store's clock minus this daemon's monotonic clock, as last measured. */
   #clockOffsetMs: number | undefined;
+  readonly #tables: TableMonitor;
 
   constructor(
     private readonly ctx: AppContext,
     private readonly root: Root,
     private readonly schedule: GcSchedule,
-  ) {}
+  ) {
+    this.#tables = new TableMonitor(ctx, root);
+  }
 
   /** Starts what is due in the background, so that a long repair or `gc` does not delay the next poll. Never throws. */
   async poll(): Promise<void> {
     const { ctx, root } = this;
     try {
-      const { jobs, gcLeases } = await listQueue(root);
+      const { jobs, gcLeases, damage } = await listQueue(root);
       await this.#repairStale(jobs);
       if (await this.#takeGcLease(gcLeases)) ctx.background.start('gc', () => this.#collect());
+      // The offset is known if there is a dead job, because the store's clock was read for its repair.
+      this.#tables.check({ jobs, damage }, ctx.clock.monotonicMs() + (this.#clockOffsetMs ?? 0));
     } catch (error) {
       ctx.logger.warn('commit queue not read', { staging: stagingName(root), error });
     }

@@ -1,11 +1,13 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import { hasEnded, whyLeft } from '../../core/job/job-state.js';
 import { tokenPrefix } from '../../core/layout/staging-layout.js';
 import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
 import { isoNow, type AppContext } from '../context.js';
+import { leftJobError, streamRestartReason } from '../damage/left-job.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -41,18 +43,30 @@ export async function abortJob(
   if (number < 0) return { published: false };
   const last = new JobAttempt(root, token, number);
   const reason = input.reason === '' ? 'abortJob was called' : input.reason;
-  const published = await ctx.singleFlight.run(`abort ${last.name} ${principal}`, async () => {
-    const standIn = standInFor(ctx, last, principal);
-    if (standIn !== undefined && !(await isTokenSetUp(ctx, last))) {
-      await abortUpTo(ctx, standIn, reason);
-      if (!(await isTokenSetUp(ctx, last))) return false;
-    }
-    await refuseOthersJob(last, { principal });
-    return abortUpTo(ctx, last, reason);
-  });
+  const { published, left } = await ctx.singleFlight.run(
+    `abort ${last.name} ${principal}`,
+    async (): Promise<Aborted> => {
+      const standIn = standInFor(ctx, last, principal);
+      if (standIn !== undefined && !(await isTokenSetUp(ctx, last))) {
+        await abortUpTo(ctx, standIn, reason);
+        if (!(await isTokenSetUp(ctx, last))) return { published: false };
+      }
+      await refuseOthersJob(last, { principal });
+      return abortUpTo(ctx, last, reason);
+    },
+  );
   // Skip this if only earlier attempts are aborted, because a later attempt may have uploads in the destination.
   if (!published && input.scope === 'this-and-earlier') await abortListedUploads(ctx, last);
-  return { published };
+  if (left === undefined) return { published };
+  if (reason === streamRestartReason) return { published: true };
+  throw leftJobError(ctx, { token, destination: formatUri(address.destination) }, left);
+}
+
+interface Aborted {
+  /** The job's output is published and is kept. */
+  readonly published: boolean;
+  /** Why a repair has left a part of the job. */
+  readonly left?: string | undefined;
 }
 
 /** Picks the token to abort: the one that is set up, else one that an earlier job attempt used, else the first. */
@@ -114,10 +128,8 @@ async function tokenOfDestination(
  * - An undecided attempt gets the decision `abort`, even if it has no job.json, so that a late SetupJob fails.
  * - An unfinished publication is rolled back.
  * - A published job is finished.
- *
- * @returns true if the job's output is published and is kept.
  */
-export async function abortUpTo(ctx: AppContext, last: JobAttempt, reason: string): Promise<boolean> {
+export async function abortUpTo(ctx: AppContext, last: JobAttempt, reason: string): Promise<Aborted> {
   const endings = await endAll(ctx, last, reason);
   const published = endings.some(({ ending }) => ending === 'published');
   if (!published) {
@@ -128,11 +140,14 @@ export async function abortUpTo(ctx: AppContext, last: JobAttempt, reason: strin
   }
   const message = published ? 'abort ignored because the job is already published' : 'job aborted';
   ctx.logger.info(message, { job: last.token, job_attempt: last.number, published });
-  return published;
+  const [left] = endings.flatMap(({ ending }) =>
+    !published && typeof ending === 'object' ? ending.left : [],
+  );
+  return { published, left };
 }
 
 /** `undone` means that the job attempt was partly published and then rolled back. */
-type AttemptEnd = 'published' | 'undone' | 'aborted';
+type AttemptEnd = 'published' | 'undone' | 'aborted' | { readonly left: string };
 
 /** Ends the adopted job attempt first. If its commit is published, the other attempts need no abort. */
 async function endAll(
@@ -173,6 +188,8 @@ async function end(
   ctx.commits.callers.wake(token);
   for (;;) {
     const now = jobStep('abortJob', await attempt.readState());
+    const left = whyLeft(now);
+    if (left !== undefined && hasEnded(now)) return { left };
     switch (now.step) {
       case 'clean up':
         return now.state === 'rolled-back' ? 'undone' : 'aborted';

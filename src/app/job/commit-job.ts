@@ -9,6 +9,7 @@ import { isExclusive } from '../../core/records/job-record.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
 import type { AppContext } from '../context.js';
+import { tableWarnings } from '../damage/table-check.js';
 import { decide } from '../decision/decide.js';
 import { Publication } from '../publication/publication.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -26,6 +27,7 @@ export interface CommitJobResult {
   readonly files: number;
   readonly bytes: number;
   readonly tasks: number;
+  readonly warnings: string[];
 }
 
 export interface CommitJobInput {
@@ -66,7 +68,7 @@ export async function commitSetUpJob(
     const seconds = (ctx.clock.monotonicMs() - startedAt) / 1_000;
     ctx.metrics.observe('commitbridge_job_commit_duration_seconds', seconds, { result });
   };
-  const { files, bytes, tasks } = await reportResult(tell, () =>
+  const { files, bytes, tasks, warnings } = await reportResult(tell, () =>
     ctx.commits.during(job.token, () =>
       reportingWaits(ctx, job, (reporting) => commit(reporting, job, named)),
     ),
@@ -77,18 +79,18 @@ export async function commitSetUpJob(
     files,
     duration_ms: Math.round(ctx.clock.monotonicMs() - startedAt),
   });
-  return { files, bytes, tasks };
+  return { files, bytes, tasks, warnings };
 }
 
-async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise<CommitDecision> {
-  const { job, decision, isOwnPlan } = await publishInQueue(ctx, found, named).catch(
+async function commit(ctx: AppContext, found: Job, named: NamedWinners): Promise<CommitJobResult> {
+  const { job, decision, isOwnPlan, warnings } = await publishInQueue(ctx, found, named).catch(
     async (error: unknown) => {
       throw await withAdvice(ctx, found, error);
     },
   );
   // This check comes after the publication, because the AbortJob that follows a refusal would roll the job back.
   if (!isOwnPlan) await refuseOtherWinners(job, decision, named);
-  return decision;
+  return { ...decision, warnings };
 }
 
 interface Published {
@@ -96,6 +98,7 @@ interface Published {
   readonly decision: CommitDecision;
   /** The decision names the plan that this call made. */
   readonly isOwnPlan: boolean;
+  readonly warnings: string[];
 }
 
 /**
@@ -111,7 +114,12 @@ async function publishInQueue(ctx: AppContext, found: Job, named: NamedWinners):
       job.record.hmacKey === found.record.hmacKey && isExclusive(job.record) === isExclusive(found.record);
     if (!isCurrent) return job;
     const { publication, state, isOwnPlan } = await beginPublication(ctx, job, queue, seen, named);
-    return { job, decision: await publication.run(state), isOwnPlan };
+    return {
+      job,
+      decision: await publication.run(state),
+      isOwnPlan,
+      warnings: await tableWarnings(ctx, queue),
+    };
   });
   return result instanceof Job ? publishInQueue(ctx, result, named) : result;
 }

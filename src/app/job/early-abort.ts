@@ -3,7 +3,7 @@ import type { JobToken } from '../../core/ids.js';
 import { isoNow, type AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
-import { refuseUsedToken } from '../records/refuse-used-token.js';
+import { refuseRepeatedSetup } from '../records/refuse-used-token.js';
 import { mapLimit } from '../support/map-limit.js';
 
 /**
@@ -43,5 +43,5 @@ export async function refuseEarlyAbort(
   const decision = await standInFor(ctx, attempt, principal)?.readDecision();
   if (decision?.decision !== 'abort') return;
   const { value } = await attempt.createDecision({ ...decision, decidedAt: isoNow(ctx.clock) });
-  refuseUsedToken(attempt.token, await attempt.stateAfter(value));
+  refuseRepeatedSetup(attempt.token, await attempt.stateAfter(value));
 }

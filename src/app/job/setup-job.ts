@@ -15,7 +15,7 @@ import { markerOf } from '../publication/success-marker.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts, refuseOthersJob, type JobAddress, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
-import { refuseUsedToken } from '../records/refuse-used-token.js';
+import { refuseRepeatedSetup } from '../records/refuse-used-token.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
 import type { Root, Roots } from '../records/roots.js';
 import { Predecessors } from '../repair/repair-first.js';
@@ -70,7 +70,7 @@ export async function setupJob(
   refuseUnfitDestination(root, address.destination, input.options, isFirst && isOntoFile);
   const destination = formatUri(address.destination);
   await refuseOthersJob(attempt, { principal, destination }, known);
-  if (known.includes(jobAttempt)) refuseUsedToken(token, await attempt.readState());
+  if (known.includes(jobAttempt)) refuseRepeatedSetup(token, await attempt.readState());
 
   if (isFirst) await refuseUnwritable(ctx, root, address.destination, input.options.conflictMode);
   if (!known.includes(jobAttempt))
@@ -101,7 +101,7 @@ export async function setupJob(
   const created = await attempt.createJob(record);
   if (created.status === 'exists') {
     refuseOtherDriver(ctx, created.value, record);
-    refuseUsedToken(token, await attempt.readState());
+    refuseRepeatedSetup(token, await attempt.readState());
   }
   await refuseEarlyAbort(ctx, attempt, principal);
   const job = new Job(root, created.value);

@@ -1,8 +1,10 @@
 import type { Wish } from '../../core/job/dead-job.js';
 import { isCommitterError, type CommitterError } from '../../core/errors.js';
+import { isOpenCommit } from '../../core/job/job-state.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { isoNow, leaveOutUnreadable, type AppContext } from '../context.js';
+import { recordDamage } from '../damage/record-damage.js';
 import { abortUpTo } from '../job/abort-job.js';
 import type { KeyFate } from '../publication/rollback.js';
 import { listQueue } from '../queue/list-queue.js';
@@ -12,7 +14,6 @@ import { Job } from '../records/job.js';
 import { Roots } from '../records/roots.js';
 import { endAbandoned } from '../repair/end-abandoned.js';
 import { removeEntries } from '../repair/repair-job.js';
-import { isOpenCommit } from '../repair/survey.js';
 import { eachLimit } from '../support/map-limit.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
 import { lastSetUp, type JobAttempts } from './job-summary.js';
@@ -84,7 +85,11 @@ async function endReadable(
       observe: (file, fate) => keys.push({ uri: uriOf(file), fate, overwrote: overwrites.has(uriOf(file)) }),
     });
   }
-  const published = await abortUpTo(ctx, await successorOf(attempts.at(-1) ?? attempts[0]), request.reason);
+  const { published } = await abortUpTo(
+    ctx,
+    await successorOf(attempts.at(-1) ?? attempts[0]),
+    request.reason,
+  );
   if (!published) await abortListedUploads(ctx, (await lastSetUp(attempts)).attempt);
   return { published, keys: keys.sort((a, b) => (a.uri < b.uri ? -1 : 1)) };
 }
@@ -106,6 +111,7 @@ async function evict(ctx: AppContext, attempts: JobAttempts, why: string): Promi
   const reason = `${why}. The destination was left as it was, because a record of the job cannot be read`;
   await eachLimit(queued, ctx.options.recordConcurrency, async (entry) => {
     const attempt = first.at(entry.jobAttempt);
+    await recordDamage(ctx, attempt);
     await fence(attempt, reason, isoNow(ctx.clock));
     await abortLosers(ctx, attempt);
     await removeEntries(ctx, first.root, entry);

@@ -1,12 +1,15 @@
-import { CommitterError } from '../../core/errors.js';
+import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { parseToken, type JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import { parseTokens } from '../../core/layout/staging-layout.js';
 import type { AppContext } from '../context.js';
+import type { DamagedFiles } from '../damage/damage.js';
+import { findTroubles } from '../damage/troubles.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
 import { findBlocker } from '../queue/blockers.js';
-import { listQueue } from '../queue/list-queue.js';
+import { listDamage, listQueue } from '../queue/list-queue.js';
+import { copyRefusal, isCopy } from '../records/copies.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
@@ -27,8 +30,9 @@ import {
   summarize,
   summaryOf,
 } from './job-summary.js';
+import { damageOf, describeTable, otherLeftJobs, withTable } from './job-tables.js';
 
-export interface JobDetails extends JobSummary, Readonly<RecordCounts> {
+export interface JobDetails extends JobSummary, Readonly<RecordCounts>, Partial<DamagedFiles> {
   readonly jobAttempts: readonly number[];
   readonly principal: string;
   /** What the commit does with existing data. `replace` deletes it. */
@@ -39,18 +43,25 @@ export interface JobDetails extends JobSummary, Readonly<RecordCounts> {
 export class JobAdmin {
   constructor(private readonly ctx: AppContext) {}
 
-  /** Lists jobs newest first, with those of unknown age last. With `open`, lists only jobs that have not ended. */
-  async list({ open = false } = {}): Promise<JobSummary[]> {
+  /**
+   * Lists jobs newest first, with those of unknown age last. With `open`, lists only jobs that have not ended.
+   *
+   * @param listed the roots through which the jobs are read. They may answer from one listing, and omit jobs.
+   */
+  async list({ open = false } = {}, listed = this.ctx.roots): Promise<JobSummary[]> {
+    const { ctx } = this;
     const summaries: JobSummary[] = [];
-    for (const root of stagingRoots(this.ctx.roots.all)) {
+    for (const root of stagingRoots(listed.all)) {
       const prefix = `${root.staging.key}/`;
       const tokens = parseTokens(prefix, await listPrefixes(root.store, root.staging.bucket, prefix));
-      const listed = await mapLimit(tokens, this.ctx.options.recordConcurrency, (token) =>
-        this.#summary(root, token, open),
+      const troubles = await findTroubles(ctx, root, await listQueue(root), ctx.clock.nowMs());
+      const read = await mapLimit(tokens, ctx.options.recordConcurrency, (token) =>
+        this.#summary(root, token),
       );
+      const jobs = read.filter((job) => job !== undefined).map((job) => withTable(ctx, root, job, troubles));
       pushAll(
         summaries,
-        listed.filter((summary) => summary !== undefined),
+        open ? jobs.filter((job) => !isOver(job)) : [...jobs, ...otherLeftJobs(root, jobs, troubles)],
       );
     }
     return summaries.sort((a, b) => (a.createdAt === b.createdAt ? 0 : a.createdAt < b.createdAt ? 1 : -1));
@@ -61,10 +72,15 @@ export class JobAdmin {
     const { attempt, record } = await lastSetUp(attempts);
     const state = await stateOf(attempt, record);
     const name = { token: attempt.token, jobAttempt: attempt.number };
-    const queued = state.state === 'undecided' ? (await listQueue(attempt.root)).jobs : [];
-    const blocker = await findBlocker(this.ctx, attempt.root, name, queued);
+    const queue = await listQueue(attempt.root);
+    const blocker = await findBlocker(
+      this.ctx,
+      attempt.root,
+      name,
+      state.state === 'undecided' ? queue.jobs : [],
+    );
     return {
-      ...summaryOf(attempt, record, state),
+      ...(await describeTable(this.ctx, attempt.root, summaryOf(attempt, record, state), queue)),
       ...(blocker && { waitsFor: blocker.token }),
       jobAttempts: attempts.map(({ number }) => number),
       principal: record?.principal ?? '',
@@ -74,7 +90,7 @@ export class JobAdmin {
   }
 
   async commit(tokenText: string): Promise<CommitJobResult> {
-    const { attempt } = await lastSetUp(await this.#find(tokenText));
+    const { attempt } = await lastSetUp(await this.#findOriginal(tokenText));
     const job = await Job.read(attempt);
     if (job === undefined) {
       throw new CommitterError(
@@ -87,35 +103,72 @@ export class JobAdmin {
   }
 
   async abort(tokenText: string, reason: string, force = false): Promise<ManualEnd> {
-    return endByHand(this.ctx, await this.#find(tokenText), { wish: force ? 'force' : 'abort', reason });
+    return endByHand(this.ctx, await this.#findOriginal(tokenText), {
+      wish: force ? 'force' : 'abort',
+      reason,
+    });
   }
 
   /** Ends a job now, as the automatic repair would once the job is stale. */
   async repair(tokenText: string, reason: string): Promise<ManualEnd> {
-    return endByHand(this.ctx, await this.#find(tokenText), { wish: 'repair', reason });
+    return endByHand(this.ctx, await this.#findOriginal(tokenText), { wish: 'repair', reason });
+  }
+
+  /** Declares that the table of a left job is right as it is. It changes no file. */
+  async accept(tokenText: string): Promise<void> {
+    const [{ root, token }] = await this.#findOriginal(tokenText);
+    for (const damage of await damageOf(this.ctx, root, token)) {
+      await damage.remove();
+      this.ctx.logger.info('damage accepted', { job: token, destination: damage.destination });
+    }
   }
 
   /** Unlike {@link show}, this also describes a job whose state is unreadable. */
-  async summary(tokenText: string): Promise<JobSummary> {
-    return summarize(await this.#find(tokenText));
+  async summary(tokenText: string): Promise<JobSummary & Partial<DamagedFiles>> {
+    const attempts = await this.#find(tokenText);
+    const [{ root }] = attempts;
+    return describeTable(this.ctx, root, await summarize(attempts), await listQueue(root));
   }
 
-  /** Returns the job's attempts in ascending order. */
+  async #findOriginal(tokenText: string): Promise<JobAttempts> {
+    const attempts = await this.#find(tokenText);
+    const copy = await this.#asCopy(attempts);
+    if (copy !== undefined) throw copyRefusal(copy);
+    return attempts;
+  }
+
+  async #asCopy(attempts: JobAttempts): Promise<Job | undefined> {
+    try {
+      const { attempt, record } = await lastSetUp(attempts);
+      const job = record && new Job(attempt.root, record);
+      return job !== undefined && isCopy(this.ctx.roots, job) ? job : undefined;
+    } catch (error) {
+      if (isCommitterError(error, 'RECORD_UNREADABLE')) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the job's attempts in ascending order. It returns a copy only if the original is gone. */
   async #find(tokenText: string): Promise<JobAttempts> {
     const token = parseToken(tokenText, 'TOKEN');
+    let copy: JobAttempts | undefined;
     let found: JobAttempts | undefined;
     const skipped = await inEachStaging(stagingRoots(this.ctx.roots.all), async (root) => {
-      found ??= await attemptsOf(root, token);
+      if (found !== undefined) return;
+      const attempts = (await attemptsOf(root, token)) ?? (await leftAttemptOf(root, token));
+      if (attempts !== undefined && (await this.#asCopy(attempts)) !== undefined) copy ??= attempts;
+      else found = attempts;
     });
     if (found !== undefined) return found;
     if (skipped.length > 0) throw skippedError(skipped);
+    if (copy !== undefined) return copy;
     throw new CommitterError(
       'JOB_NOT_FOUND',
       `job ${token} was not found in any configured staging root. Run \`commitbridge jobs list\` to see the known jobs`,
     );
   }
 
-  async #summary(root: Root, token: JobToken, openOnly: boolean): Promise<JobSummary | undefined> {
+  async #summary(root: Root, token: JobToken): Promise<JobSummary | undefined> {
     const attempts = await attemptsOf(root, token);
     const summary = attempts === undefined ? undefined : await summarize(attempts);
     if (
@@ -124,7 +177,7 @@ export class JobAdmin {
       !(await holdsOwnRecord({ root, token }))
     )
       return undefined;
-    return openOnly && summary !== undefined && isOver(summary) ? undefined : summary;
+    return summary;
   }
 }
 
@@ -133,4 +186,10 @@ async function attemptsOf(root: Root, token: JobToken): Promise<JobAttempts | un
   if (first === undefined) return undefined;
   const attemptOf = (number: number): JobAttempt => new JobAttempt(root, token, number);
   return [attemptOf(first), ...rest.map(attemptOf)];
+}
+
+/** The `gc` of an older release deletes the state of a left job, but not its damage record. */
+async function leftAttemptOf(root: Root, token: JobToken): Promise<JobAttempts | undefined> {
+  const name = (await listDamage(root)).find((each) => each.token === token);
+  return name && [new JobAttempt(root, token, name.jobAttempt)];
 }

@@ -1,6 +1,6 @@
-import { isCommitterError } from '../../core/errors.js';
+import { isCommitterError, type TableState } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { hasEnded, type JobState } from '../../core/job/job-state.js';
+import { hasEnded, whyLeft, type JobState } from '../../core/job/job-state.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { stagingName } from '../records/roots.js';
@@ -12,7 +12,11 @@ export interface JobSummary {
   readonly destination: string;
   readonly description: string;
   readonly createdAt: string;
-  readonly state: JobState['state'] | 'unreadable';
+  /** A `left` job was neither finished nor rolled back. A `copy` is state that belongs in another staging root. */
+  readonly state: JobState['state'] | 'left' | 'copy' | 'unreadable';
+  /** Set while the job's table needs an operator. `advice` then says what to do. */
+  readonly table?: TableState;
+  readonly advice?: string;
   readonly root: string;
   readonly files?: number;
   readonly bytes?: number;
@@ -68,11 +72,17 @@ export async function stateOf(attempt: JobAttempt, record: JobRecord | undefined
 
 /** True if the job is known to have ended. An unreadable job does not count as ended. */
 export function isOver({ state }: JobSummary): boolean {
-  return state !== 'unreadable' && hasEnded({ state });
+  return state === 'left' || state === 'copy' || (state !== 'unreadable' && hasEnded({ state }));
 }
 
 export function summaryOf(attempt: JobAttempt, job: JobRecord | undefined, state: JobState): JobSummary {
-  return { ...factsOf(attempt, job), state: state.state, ...sizeOf(state), ...reasonOf(state) };
+  const isLeft = hasEnded(state) && whyLeft(state) !== undefined;
+  return {
+    ...factsOf(attempt, job),
+    state: isLeft ? 'left' : state.state,
+    ...sizeOf(state),
+    ...reasonOf(state),
+  };
 }
 
 function factsOf({ root, token, number }: JobAttempt, job: JobRecord | undefined): Omit<JobSummary, 'state'> {

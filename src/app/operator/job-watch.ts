@@ -1,8 +1,9 @@
 import type { JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import type { AppContext } from '../context.js';
+import { findTroubles } from '../damage/troubles.js';
 import { findBlocker } from '../queue/blockers.js';
-import { listQueue } from '../queue/list-queue.js';
+import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { type StagedJob, stagedJobs } from '../records/staged-jobs.js';
@@ -10,6 +11,7 @@ import { stagingRoots } from '../records/staging-roots.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
 import { isOver, type JobAttempts, type JobSummary, summarize } from './job-summary.js';
+import { otherLeftJobs, withTable } from './job-tables.js';
 
 export interface WatchedJob extends JobSummary {
   /** The number of task records in the staging root. */
@@ -96,21 +98,34 @@ class WatchedStaging {
     const { name } = this.seen;
     try {
       const listedAtMs = this.ctx.clock.nowMs();
-      const staged = await this.#list();
+      const queue = await listQueue(this.root, { withinMs: patienceMs });
+      const troubles = await findTroubles(this.ctx, this.root, queue, listedAtMs);
+      const staged = await this.#list(new Set(troubles.map(({ token }) => token)));
       await this.#read(staged);
-      const jobs = await this.#withQueue(staged.flatMap((job) => this.#watched(job)));
-      this.seen = { name, listedAtMs, jobs: withoutOldEnds(jobs), unread: staged.length - jobs.length };
+      const read = await this.#withQueue(
+        staged.flatMap((job) => this.#watched(job)),
+        queue.jobs,
+      );
+      const jobs = [
+        ...read.map((job) => withTable(this.ctx, this.root, job, troubles)),
+        ...otherLeftJobs(this.root, read, troubles).map((job) => ({
+          ...job,
+          taskRecords: 0,
+          lastSignMs: listedAtMs,
+        })),
+      ];
+      this.seen = { name, listedAtMs, jobs: withoutOldEnds(jobs), unread: staged.length - read.length };
     } catch (error) {
       this.seen = { ...this.seen, problem: toError(error, name).message };
     }
   }
 
-  /** Lists all jobs that may still be running, and the most recent ended ones. */
-  async #list(): Promise<StagedJob[]> {
+  /** Lists all jobs that may still be running or whose table is in trouble, and the most recent ended ones. */
+  async #list(troubled: ReadonlySet<JobToken>): Promise<StagedJob[]> {
     const open: StagedJob[] = [];
     let ended: StagedJob[] = [];
     for await (const job of stagedJobs(this.root, () => undefined, { withinMs: patienceMs })) {
-      if (!hasOutcome(job)) open.push(job);
+      if (!hasOutcome(job) || troubled.has(job.token)) open.push(job);
       else if (ended.push(job) >= 2 * shownEnded) ended = newest(ended);
     }
     pushAll(open, newest(ended));
@@ -131,9 +146,7 @@ class WatchedStaging {
     });
   }
 
-  async #withQueue(jobs: readonly WatchedJob[]): Promise<WatchedJob[]> {
-    if (jobs.every(isOver)) return [...jobs];
-    const queue = (await listQueue(this.root, { withinMs: patienceMs })).jobs;
+  async #withQueue(jobs: readonly WatchedJob[], queue: readonly QueuedJob[]): Promise<WatchedJob[]> {
     const byToken = new Map(queue.map((queued) => [queued.token, queued]));
     return mapLimit(jobs, readsAtOnce, async (job) => {
       const queued = byToken.get(job.token);
@@ -175,7 +188,9 @@ function newest(jobs: readonly StagedJob[]): StagedJob[] {
 }
 
 function withoutOldEnds(jobs: readonly WatchedJob[]): WatchedJob[] {
-  const ended = jobs.filter(isOver).sort((a, b) => b.lastSignMs - a.lastSignMs);
+  const ended = jobs
+    .filter((job) => isOver(job) && job.table === undefined)
+    .sort((a, b) => b.lastSignMs - a.lastSignMs);
   const left = new Set(ended.slice(shownEnded));
   return jobs.filter((job) => !left.has(job));
 }

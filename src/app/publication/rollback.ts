@@ -7,6 +7,7 @@ import { abortUploads } from '../cleanup/abort-uploads.js';
 import { removeProcessed, scheduleSecondCleanup, type Processed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, type AppContext } from '../context.js';
+import { recordDamage } from '../damage/record-damage.js';
 import { outwaitRequests } from '../queue/late-requests.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
@@ -49,9 +50,11 @@ export async function finishRollback(
   if (stored?.value.outcome !== 'rollback') return;
   const limit = new Limit(ctx.options.recordConcurrency);
   const winners = await winnersOf(ctx, deciding, decision, limit);
+  let unread = decision.files;
   let inlineFiles = 0;
   let lateUploads = 0;
   await winners(async (set) => {
+    unread -= set.files.length + set.inline.length;
     inlineFiles += set.inline.length;
     lateUploads += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
     await abortUploads(ctx, set.files, limit);
@@ -73,10 +76,12 @@ export async function finishRollback(
       observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
     );
   } else if (observe !== undefined) await visitOutputs(ctx, winners, limit, inspect, observe);
+  // The files of an unreadable task record stay too.
+  const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding));
   // The job publishes nothing, so every upload counts as a loser.
   const processed = await abortLosers(ctx, deciding);
   const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
-  await deciding.replaceOutcome(done, stored.etag, inTime(ctx));
+  await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
   scheduleRollbackRecheck(ctx, [deciding], processed);
 }
 

@@ -3,6 +3,7 @@ import type { Outcome } from '../../core/records/outcome.js';
 import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core/records/success-marker.js';
 import { joinKey, parseUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef, type PutOptions } from '../../ports/object-store.js';
+import { isDamaged } from '../damage/table-check.js';
 import { hasUnfinishedSibling } from '../queue/siblings.js';
 import type { Stored } from '../records/record-store.js';
 import { sendFenced } from '../support/fenced-requests.js';
@@ -53,7 +54,8 @@ export async function writeMarker(commit: Commit, isResumed: boolean): Promise<S
       const announced = excludesSiblings(record) ? undefined : queue.announceClosing();
       [stored] = await allDone(deciding.readOutcome(), announced);
       if (stored?.value.outcome !== 'published') return false;
-      return excludesSiblings(record) || !(await hasUnfinishedSibling(ctx, queue));
+      if (excludesSiblings(record)) return true;
+      return !(await hasUnfinishedSibling(ctx, queue)) && !(await isDamaged(ctx, queue));
     },
     async recover(error, tries) {
       if (tries >= maxTries || !isStoreError(error, 'precondition-failed', 'conflict')) throw error;

@@ -20,7 +20,7 @@ import { deleteAll } from '../support/delete-all.js';
 import { ignoring } from '../support/store-errors.js';
 import { sendingCalls } from './late-requests.js';
 import { Lease } from './lease.js';
-import { idOf, listEntries, listQueue, type QueuedJob } from './list-queue.js';
+import { idOf, listEntries, listQueue, type Queue, type QueuedJob } from './list-queue.js';
 import { shutDown } from './poller.js';
 import { Renewal } from './renewal.js';
 import { SentRequests } from './sent-requests.js';
@@ -55,6 +55,7 @@ export interface Neighbours {
 export class CommitQueue {
   readonly name: QueueName;
   readonly job: Job;
+  lastListing: Queue | undefined;
   readonly #caller: string;
   readonly #intent: Intent;
   /** This call's intents, by object key. */
@@ -281,7 +282,7 @@ export class CommitQueue {
   async #list(call?: CallOptions): Promise<Neighbours> {
     await this.#announced;
     const { root } = this.job;
-    const { jobs } = await listQueue(root, call);
+    const { jobs } = (this.lastListing = await listQueue(root, call));
     const own = jobs.find((job) => idOf(job) === idOf(this.name));
     const dates = [...this.#intents.keys()].flatMap((key) => own?.entries.get(key) ?? []);
     if (own === undefined || dates.length < this.#intents.size) {

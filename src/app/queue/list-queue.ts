@@ -1,3 +1,4 @@
+import { damagePrefix, parseDamageKey, type DamageName } from '../../core/layout/damage-layout.js';
 import type { Caller } from '../../core/queue/caller.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import {
@@ -45,6 +46,7 @@ export interface QueuedJob extends QueueName {
 export interface Queue {
   readonly jobs: readonly QueuedJob[];
   readonly gcLeases: readonly GcLease[];
+  readonly damage: readonly DamageName[];
 }
 
 type Gathered = { -readonly [Field in keyof QueuedJob]: QueuedJob[Field] } & {
@@ -62,14 +64,21 @@ export async function listEntries(root: Root, name: QueueName): Promise<QueuedJo
   return jobs.find((job) => idOf(job) === idOf(name));
 }
 
+export async function listDamage(root: Root): Promise<readonly DamageName[]> {
+  return (await listBelow(root, damagePrefix(root.staging.key))).damage;
+}
+
 async function listBelow({ uri, store, staging }: Root, prefix: string, call?: CallOptions): Promise<Queue> {
   const jobs = new Map<string, Gathered>();
   const spell = intentSpeller(uri);
   const gcLeases: GcLease[] = [];
+  const damage: DamageName[] = [];
   const objects = listAll(store, staging.bucket, prefix, { etagsOptional: true }, call);
   for await (const { key, etag, lastModifiedMs } of objects) {
     const lease = parseGcLeaseKey(staging.key, key);
     if (lease !== undefined) gcLeases.push(lease);
+    const left = parseDamageKey(staging.key, key);
+    if (left !== undefined) damage.push(left);
     const entry = parseQueueKey(staging.key, key);
     if (entry === undefined) continue;
     const job = jobs.get(idOf(entry)) ?? emptyJob(entry);
@@ -83,7 +92,7 @@ async function listBelow({ uri, store, staging }: Root, prefix: string, call?: C
     else if (entry.kind === 'ticket') job.ticketEtag = etag;
     else job.closingMs = Math.max(job.closingMs ?? 0, lastModifiedMs);
   }
-  return { jobs: [...jobs.values()], gcLeases };
+  return { jobs: [...jobs.values()], gcLeases, damage };
 }
 
 function addToCall(

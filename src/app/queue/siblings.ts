@@ -1,6 +1,8 @@
 import { isCommitterError } from '../../core/errors.js';
 import { jobRefusal } from '../../core/job/job-rules.js';
+import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
 import type { AppContext } from '../context.js';
+import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
@@ -108,7 +110,10 @@ export async function hasUnfinishedSibling(ctx: AppContext, queue: CommitQueue):
       if (await has('published', () => isPublished(attempt))) return false;
     }
     if (!(await has('decided', () => isDecided(attempt)))) return false;
-    return (await readPresence(ctx, root, sibling, queue.storeNowMs)) === 'active';
+    const { state, isOver } = await readDecidingState(attempt);
+    // A repair may have left the sibling since the listing, which then lacks its damage record.
+    if (whyLeft(state) !== undefined) await queue.listAgain();
+    return isOpenCommit(state) && !isOver;
   };
   const isUnfinished = async (sibling: QueuedJob): Promise<boolean> => {
     try {

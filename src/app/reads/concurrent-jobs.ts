@@ -1,5 +1,5 @@
 import { changesPrefix } from '../../core/layout/change-layout.js';
-import { hasEnded, type JobState } from '../../core/job/job-state.js';
+import { hasEnded, whyLeft, type JobState } from '../../core/job/job-state.js';
 import type { ListedDirectories } from '../../core/destination/listed-directories.js';
 import { idOf, listQueue } from '../queue/list-queue.js';
 import { changesAmong, listChanges, type ListedChange } from '../records/change-records.js';
@@ -24,11 +24,13 @@ export class ConcurrentJobs {
   /** The jobs that had not ended before the listing, by the key of their record. */
   readonly open = new Map<string, ListedChange>();
   readonly published = new Set<ListedChange>();
+  /** The open jobs whose files were all visible before the listing. */
+  readonly publishedEarlier = new Set<ListedChange>();
   readonly #ended = new Set<string>();
   #isCrowded = false;
 
   constructor(
-    private readonly root: Root,
+    readonly root: Root,
     private readonly directories: ListedDirectories,
     private readonly concurrency: number,
   ) {}
@@ -41,6 +43,7 @@ export class ConcurrentJobs {
     const queued = new Set((await listQueue(this.root)).jobs.map(idOf));
     const found = await mapLimit([...this.open.values()], this.concurrency, async (job) => {
       const state = queued.has(idOf(job)) ? await stateOf(job) : undefined;
+      if (state?.state === 'published') this.publishedEarlier.add(job);
       if (state !== undefined && !hasEnded(state)) return false;
       this.#ended.add(job.key);
       this.open.delete(job.key);
@@ -54,7 +57,10 @@ export class ConcurrentJobs {
     await this.#discover();
     const unpublished = [...this.open.values()].filter((job) => !this.published.has(job));
     const found = await mapLimit(unpublished, this.concurrency, async (job) => {
-      const state = (await stateOf(job))?.state;
+      const now = await stateOf(job);
+      // The next try finds the job's damage record.
+      if (now?.state === 'done' && whyLeft(now) !== undefined) throw new Disturbed(job);
+      const state = now?.state;
       if (state === 'publishing' || state === 'rolling-back') return false;
       // A stalled daemon may write the record of a job that ended long ago, and whose files others have replaced.
       const isCurrent = state === 'published' || (state === 'done' && !(await isLate(job)));

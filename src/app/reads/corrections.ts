@@ -15,6 +15,8 @@ export type FoundFile = readonly [uri: string, sizeBytes: number, lastModifiedMs
 interface JobChanges {
   readonly added: PackedList<FoundFile>;
   readonly removed: TextSet;
+  /** New files that are taken from the listing, because someone may have deleted them since the job died. */
+  readonly asListed: TextSet;
 }
 
 /** A record can have tens of megabytes. */
@@ -31,6 +33,8 @@ export class Corrections {
   constructor(
     private readonly ctx: Pick<AppContext, 'clock'>,
     private readonly directories: ListedDirectories,
+    /** The jobs whose files were all visible before the listing. */
+    private readonly publishedEarlier: ReadonlySet<ListedChange>,
   ) {}
 
   /** @throws Disturbed if a record has expired, or if a file is changed twice, because records have no order. */
@@ -40,7 +44,7 @@ export class Corrections {
       const { root, key } = job;
       const record = await root.store.get({ bucket: root.staging.bucket, key });
       if (record === undefined) throw new Disturbed(job);
-      const changes = { added: new PackedList<FoundFile>(), removed: new TextSet() };
+      const changes = { added: new PackedList<FoundFile>(), removed: new TextSet(), asListed: new TextSet() };
       this.#jobs.set(job, changes);
       for (const batch of decodeChanges(record.body, key)) {
         this.#note(job, batch, changes);
@@ -52,17 +56,25 @@ export class Corrections {
   /** Yields the files with all changes of the published jobs, and with none of the others. */
   *apply(listed: Iterable<FoundFile>, published: ReadonlySet<ListedChange>): Generator<FoundFile> {
     const stillPresent: TextSet[] = [];
-    for (const [job, { added, removed }] of this.#jobs) {
+    for (const [job, { added, removed, asListed }] of this.#jobs) {
       if (published.has(job)) yield* added;
       else stillPresent.push(removed);
+      stillPresent.push(asListed);
     }
     for (const file of listed) {
       const [uri] = file;
-      if (!this.#isChanged(uri) || stillPresent.some((removed) => removed.has(uri))) yield file;
+      if (!this.isChanged(uri) || stillPresent.some((files) => files.has(uri))) yield file;
     }
   }
 
-  #isChanged(uri: string): boolean {
+  /** The jobs that change the directories, and that {@link apply} leaves out. */
+  omitted(published: ReadonlySet<ListedChange>): ListedChange[] {
+    return [...this.#jobs]
+      .filter(([job, { added, removed }]) => !published.has(job) && added.length + removed.size > 0)
+      .map(([job]) => job);
+  }
+
+  isChanged(uri: string): boolean {
     if (this.#changed.size === 0) return false;
     return (
       this.#changed.has(uri) ||
@@ -70,7 +82,7 @@ export class Corrections {
     );
   }
 
-  #note(job: ListedChange, batch: readonly Change[], { added, removed }: JobChanges): void {
+  #note(job: ListedChange, batch: readonly Change[], { added, removed, asListed }: JobChanges): void {
     for (const change of batch) {
       const written = 'add' in change ? change.add : change.remove;
       // Only a staging root inside the bucket proves that another scheme names the same bucket.
@@ -78,8 +90,9 @@ export class Corrections {
       if (this.directories.positionsOf(uri).length === 0) continue;
       if (this.#changed.has(uri)) throw new Disturbed(job);
       this.#changed.add(uri);
-      if ('add' in change) added.add([uri, change.size, job.writtenMs]);
-      else removed.add(uri);
+      if ('remove' in change) removed.add(uri);
+      else if (this.publishedEarlier.has(job)) asListed.add(uri);
+      else added.add([uri, change.size, job.writtenMs]);
     }
   }
 }

@@ -6,6 +6,8 @@ import { defaultStagingKey } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { AppContext } from '../context.js';
+import { Damage } from '../damage/damage.js';
+import { listDamage } from '../queue/list-queue.js';
 import { Poller } from '../queue/poller.js';
 import type { ListedChange } from '../records/change-records.js';
 import { stagingRoots } from '../records/staging-roots.js';
@@ -25,6 +27,8 @@ export interface CommittedFiles {
   /** May be iterated only once. That needs no further request. */
   readonly files: Iterable<CommittedFile>;
   readonly unservedDirectories: number[];
+  /** Names the unfinished jobs that the list omits. A repair may still publish them. */
+  readonly warnings: string[];
 }
 
 const maxDirectories = 100_000;
@@ -62,8 +66,12 @@ export async function listCommittedFiles(
   const poller = new Poller(ctx);
   for (let tries = 1; ; tries++) {
     try {
-      const found = await new Listing(ctx, directories, cancelled).run();
-      return { files: positioned(found, directories), unservedDirectories };
+      const { found, omitted } = await new Listing(ctx, directories, cancelled).run();
+      return {
+        files: positioned(found, directories),
+        unservedDirectories,
+        warnings: omitted.map(omissionWarning),
+      };
     } catch (error) {
       if (!(error instanceof Disturbed)) throw error;
       if (tries >= patience.tries && poller.waitedMs >= patience.ms) throw keptChanging(ctx, error.job);
@@ -93,15 +101,46 @@ class Listing {
   }
 
   /** @throws Disturbed */
-  async run(): Promise<Iterable<FoundFile>> {
-    const corrections = new Corrections(this.ctx, this.directories);
+  async run(): Promise<{ readonly found: Iterable<FoundFile>; readonly omitted: readonly ListedChange[] }> {
     await this.#untilNoMore((jobs) => jobs.findEnded());
+    // A damage record is written before its job ends, so this order misses no left job.
+    const mended = await this.#refuseDamage();
+    const earlier = new Set(this.#stagings.flatMap(({ publishedEarlier }) => [...publishedEarlier]));
+    const corrections = new Corrections(this.ctx, this.directories, earlier);
     // Reading these now avoids listing a large table again and again while one job disturbs every try.
     await corrections.read(this.#openJobs);
     const listed = await this.#list();
     await this.#untilNoMore((jobs) => jobs.findPublished());
     await corrections.read(this.#openJobs);
-    return corrections.apply(listed, new Set(this.#stagings.flatMap(({ published }) => [...published])));
+    const published = new Set(this.#stagings.flatMap((jobs) => [...jobs.published]));
+    const omitted = corrections.omitted(published);
+    // The files that ended the damage may belong to a job that this list omits.
+    if (
+      omitted[0] !== undefined &&
+      mended.some((damage) => damage.mentions((uri) => corrections.isChanged(uri)))
+    )
+      throw new Disturbed(omitted[0]);
+    return { found: corrections.apply(listed, published), omitted };
+  }
+
+  /** Returns the damage records that do not affect the directories, or no longer do. */
+  async #refuseDamage(): Promise<Damage[]> {
+    const { ctx, directories } = this;
+    const near = await mapLimit(this.#stagings, ctx.options.recordConcurrency, async ({ root }) =>
+      Damage.read(
+        ctx,
+        root,
+        (await listDamage(root)).filter(({ area }) => directories.overlaps(area)),
+      ),
+    );
+    for (const damage of near.flat()) {
+      if (await damage.affects(directories))
+        throw new CommitterError(
+          'TABLE_DAMAGED',
+          `cannot list the committed files, because ${damage.explanation}`,
+        );
+    }
+    return near.flat();
   }
 
   get #openJobs(): ListedChange[] {
@@ -171,6 +210,10 @@ function* positioned(found: Iterable<FoundFile>, directories: ListedDirectories)
   for (const [uri, sizeBytes, lastModifiedMs] of found)
     for (const { directory, path } of directories.positionsOf(uri))
       yield { directory, path, sizeBytes, lastModifiedMs };
+}
+
+function omissionWarning({ token }: ListedChange): string {
+  return `The list omits job ${token}, whose commit has not ended. That job may still be published, even if its driver has died.`;
 }
 
 function keptChanging(ctx: AppContext, { token, root }: ListedChange): CommitterError {

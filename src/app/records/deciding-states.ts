@@ -1,4 +1,4 @@
-import { hasEnded, type JobState } from '../../core/job/job-state.js';
+import { hasEnded, isOpenCommit, type JobState } from '../../core/job/job-state.js';
 import type { JobAttempt } from './job-attempt.js';
 
 /** The job attempt whose decision applies to a given attempt, and the state of that deciding attempt. */
@@ -37,7 +37,6 @@ export async function readDecidingState(deciding: JobAttempt): Promise<DecidingS
   return { deciding, state, isOver: hasEnded(state) || (await isHalfCollected(deciding, state)) };
 }
 
-async function isHalfCollected(deciding: JobAttempt, { state }: JobState): Promise<boolean> {
-  const isOpenCommit = state === 'publishing' || state === 'published' || state === 'rolling-back';
-  return isOpenCommit && (await deciding.readJob()) === undefined;
+async function isHalfCollected(deciding: JobAttempt, state: JobState): Promise<boolean> {
+  return isOpenCommit(state) && (await deciding.readJob()) === undefined;
 }

@@ -1,19 +1,22 @@
 import { decideEnding, type Ending, type Wish } from '../../core/job/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import type { JobState } from '../../core/job/job-state.js';
+import { isOpenCommit, type JobState, type OpenCommit } from '../../core/job/job-state.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError } from '../../ports/object-store.js';
+import { abortUploads } from '../cleanup/abort-uploads.js';
 import { isoNow, type AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
 import { readDecidingState, type DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
+import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
+import { mapLimit } from '../support/map-limit.js';
 import { repairCommand } from '../support/repair-command.js';
 import { toError } from '../support/store-errors.js';
 import { leaveAsItIs } from './leave.js';
-import { isOpenCommit, survey, type OpenCommit, type Survey } from './survey.js';
+import { survey, type Survey } from './survey.js';
 
 export interface EndRequest {
   readonly wish: Exclude<Wish, 'commit'>;
@@ -29,7 +32,9 @@ export async function previewEnding(
   ctx: AppContext,
   { deciding, state }: DecidingState,
 ): Promise<Ending | undefined> {
-  const ending = decideEnding(state, await survey(ctx, deciding, state), 'repair');
+  const found = await survey(ctx, deciding, state);
+  if (found.gate !== undefined && !(await isAdopted(ctx, deciding))) return 'roll-back';
+  const ending = decideEnding(state, found, 'repair');
   return ending === 'nothing' || ending === 'refuse' ? undefined : ending;
 }
 
@@ -85,7 +90,15 @@ async function endCommit(
   state: OpenCommit,
   request: EndRequest,
 ): Promise<Ending | undefined> {
-  const found = await survey(ctx, job, state);
+  let found = await survey(ctx, job, state);
+  // The job's rerun has other names for its new files, so finishing this job would double their rows.
+  if (request.wish === 'repair' && found.gate !== undefined && !(await isAdopted(ctx, job))) {
+    await abortUploads(ctx, [found.gate]).catch((error: unknown) => {
+      if (!isStoreError(error, 'access-denied')) throw error;
+    });
+    // The abort may have been denied, or a daemon that is still alive may have completed the upload first.
+    found = await survey(ctx, job, state);
+  }
   const ending = decideEnding(state, found, request.wish);
   if (ending === 'refuse') {
     throw state.decision.overwrites > 0
@@ -136,6 +149,13 @@ async function carryOut(
   }
   const why = `${reason}. The destination was left as it was, with ${found.visible} of the job's ${decision.files} files, because ${found.obstacle ?? ''}`;
   return (await leaveAsItIs(ctx, job, state, why, observe)) ? 'leave' : undefined;
+}
+
+/** A restarted application master may run for hours between adopting a commit and calling CommitJob. */
+export async function isAdopted(ctx: AppContext, job: JobAttempt): Promise<boolean> {
+  const later = (await listAttempts(job)).filter((number) => number > job.number);
+  const records = await mapLimit(later, ctx.options.recordConcurrency, (number) => job.at(number).readJob());
+  return records.some((record) => record?.adopts === job.number);
 }
 
 export function overwroteObjects(

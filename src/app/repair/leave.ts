@@ -1,9 +1,10 @@
+import type { OpenCommit } from '../../core/job/job-state.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
+import { recordDamage } from '../damage/record-damage.js';
 import { finishRollback, type ObserveKey } from '../publication/rollback.js';
 import type { JobAttempt } from '../records/job-attempt.js';
-import type { OpenCommit } from './survey.js';
 
 /**
  * Ends a commit and aborts its open uploads, but changes no visible file. The outcome records that, so that no later
@@ -22,6 +23,7 @@ export async function leaveAsItIs(
   if (state.state === 'published') {
     const stored = await deciding.readOutcome();
     if (stored?.value.outcome !== 'published') return false;
+    await recordDamage(ctx, deciding);
     // Every winner's upload is completed, so aborting it has no effect.
     const processed = await abortLosers(leniently(ctx), deciding);
     if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))

@@ -1,5 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
+import { isOpenCommit } from '../../core/job/job-state.js';
 import { intentFor } from '../../core/queue/layout.js';
 import { areasOverlap } from '../../core/queue/order.js';
 import { Scope } from '../../core/queue/scope.js';
@@ -18,7 +19,6 @@ import { storeNowMs } from '../records/store-clock.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { SingleFlight } from '../support/single-flight.js';
 import { repairJob } from './repair-job.js';
-import { isOpenCommit } from './survey.js';
 
 /** A job that is about to use its destination. */
 export interface Newcomer {

@@ -7,17 +7,16 @@ import type { QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
 import { CommitQueue } from '../queue/commit-queue.js';
 import { readPresence } from '../queue/presence.js';
+import { copyRefusal, isCopy } from '../records/copies.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
-import { mapLimit } from '../support/map-limit.js';
 import { repairCommand } from '../support/repair-command.js';
 import { toError } from '../support/store-errors.js';
-import { endAbandoned } from './end-abandoned.js';
+import { endAbandoned, isAdopted } from './end-abandoned.js';
 
 /**
  * Ends a stale job, or removes its entries if it has ended already. Safety does not depend on the timeout: the job's
@@ -35,11 +34,14 @@ export async function repairJob(
 ): Promise<void> {
   const attempt = attemptOf(root, stale);
   let destination = blocked ?? formatUri(root.uri);
+  let copy: Job | undefined;
   try {
     const job = await Job.read(attempt);
     destination = job?.record.destination ?? destination;
-    if (job === undefined || isServed(ctx, job)) {
+    if (job !== undefined && isCopy(ctx.roots, job)) copy = job;
+    else if (job === undefined || isServed(ctx, job)) {
       await ctx.singleFlight.run(`repair ${attempt.name}`, () => repairServed(ctx, root, stale, job, nowMs));
+      ctx.commits.unrepaired.delete(attempt.name);
     } else if (blocked !== undefined && (await mustEnd(ctx, root, stale, nowMs))) {
       throw new CommitterError(
         'PRINCIPAL_NOT_ALLOWED',
@@ -51,11 +53,14 @@ export async function repairJob(
     const { token, jobAttempt } = stale;
     const { reason, message } = toError(cause, destination);
     const advice = `To end that job and free the table, run ${repairCommand(ctx, { token, destination })}`;
-    const error = new CommitterError(reason, `${message}. ${advice}`, { cause });
+    const error = new CommitterError(reason, `${message}. ${advice}`, { cause, isTableBlocked: true });
+    ctx.commits.unrepaired.add(attempt.name);
     ctx.metrics.count('commitbridge_repairs_total', { result: 'failed' });
     ctx.logger.error('job not repaired', { job: token, job_attempt: jobAttempt, destination, error });
     throw error;
   }
+  // A copy concerns other directories, so callers ignore this error unless they would wait for the copy forever.
+  if (copy !== undefined && blocked !== undefined) throw copyRefusal(copy);
 }
 
 async function repairServed(
@@ -129,13 +134,6 @@ async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promi
   const outcome = (await job.readOutcome())?.value;
   const told = outcome !== undefined && 'reason' in outcome ? outcome.reason : reason;
   ctx.logger.warn('job repaired', { ...fields, result: ending, reason: told });
-}
-
-/** A restarted application master may run for hours between adopting a commit and calling CommitJob. */
-async function isAdopted(ctx: AppContext, job: Job): Promise<boolean> {
-  const later = (await listAttempts(job)).filter((number) => number > job.number);
-  const records = await mapLimit(later, ctx.options.recordConcurrency, (number) => job.at(number).readJob());
-  return records.some((record) => record?.adopts === job.number);
 }
 
 function attemptOf(root: Root, { token, jobAttempt }: QueueName): JobAttempt {

@@ -1,5 +1,5 @@
 import { noFindings, type Findings } from '../../core/job/dead-job.js';
-import type { JobState } from '../../core/job/job-state.js';
+import { isOpenCommit, type JobState, type OpenCommit } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
@@ -17,16 +17,14 @@ import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
 import { mayBeOpen } from '../uploads/is-open.js';
 
-/** The state of a job that has decided to commit and has not ended. */
-export type OpenCommit = Extract<JobState, { state: 'publishing' | 'published' | 'rolling-back' }>;
-
-export function isOpenCommit(state: JobState): state is OpenCommit {
-  return state.state === 'publishing' || state.state === 'published' || state.state === 'rolling-back';
-}
-
 export interface Survey extends Findings {
   /** Why the job cannot be finished, with one key as an example. */
   readonly obstacle?: string;
+  /**
+   * An open upload to a free name, if the job is to overwrite files and has not begun to. A publication completes it
+   * before its first overwrite, so aborting it makes a rollback safe.
+   */
+  readonly gate?: PendingFile;
 }
 
 /**
@@ -74,12 +72,14 @@ class Surveyor {
     };
     let unread = this.state.decision.files;
     const progress = { hasOverwritten: false, isStopped: false };
+    let gate: PendingFile | undefined;
     const visit = async (file: OutputFile): Promise<void> => {
       unread--;
       const finding = await limit.run(() => this.#checkOutput(file));
       note(file, finding);
       const replaces = this.#overwrites.has(uriOf(file));
       progress.hasOverwritten ||= finding === 'visible' && replaces;
+      if (finding === 'as planned' && !replaces && 'uploadId' in file) gate ??= file as PendingFile;
       // The uploads to free keys and the trial upload come before every other overwrite.
       progress.isStopped ||= finding === 'lost' && (!replaces || uriOf(file) === plan.overwrites[0]);
     };
@@ -98,11 +98,15 @@ class Surveyor {
     const { visible, lost, changed } = counts;
     const obstacle = obstacleOf(examples, unread);
     const cannotOverwrite = progress.isStopped && !progress.hasOverwritten && unread === 0;
+    const mayOverwrite =
+      this.state.state === 'publishing' && plan.overwrites.length > 0 && !progress.isStopped;
+    const isRestorable = !progress.hasOverwritten && changed + unread === 0;
     return {
       visible,
       lost: lost + unread,
       changed,
       cannotOverwrite,
+      ...(mayOverwrite && isRestorable && gate !== undefined && { gate }),
       ...(obstacle !== undefined && { obstacle }),
     };
   }

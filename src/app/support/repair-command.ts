@@ -1,13 +1,25 @@
 import { jobCommand } from '../../core/text/job-command.js';
 import type { AppContext } from '../context.js';
 
+interface NamedJob {
+  readonly token: string;
+  readonly destination: string;
+}
+
 /**
  * The command that messages recommend for a job that has not ended, in backquotes. It chooses the ending when it runs,
  * so the advice stays safe however the table changes until then.
  */
-export function repairCommand(
+export function repairCommand(ctx: Pick<AppContext, 'options'>, job: NamedJob): string {
+  return commandFor(ctx, 'repair', job);
+}
+
+/** A `jobs` command in backquotes, with the options that locate the job. */
+export function commandFor(
   { options }: Pick<AppContext, 'options'>,
-  { token, destination }: { readonly token: string; readonly destination: string },
+  action: 'repair' | 'show',
+  { token, destination }: NamedJob,
+  ...flags: readonly string[]
 ): string {
-  return `\`${jobCommand('repair', token, [destination, ...(options.commandOptions ?? [])])}\``;
+  return `\`${jobCommand(action, token, [destination, ...(options.commandOptions ?? []), ...flags])}\``;
 }

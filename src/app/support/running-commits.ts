@@ -12,6 +12,8 @@ export class RunningCommits {
   readonly #running = new Set<{ readonly token: JobToken; readonly sinceMs: number }>();
   /** What each waiting job waits for, by root and token. */
   readonly waits = new Map<string, Wait>();
+  /** The names of the job attempts whose last repair by this daemon has failed. */
+  readonly unrepaired = new Set<string>();
   readonly callers = new Callers();
   /** Each commit asks the same about every other job in its table, so the commits share these reads. */
   readonly tickets: SharedReads<{ readonly value: Ticket; readonly etag: string } | undefined>;

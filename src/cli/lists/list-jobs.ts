@@ -1,6 +1,7 @@
 import { skippedError, type SkippedStaging } from '../../app/records/staging-roots.js';
 import { showAge } from '../../core/text/amounts.js';
-import type { JobState } from '../../core/job/job-state.js';
+import type { JobSummary } from '../../app/operator/job-summary.js';
+import type { TableState } from '../../core/errors.js';
 import { isWithin, parseUri } from '../../core/uri.js';
 import { printable } from '../../core/text/printable.js';
 import { parseAge } from '../age.js';
@@ -16,9 +17,9 @@ import { pagerOption, printList } from './pager.js';
 /**
  * The states that `jobs list` shows. A superseded job attempt is shown with the state of the attempt that replaced it.
  */
-const states: readonly (Exclude<JobState['state'], 'superseded'> | 'unreadable')[] = [
+const states: readonly (Exclude<JobSummary['state'], 'superseded'> | TableState)[] = [
   ...(['undecided', 'publishing', 'published', 'done', 'aborted'] as const),
-  ...(['rolling-back', 'rolled-back', 'unreadable'] as const),
+  ...(['rolling-back', 'rolled-back', 'unreadable', 'left', 'copy', 'damaged', 'blocked'] as const),
 ];
 
 const of = ['list'];
@@ -89,7 +90,7 @@ function filterOf(parsed: ParsedCommand): (view: JobView, nowMs: number) => bool
   return (view, nowMs) => {
     const ageMs = ageOf(view, nowMs);
     return (
-      (wanted?.has(view.state) ?? true) &&
+      statesOf(view).some((state) => wanted?.has(state) ?? true) &&
       (olderMs === undefined || (ageMs !== undefined && ageMs >= olderMs)) &&
       (newerMs === undefined || (ageMs !== undefined && ageMs < newerMs)) &&
       (prefix === undefined ||
@@ -98,13 +99,18 @@ function filterOf(parsed: ParsedCommand): (view: JobView, nowMs: number) => bool
   };
 }
 
+/** The state of the job, and that of its table if it needs an operator. */
+function statesOf({ state, table: tableState }: JobView): string[] {
+  return typeof tableState === 'string' ? [state, tableState] : [state];
+}
+
 function render(views: readonly JobView[], nowMs: number): string {
   const rows = views.map((view) => {
     const ageMs = ageOf(view, nowMs);
     return [
       view.token,
       String(view.jobAttempt),
-      view.state,
+      statesOf(view).join(),
       ageMs === undefined ? '-' : showAge(ageMs),
       oneLine(view['description']),
       view.destination,

@@ -32,7 +32,8 @@ export function connectToDaemon(daemon: Daemon, env: Environment): Connection {
     },
     async commitJob(job, winners) {
       const request = { job: wireJob(job), exactWinners: { attempts: [...winners] } };
-      return totalsOf(await channels.call(jobService.CommitJob, [request], longTimeoutMs));
+      const response = await channels.call(jobService.CommitJob, [request], longTimeoutMs);
+      return { ...totalsOf(response), warnings: response.warnings };
     },
     async explainWait(job) {
       const { waitsFor, explanation } = await channels.call(jobService.GetCommitStatus, [

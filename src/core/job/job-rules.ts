@@ -6,11 +6,8 @@ import type { JobState } from './job-state.js';
 type Refusal = 'JOB_ABORTED' | 'JOB_COMMITTED' | 'JOB_SUPERSEDED' | 'OVERWROTE_OBJECTS';
 
 interface Rule {
-  /**
-   * What a repeated SetupJob does. OpenFile and CommitTask use this rule too if they find that the job has
-   * ended.
-   */
-  readonly setUp: 'proceed' | Refusal;
+  /** What a repeated SetupJob does. Schedulers take JOB_COMMITTED for success, so that answer must be final. */
+  readonly setUp: 'proceed' | 'JOB_EXISTS' | Refusal;
   /** What SetupJob of a later job attempt does, after it has marked an undecided attempt as superseded. */
   readonly takeOver: 'nothing' | 'adopt the commit' | 'finish the rollback';
   readonly commitJob:
@@ -78,7 +75,7 @@ export const jobRules = {
     abortTask: 'keep',
   },
   publishing: {
-    setUp: 'JOB_COMMITTED',
+    setUp: 'JOB_EXISTS',
     takeOver: 'adopt the commit',
     commitJob: 'publish',
     abortJob: 'roll back',
@@ -92,7 +89,7 @@ export const jobRules = {
    * back.
    */
   overwriting: {
-    setUp: 'JOB_COMMITTED',
+    setUp: 'JOB_EXISTS',
     takeOver: 'adopt the commit',
     commitJob: 'publish',
     abortJob: 'OVERWROTE_OBJECTS',
@@ -182,9 +179,13 @@ function refusalOf(state: JobState): readonly [Refusal | 'INTERNAL', string] {
         ` was ${state.outcome.keepsFiles === true ? 'ended' : 'rolled back'}: ${state.outcome.reason}`,
       ];
     case 'publishing':
+      return ['JOB_COMMITTED', ' has begun its commit'];
     case 'published':
-    case 'done':
       return ['JOB_COMMITTED', ' was committed'];
+    case 'done':
+      return state.unfinished === undefined
+        ? ['JOB_COMMITTED', ' was committed']
+        : ['JOB_ABORTED', ` was ended: ${state.unfinished}`];
     case 'undecided':
       return ['INTERNAL', ' has not been committed or aborted yet'];
   }

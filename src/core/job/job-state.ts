@@ -44,6 +44,19 @@ function stateOfOutcome(decision: CommitDecision, outcome: Outcome): JobState {
   }
 }
 
+/** The state of a job that has decided to commit and has not ended. */
+export type OpenCommit = Extract<JobState, { state: 'publishing' | 'published' | 'rolling-back' }>;
+
+export function isOpenCommit(state: JobState): state is OpenCommit {
+  return state.state === 'publishing' || state.state === 'published' || state.state === 'rolling-back';
+}
+
+/** If a repair has ended the job without finishing it or rolling it back, returns the reason. */
+export function whyLeft(state: JobState): string | undefined {
+  if (state.state === 'done') return state.unfinished;
+  return 'outcome' in state && state.outcome.keepsFiles === true ? state.outcome.reason : undefined;
+}
+
 /** True if the job was rolled back, so that a file of it that appears late must be deleted too. */
 export function isUndone(state: JobState): state is Extract<JobState, { state: 'rolled-back' }> {
   return state.state === 'rolled-back' && state.outcome.keepsFiles !== true;

@@ -33,6 +33,7 @@ async function followAdvice(scene: Scene, first: string): Promise<void> {
     const { app } = new Daemon(scene.world, 0);
     try {
       if (action === 'commit') await app.admin.commit(token);
+      else if (action === 'show') await app.admin.show(token);
       else if (action === 'repair') await app.admin.repair(token, 'by hand');
       else await app.admin.abort(token, 'by hand', flag === '--force');
       command = undefined;

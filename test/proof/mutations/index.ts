@@ -1,3 +1,4 @@
+import { damageMutations } from './damage.js';
 import { driverRecordMutations } from './driver-records.js';
 import { deadJobMutations } from './dead-jobs.js';
 import { endingMutations } from './endings.js';
@@ -20,4 +21,5 @@ export const mutations: readonly Mutation[] = [
   ...waitMutations,
   ...readMutations,
   ...deadJobMutations,
+  ...damageMutations,
 ];

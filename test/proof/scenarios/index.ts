@@ -1,5 +1,7 @@
 import type { Scenario } from '../stage.js';
 import { byHandScenarios } from './by-hand.js';
+import { damageScenarios } from './damage.js';
+import { deadJobScenarios } from './dead-jobs.js';
 import { driverRecordRaceScenarios } from './driver-records-races.js';
 import { driverRecordScenarios } from './driver-records.js';
 import { cleanupScenarios } from './cleanup.js';
@@ -43,6 +45,8 @@ const ordinary: readonly Scenario[] = [
   ...queueScenarios,
   ...waitScenarios,
   ...readScenarios,
+  ...damageScenarios,
+  ...deadJobScenarios,
 ];
 
 /** Scenarios that also run as if the job's pendingsets were too large to keep in memory. */

@@ -10,7 +10,7 @@ const { root } = protobuf.parse(
   syntax = "proto3";
   message Any { string type_url = 1; bytes value = 2; }
   message Status { int32 code = 1; string message = 2; repeated Any details = 3; }
-  message ErrorInfo { string reason = 1; string domain = 2; }
+  message ErrorInfo { string reason = 1; string domain = 2; map<string, string> metadata = 3; }
   message Duration { int64 seconds = 1; int32 nanos = 2; }
   message RetryInfo { Duration retry_delay = 1; }
 `,
@@ -37,6 +37,8 @@ export class RpcError extends Error {
     /** The approximate size of the call's trailers on the wire. */
     readonly trailerBytes: number,
     message: string,
+    /** The metadata of the ErrorInfo. */
+    readonly about: Readonly<Record<string, string>> = {},
   ) {
     super(message);
   }
@@ -49,12 +51,23 @@ export class RpcError extends Error {
     const expected: number = error.code;
     if (status.code !== expected)
       throw new Error(`the code in the details is ${status.code}, not ${error.code}`);
-    const info = detail<{ reason: string; domain: string }>(status, 'ErrorInfo');
+    const info = detail<{ reason: string; domain: string; metadata: Record<string, string> }>(
+      status,
+      'ErrorInfo',
+    );
     const retry = detail<{ retry_delay: { seconds: number; nanos: number } }>(status, 'RetryInfo');
     const delayMs =
       retry === undefined ? undefined : retry.retry_delay.seconds * 1_000 + retry.retry_delay.nanos / 1e6;
     const trailerBytes = encodeURI(error.details).length + Math.ceil((encoded.length * 4) / 3);
-    return new RpcError(code, info?.reason ?? '', info?.domain ?? '', delayMs, trailerBytes, error.details);
+    return new RpcError(
+      code,
+      info?.reason ?? '',
+      info?.domain ?? '',
+      delayMs,
+      trailerBytes,
+      error.details,
+      info?.metadata,
+    );
   }
 }
 

@@ -26,7 +26,7 @@ it.each<[WatchedJob['state'], Partial<WatchedJob>, string, string[], string]>([
   ['unreadable', { description: 'x/job.json is no JSON' }, 'stuck', ['repair'], 'x/job.json is no JSON'],
   ['aborted', { reason: 'stage 3 failed', ...ago(5 * hour) }, 'failed', ['show'], 'stage 3 failed'],
   ['rolled-back', { reason: 'the key exists' }, 'failed', ['show'], 'the key exists'],
-  ['done', { reason: 'left as it was' }, 'failed', ['show'], 'left as it was'],
+  ['left', { reason: 'left as it was' }, 'failed', ['show'], 'left as it was'],
   ['done', ago(5 * hour), 'done', [], ''],
 ])('classifyJob puts a job in state %s with %j in the category %s', (state, more, standing, next, why) => {
   const classification = classifyJob(job('a', state, more), nowMs, hour);

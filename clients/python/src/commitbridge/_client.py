@@ -107,7 +107,10 @@ class JobClient:
 
     def commit_job(self, winners: Iterable[TaskAttemptRef]) -> CommitJobResponse:
         request = CommitJobRequest(job=self._job, exact_winners=ExactWinners(attempts=winners))
-        return self._call_watched("CommitJob", request, CommitJobResponse, _JOB_SECONDS)
+        answer = self._call_watched("CommitJob", request, CommitJobResponse, _JOB_SECONDS)
+        for warning in answer.warnings:
+            logging.getLogger("commitbridge").warning("%s", warning)
+        return answer
 
     def abort_job(self, reason: str) -> bool:
         """Returns True if the job was already published, in which case its output is kept."""

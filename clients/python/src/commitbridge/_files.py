@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 
 import grpc
@@ -54,7 +55,11 @@ def files(
             response_deserializer=ListCommittedFilesResponse.FromString,
         )
         request = ListCommittedFilesRequest(directories=[uri])
-        messages = stub(request, timeout=timeout, metadata=metadata)
-        return sorted(f"{base}/{file.path}" for message in messages for file in message.files)
+        uris: list[str] = []
+        for message in stub(request, timeout=timeout, metadata=metadata):
+            uris.extend(f"{base}/{file.path}" for file in message.files)
+            for warning in message.warnings:
+                logging.getLogger("commitbridge").warning("%s", warning)
+        return sorted(uris)
 
     return call(shared, "ListCommittedFiles", send, _LISTING_SECONDS, FIRST_PATIENCE_SECONDS)

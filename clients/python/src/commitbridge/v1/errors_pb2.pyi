@@ -35,6 +35,7 @@ class ErrorReason(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ERROR_REASON_LIMIT_EXCEEDED: _ClassVar[ErrorReason]
     ERROR_REASON_RECORD_UNREADABLE: _ClassVar[ErrorReason]
     ERROR_REASON_FOREIGN_OBJECT: _ClassVar[ErrorReason]
+    ERROR_REASON_TABLE_DAMAGED: _ClassVar[ErrorReason]
     ERROR_REASON_STORE_ACCESS_DENIED: _ClassVar[ErrorReason]
     ERROR_REASON_BUCKET_NOT_FOUND: _ClassVar[ErrorReason]
     ERROR_REASON_INTERNAL: _ClassVar[ErrorReason]
@@ -67,6 +68,7 @@ ERROR_REASON_DRAINING: ErrorReason
 ERROR_REASON_LIMIT_EXCEEDED: ErrorReason
 ERROR_REASON_RECORD_UNREADABLE: ErrorReason
 ERROR_REASON_FOREIGN_OBJECT: ErrorReason
+ERROR_REASON_TABLE_DAMAGED: ErrorReason
 ERROR_REASON_STORE_ACCESS_DENIED: ErrorReason
 ERROR_REASON_BUCKET_NOT_FOUND: ErrorReason
 ERROR_REASON_INTERNAL: ErrorReason

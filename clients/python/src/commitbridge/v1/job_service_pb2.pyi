@@ -225,14 +225,16 @@ class ExactWinners(_message.Message):
     def __init__(self, attempts: _Optional[_Iterable[_Union[_common_pb2.TaskAttemptRef, _Mapping]]] = ...) -> None: ...
 
 class CommitJobResponse(_message.Message):
-    __slots__ = ("files", "bytes", "tasks")
+    __slots__ = ("files", "bytes", "tasks", "warnings")
     FILES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     TASKS_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     files: int
     bytes: int
     tasks: int
-    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitJobWithPendingsetsRequest(_message.Message):
     __slots__ = ("header", "batch")
@@ -257,14 +259,16 @@ class Pendingsets(_message.Message):
     def __init__(self, pendingsets: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class CommitJobWithPendingsetsResponse(_message.Message):
-    __slots__ = ("files", "bytes", "tasks")
+    __slots__ = ("files", "bytes", "tasks", "warnings")
     FILES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     TASKS_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     files: int
     bytes: int
     tasks: int
-    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class GetCommitStatusRequest(_message.Message):
     __slots__ = ("job",)
@@ -427,12 +431,14 @@ class ListCommittedFilesRequest(_message.Message):
     def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ...) -> None: ...
 
 class ListCommittedFilesResponse(_message.Message):
-    __slots__ = ("files", "unserved_directories")
+    __slots__ = ("files", "unserved_directories", "warnings")
     FILES_FIELD_NUMBER: _ClassVar[int]
     UNSERVED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     files: _containers.RepeatedCompositeFieldContainer[CommittedFile]
     unserved_directories: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommittedFile(_message.Message):
     __slots__ = ("directory", "path", "size_bytes", "modify_time")

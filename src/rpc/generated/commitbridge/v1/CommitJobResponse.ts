@@ -6,10 +6,12 @@ export interface CommitJobResponse {
   'files'?: (number | string | Long);
   'bytes'?: (number | string | Long);
   'tasks'?: (number | string | Long);
+  'warnings'?: (string)[];
 }
 
 export interface CommitJobResponse__Output {
   'files': (string);
   'bytes': (string);
   'tasks': (string);
+  'warnings': (string)[];
 }

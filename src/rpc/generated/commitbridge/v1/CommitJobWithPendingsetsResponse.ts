@@ -6,10 +6,12 @@ export interface CommitJobWithPendingsetsResponse {
   'files'?: (number | string | Long);
   'bytes'?: (number | string | Long);
   'tasks'?: (number | string | Long);
+  'warnings'?: (string)[];
 }
 
 export interface CommitJobWithPendingsetsResponse__Output {
   'files': (string);
   'bytes': (string);
   'tasks': (string);
+  'warnings': (string)[];
 }

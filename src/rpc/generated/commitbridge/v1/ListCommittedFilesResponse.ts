@@ -5,9 +5,11 @@ import type { CommittedFile as _commitbridge_v1_CommittedFile, CommittedFile__Ou
 export interface ListCommittedFilesResponse {
   'files'?: (_commitbridge_v1_CommittedFile)[];
   'unservedDirectories'?: (number)[];
+  'warnings'?: (string)[];
 }
 
 export interface ListCommittedFilesResponse__Output {
   'files': (_commitbridge_v1_CommittedFile__Output)[];
   'unservedDirectories': (number)[];
+  'warnings': (string)[];
 }

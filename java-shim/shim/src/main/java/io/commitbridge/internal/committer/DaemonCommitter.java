@@ -160,6 +160,7 @@ public final class DaemonCommitter implements CommitterCalls {
           client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets);
       LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
           response.getFiles(), response.getBytes(), response.getTasks());
+      response.getWarningsList().forEach(LOG::warn);
     });
   }
 
@@ -170,6 +171,7 @@ public final class DaemonCommitter implements CommitterCalls {
           client(context).commitJob(request.setJob(jobOfDriver(context)).build());
       LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination,
           response.getFiles(), response.getBytes(), response.getTasks());
+      response.getWarningsList().forEach(LOG::warn);
     });
   }
 
@@ -240,6 +242,7 @@ public final class DaemonCommitter implements CommitterCalls {
    * @return whether its output is published, and stays
    */
   public boolean endLeftJob(JobContext context) throws IOException {
+    // The daemon knows this reason. It reports a partly visible job as published instead of failing.
     return client(context).abortJob(AbortJobRequest.newBuilder().setJob(jobOfDriver(context))
         .setScope(AbortScope.ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS)
         .setReason("its driver is gone and a new driver repeats the write").build())

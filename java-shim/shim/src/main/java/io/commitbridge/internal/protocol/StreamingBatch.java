@@ -70,6 +70,7 @@ public final class StreamingBatch implements Serializable {
     String destination = Destination.qualify(new Path(path), context.getConfiguration()).toString();
     List<String> published = new ArrayList<>();
     DaemonProtocol aborted = null;
+    String abortedId = null;
     for (int run = 0;; run++) {
       String id = id(String.join("\n", query, destination, batch, Integer.toString(run)));
       DaemonProtocol protocol = DaemonProtocol.ofBatch(id, destination);
@@ -83,6 +84,7 @@ public final class StreamingBatch implements Serializable {
             + " token={} reason={}", batch, id, e.getReason());
         if (e.getReason().equals("JOB_ABORTED")) {
           aborted = protocol;
+          abortedId = id;
         } else if (protocol.endLeftJob(context)) {
           published.add(id);
         }
@@ -90,7 +92,9 @@ public final class StreamingBatch implements Serializable {
       }
       if (aborted != null) {
         // Its daemon may have died too, in the midst of it. Those before were looked at by later runs.
-        aborted.endLeftJob(context);
+        if (aborted.endLeftJob(context)) {
+          published.add(abortedId);
+        }
       }
       return new StreamingBatch(protocol, destination, published);
     }

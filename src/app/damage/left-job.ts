@@ -1,0 +1,21 @@
+import { CommitterError } from '../../core/errors.js';
+import type { AppContext } from '../context.js';
+import { commandFor } from '../support/repair-command.js';
+
+/**
+ * The jar sends this reason when it restarts a batch of a file stream. It asks only whether the earlier run has files that
+ * it must delete. An error would keep the stream from ever starting again.
+ */
+export const streamRestartReason = 'its driver is gone and a new driver repeats the write';
+
+/** A job that a repair has left is neither published nor rolled back, so CommitJob and AbortJob may report neither. */
+export function leftJobError(
+  ctx: AppContext,
+  job: { readonly token: string; readonly destination: string },
+  why: string,
+): CommitterError {
+  return new CommitterError(
+    'TABLE_DAMAGED',
+    `job ${job.token} could be neither finished nor rolled back, so some of its files may be visible: ${why}. Check the table with ${commandFor(ctx, 'show', job)} before you run the job again`,
+  );
+}

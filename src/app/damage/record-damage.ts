@@ -1,0 +1,149 @@
+import { PackedList } from '../../core/collections/packed-list.js';
+import { isDataFile } from '../../core/destination/data-objects.js';
+import { isCommitterError } from '../../core/errors.js';
+import { isOpenCommit } from '../../core/job/job-state.js';
+import { areaOf } from '../../core/layout/change-layout.js';
+import { damageKey } from '../../core/layout/damage-layout.js';
+import { everywhere } from '../../core/queue/layout.js';
+import { uriOf, type OutputFile } from '../../core/records/attempt-record.js';
+import { decodeChanges } from '../../core/records/change-record.js';
+import { encodeDamage, type DamageEntry } from '../../core/records/damage-record.js';
+import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
+import type { ObjectHead } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import { listChanges } from '../records/change-records.js';
+import { outputsOf } from '../records/files-of.js';
+import { isMadeBy } from '../records/is-made-by.js';
+import type { JobAttempt } from '../records/job-attempt.js';
+import { Job } from '../records/job.js';
+import { eachWinner } from '../records/load-records.js';
+import { sameEtag } from '../records/record-set.js';
+import { RecordStore } from '../records/record-store.js';
+import { Limit } from '../support/limit.js';
+import { eachLimit } from '../support/map-limit.js';
+
+/**
+ * Records which part of a job stays in its table. Call this once the job can publish nothing more, and before its final
+ * outcome. Until then the job itself keeps markers and consistent listings away, so a crash leaves no gap.
+ *
+ * @returns true if a data file of the job is visible.
+ */
+export async function recordDamage(ctx: AppContext, deciding: JobAttempt): Promise<boolean> {
+  const destination = (await Job.read(deciding).catch(ignoreUnreadable))?.destination;
+  let halves = new Halves(ctx, destination);
+  if ((await addFromPlan(ctx, deciding, halves).catch(ignoreUnreadable)) !== true) {
+    halves = new Halves(ctx, destination);
+    await addFromChanges(ctx, deciding, halves).catch(ignoreUnreadable);
+  }
+  await halves.write(deciding);
+  return halves.hasVisible;
+}
+
+/** Returns false if the job's records do not name all its files. */
+async function addFromPlan(ctx: AppContext, deciding: JobAttempt, halves: Halves): Promise<boolean> {
+  const state = await deciding.readState();
+  // Another call has ended the job, and has recorded the damage if there was any.
+  if (!isOpenCommit(state)) return true;
+  const plan = await deciding.readPlan(state.decision.plan);
+  if (plan === undefined) return false;
+  const { recordConcurrency } = ctx.options;
+  const overwrites = new Set(plan.overwrites);
+  let unread = state.decision.files;
+  const visit = (file: OutputFile): Promise<void> => {
+    unread--;
+    return halves.add(file, (found) => {
+      if (isMadeBy(found, file)) return 'visible';
+      if (state.state === 'published') return undefined;
+      if (found === undefined) return 'pending';
+      const oldEtag = plan.overwrittenEtags.get(uriOf(file)) ?? found.etag;
+      return overwrites.has(uriOf(file)) && sameEtag(found.etag, oldEtag) ? 'pending' : undefined;
+    });
+  };
+  const isWhole = await eachWinner(ctx, deciding, plan.winners, (set) =>
+    eachLimit(outputsOf([set]), recordConcurrency, visit),
+  );
+  if (!isWhole && !isOpenCommit(await deciding.readState())) return true;
+  await eachLimit(plan.deletions, recordConcurrency, (old) =>
+    halves.add(old, (found) => (sameEtag(found?.etag, old.etag) ? 'pending' : undefined)),
+  );
+  return unread === 0;
+}
+
+/** The change record has only names. So any file under a new name counts as the job's, and any under an old name as old. */
+async function addFromChanges(ctx: AppContext, deciding: JobAttempt, halves: Halves): Promise<void> {
+  const { root, token, number, bucket } = deciding;
+  const listed = (await listChanges(root)).find((each) => each.token === token && each.jobAttempt === number);
+  const record = listed && (await root.store.get({ bucket, key: listed.key }));
+  if (listed === undefined || record === undefined) return;
+  await eachLimit(
+    [...decodeChanges(record.body, listed.key)].flat(),
+    ctx.options.recordConcurrency,
+    (change) =>
+      'add' in change
+        ? halves.add(parseUri(change.add, 'uri'), (found) => (found === undefined ? 'pending' : 'visible'))
+        : halves.add(parseUri(change.remove, 'uri'), (found) => found && 'pending'),
+  );
+}
+
+type Half = 'visible' | 'pending';
+
+/** Collects the two lists of a damage record. */
+class Halves {
+  readonly #lists = { visible: new PackedList<DamageEntry>(), pending: new PackedList<DamageEntry>() };
+  readonly #limit: Limit;
+  /** The deepest directory that holds all entries of the first entry's bucket. */
+  #directory: StoreUri | undefined;
+  #spansBuckets = false;
+
+  /** @param destination `undefined` if job.json is unreadable. */
+  constructor(
+    private readonly ctx: AppContext,
+    private readonly destination: StoreUri | undefined,
+  ) {
+    this.#limit = new Limit(ctx.options.recordConcurrency);
+  }
+
+  get hasVisible(): boolean {
+    return this.#lists.visible.length > 0;
+  }
+
+  async add(file: StoreUri, halfOf: (found: ObjectHead | undefined) => Half | undefined): Promise<void> {
+    const { ctx, destination } = this;
+    const base =
+      destination !== undefined && isWithin(destination, file) ? destination.key : parentKey(file.key);
+    // An overwrite keeps hidden files, so their entries would never change.
+    if (!isDataFile(base, file.key)) return;
+    const found = await this.#limit.run(() => ctx.roots.storeOf(file).head(file));
+    const half = halfOf(found);
+    if (half === undefined) return;
+    const uri = formatUri(file);
+    this.#lists[half].add(
+      found ? { uri, etag: found.etag, lastModifiedMs: found.lastModifiedMs } : { uri, absent: true },
+    );
+    let directory = this.#directory ?? { ...file, key: base };
+    while (directory.key !== '' && !isWithin(directory, file))
+      directory = { ...directory, key: parentKey(directory.key) };
+    this.#spansBuckets ||= !isWithin(directory, file);
+    this.#directory = directory;
+  }
+
+  /** Writes nothing if the table holds all of the job or none of it. */
+  async write({ root, token, number, bucket }: JobAttempt): Promise<void> {
+    const { visible, pending } = this.#lists;
+    if (this.#directory === undefined || visible.length === 0 || pending.length === 0) return;
+    const area = this.#spansBuckets ? everywhere : areaOf(this.#directory);
+    const body = encodeDamage({
+      destination: formatUri(this.destination ?? this.#directory),
+      visible,
+      pending,
+    });
+    const same = (bytes: Uint8Array): Uint8Array => bytes;
+    // A repeated repair keeps the first record, because some stores do not list an object while it is overwritten.
+    const key = damageKey(root.staging.key, { area, token, jobAttempt: number });
+    await new RecordStore(root.store, bucket).createOnce(key, body, same, same);
+  }
+}
+
+function ignoreUnreadable(error: unknown): undefined {
+  if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
+}

@@ -1,0 +1,57 @@
+import { ListedDirectories } from '../../core/destination/listed-directories.js';
+import type { DamageName } from '../../core/layout/damage-layout.js';
+import { areasOverlap } from '../../core/queue/order.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import type { CommitQueue } from '../queue/commit-queue.js';
+import { idOf } from '../queue/list-queue.js';
+import { Damage } from './damage.js';
+import { findBlocking, hasFailedRepair } from './troubles.js';
+
+/**
+ * What a commit finds wrong with its table, once it has published its files and deleted the old ones. It uses the commit's
+ * last listing of the queue, so a healthy table costs no request.
+ */
+
+/** The explanations by call and left job. A check can outlast the signature of the marker, so the next try must not repeat it. */
+const checked = new WeakMap<CommitQueue, Map<string, readonly string[]>>();
+
+export async function isDamaged(ctx: AppContext, queue: CommitQueue): Promise<boolean> {
+  return (await explainDamage(ctx, queue)).length > 0;
+}
+
+/** Returns the warnings for the driver of a job that is done, and logs them. */
+export async function tableWarnings(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+  const { root, token } = queue.job;
+  const dead = (queue.lastListing?.jobs ?? []).filter(
+    (job) => areasOverlap(queue.intents, job.intents) && hasFailedRepair(ctx, root, job),
+  );
+  let problems: string[];
+  try {
+    const blocking = await findBlocking(ctx, root, dead);
+    problems = [...(await explainDamage(ctx, queue)), ...blocking.map(({ explanation }) => explanation)];
+  } catch (error) {
+    // The job has succeeded, so this check must not fail its call.
+    if (!isStoreError(error)) throw error;
+    problems = [`the table could not be checked for parts of dead jobs: ${error.message}`];
+  }
+  return problems.map((why) => {
+    ctx.logger.info('job committed with a warning', { job: token, why });
+    return `Job ${token} is committed, but its table may get no _SUCCESS, because ${why}.`;
+  });
+}
+
+async function explainDamage(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+  const { damage = [], jobs = [] } = queue.lastListing ?? {};
+  if (damage.length === 0) return [];
+  const { root, token, destination } = queue.job;
+  const directory = new ListedDirectories(new Map([[0, destination]]));
+  const known = checked.get(queue) ?? new Map<string, readonly string[]>();
+  checked.set(queue, known);
+  const isDue = (name: DamageName): boolean => directory.overlaps(name.area) && !known.has(idOf(name));
+  for (const found of await Damage.read(ctx, root, damage.filter(isDue))) {
+    known.set(idOf(found.name), (await found.affects(directory)) ? [found.explanation] : []);
+    ctx.background.start('delete a damage record', () => found.removeIfEnded(jobs, token));
+  }
+  return [...known.values()].flat();
+}
