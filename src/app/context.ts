@@ -61,6 +61,8 @@ export interface AppContext {
    * failing the call. It is set when a job is ended by force or can no longer fail.
    */
   readonly leaveOut?: (error: CommitterError) => void;
+  /** Who ends jobs through this context, for the audit line. It is unset for a job's own client. */
+  readonly actor?: 'repair' | 'gc' | 'operator';
 }
 
 /** Tests whether the store accepts output files at a destination. @throws StoreError if it does not. */

@@ -7,6 +7,7 @@ import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
 import { excludesSiblings } from '../publication/success-marker.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
+import { decideAbort } from '../records/audit.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { allDone } from '../support/map-limit.js';
@@ -133,8 +134,7 @@ async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Win
 
 /** Aborts the job because of a permanent error. If another call has already decided, that decision applies. */
 async function refuse(ctx: AppContext, job: Job, error: CommitterError): Promise<Decided> {
-  const decidedAt = isoNow(ctx.clock);
-  const created = await job.createDecision({ decision: 'abort', reason: error.message, decidedAt });
+  const created = await decideAbort(ctx, job, error.message);
   if (created.status === 'created') throw error;
   return { state: await job.stateAfter(created.value), decidedHere: false };
 }

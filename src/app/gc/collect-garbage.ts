@@ -113,7 +113,7 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
     // This comes first, so that no ticket outlives its job and passes to the next job with that token.
     const queue = await listQueue(root);
     if (!options.dryRun) await removeLeftoverEntries(ctx, root, queue.jobs, nowMs);
-    const run = new StagingRun(ctx, root, nowMs, options, prefix);
+    const run = new StagingRun({ ...ctx, actor: 'gc' }, root, nowMs, options, prefix);
     const probes: ListedObject[] = [];
     await eachLimit(
       stagedJobs(root, (probe) => probes.push(probe)),

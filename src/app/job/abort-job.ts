@@ -6,11 +6,12 @@ import { tokenPrefix } from '../../core/layout/staging-layout.js';
 import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
-import { isoNow, type AppContext } from '../context.js';
+import type { AppContext } from '../context.js';
 import { leftJobError, streamRestartReason } from '../damage/left-job.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
+import { decideAbort } from '../records/audit.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import {
   listAttempts,
@@ -156,7 +157,8 @@ async function endAll(
   reason: string,
 ): Promise<readonly { readonly attempt: JobAttempt; readonly ending: AttemptEnd }[]> {
   const endings: { attempt: JobAttempt; ending: AttemptEnd }[] = [];
-  const adopts = (await Job.read(last))?.record.adopts;
+  const job = await Job.read(last);
+  const adopts = job?.record.adopts;
   if (adopts !== undefined) {
     // If a later job attempt has adopted the same commit, this attempt may no longer roll it back.
     const decision = await last.readDecision();
@@ -169,7 +171,7 @@ async function endAll(
   }
   for (let number = last.number; number >= 0; number--) {
     if (number === adopts) continue;
-    const attempt = last.at(number);
+    const attempt = number === job?.number ? job : last.at(number);
     endings.push({ attempt, ending: await end(ctx, attempt, last, reason) });
   }
   return endings;
@@ -184,7 +186,7 @@ async function end(
   reason: string,
 ): Promise<AttemptEnd> {
   const { token } = attempt;
-  await attempt.createDecision({ decision: 'abort', reason, decidedAt: isoNow(ctx.clock) });
+  await decideAbort(ctx, attempt, reason);
   ctx.commits.callers.wake(token);
   for (;;) {
     const now = jobStep('abortJob', await attempt.readState());

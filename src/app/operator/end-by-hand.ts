@@ -8,6 +8,7 @@ import { recordDamage } from '../damage/record-damage.js';
 import { abortUpTo } from '../job/abort-job.js';
 import type { KeyFate } from '../publication/rollback.js';
 import { listQueue } from '../queue/list-queue.js';
+import { auditEnd } from '../records/audit.js';
 import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
@@ -112,6 +113,7 @@ async function evict(ctx: AppContext, attempts: JobAttempts, why: string): Promi
   await eachLimit(queued, ctx.options.recordConcurrency, async (entry) => {
     const attempt = first.at(entry.jobAttempt);
     await recordDamage(ctx, attempt);
+    await auditEnd(ctx, attempt, { result: 'left', reason });
     await fence(attempt, reason, isoNow(ctx.clock));
     await abortLosers(ctx, attempt);
     await removeEntries(ctx, first.root, entry);

@@ -41,7 +41,11 @@ export interface JobDetails extends JobSummary, Readonly<RecordCounts>, Partial<
 
 /** The operator commands for jobs of any principal. They need only the store, so they work without the driver. */
 export class JobAdmin {
-  constructor(private readonly ctx: AppContext) {}
+  private readonly ctx: AppContext;
+
+  constructor(ctx: AppContext) {
+    this.ctx = { ...ctx, actor: 'operator' };
+  }
 
   /**
    * Lists jobs newest first, with those of unknown age last. With `open`, lists only jobs that have not ended.

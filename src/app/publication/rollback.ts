@@ -9,6 +9,7 @@ import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, type AppContext } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
 import { outwaitRequests } from '../queue/late-requests.js';
+import { auditEnd } from '../records/audit.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -80,6 +81,11 @@ export async function finishRollback(
   const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding));
   // The job publishes nothing, so every upload counts as a loser.
   const processed = await abortLosers(ctx, deciding);
+  await auditEnd(ctx, deciding, {
+    result: isLeft || keepsFiles ? 'left' : 'rolled-back',
+    reason: stored.value.reason,
+    decision,
+  });
   const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
   await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
   scheduleRollbackRecheck(ctx, [deciding], processed);

@@ -3,6 +3,7 @@ import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently } from '../context.js';
 import { hasEnded } from '../queue/liveness.js';
+import { auditEnd } from '../records/audit.js';
 import type { Stored } from '../records/record-store.js';
 import { allDone } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
@@ -80,7 +81,9 @@ async function writePublished(commit: Commit): Promise<boolean> {
   return status === 'created';
 }
 
-async function writeDone({ ctx, deciding }: Commit, seen: Stored<Outcome> | undefined): Promise<boolean> {
+async function writeDone(commit: Commit, seen: Stored<Outcome> | undefined): Promise<boolean> {
+  const { ctx, deciding } = commit;
+  if (seen?.value.outcome === 'published') await auditEnd(ctx, deciding, { ...commit, result: 'committed' });
   for (let stored = seen; stored?.value.outcome === 'published'; stored = await deciding.readOutcome()) {
     const done = { outcome: 'done', at: isoNow(ctx.clock) } as const;
     if (await deciding.replaceOutcome(done, stored.etag, inTime(ctx))) return true;

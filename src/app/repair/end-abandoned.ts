@@ -4,10 +4,11 @@ import { isOpenCommit, type JobState, type OpenCommit } from '../../core/job/job
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
-import { isoNow, type AppContext } from '../context.js';
+import type { AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
+import { decideAbort } from '../records/audit.js';
 import { readDecidingState, type DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
@@ -64,8 +65,7 @@ export async function endAbandoned(
   const { deciding } = from;
   let current = from;
   if (current.state.state === 'undecided') {
-    const abort = { decision: 'abort', reason: request.reason, decidedAt: isoNow(ctx.clock) } as const;
-    if ((await deciding.createDecision(abort)).status === 'created') return 'abort';
+    if ((await decideAbort(ctx, deciding, request.reason)).status === 'created') return 'abort';
     current = await readDecidingState(deciding);
   }
   let ending: Ending | undefined;

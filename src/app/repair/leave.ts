@@ -4,6 +4,7 @@ import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently, type AppContext } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
 import { finishRollback, type ObserveKey } from '../publication/rollback.js';
+import { auditEnd } from '../records/audit.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 
 /**
@@ -26,6 +27,7 @@ export async function leaveAsItIs(
     await recordDamage(ctx, deciding);
     // Every winner's upload is completed, so aborting it has no effect.
     const processed = await abortLosers(leniently(ctx), deciding);
+    await auditEnd(ctx, deciding, { result: 'left', reason, decision: state.decision, wasPublished: true });
     if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))
       return false;
     removeProcessed(ctx, processed);

@@ -123,7 +123,7 @@ async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promi
       ? 'its process died during the commit'
       : `no daemon worked on its commit for ${ctx.options.recovery.afterMs / 1_000} s (recovery.after)`;
   const ending = await CommitQueue.duringRepair(ctx, job, async () =>
-    endAbandoned(ctx, await readDecidingState(job), {
+    endAbandoned({ ...ctx, actor: 'repair' }, await readDecidingState(job), {
       reason,
       wish: (await isAdopted(ctx, job)) ? 'adopt' : 'repair',
     }),
