@@ -1,7 +1,8 @@
 import type { ProbeMemory } from '../adapters/probe/recent-probes.js';
 import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import type { AppContext } from '../app/context.js';
-import type { GcOptions, GcReport } from '../app/gc/collect-garbage.js';
+import type { GcReport } from '../app/gc/collect-garbage.js';
+import type { GcOptions } from '../app/gc/gc-options.js';
 import type { JobWatch } from '../app/operator/job-watch.js';
 import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';

@@ -1,5 +1,6 @@
 import { MemoryObjectStore } from '../../src/adapters/memory/memory-object-store.js';
-import { collectGarbage, type GcOptions, type GcReport } from '../../src/app/gc/collect-garbage.js';
+import { collectGarbage, type GcReport } from '../../src/app/gc/collect-garbage.js';
+import type { GcOptions } from '../../src/app/gc/gc-options.js';
 import type {
   ListPageOptions,
   ObjectRef,

@@ -1,10 +1,10 @@
+import { pushAll } from '../../core/collections/push-all.js';
 import { changeLifeMs } from '../../core/layout/change-layout.js';
 import type { Ending } from '../../core/job/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { probeLifeMs } from '../../core/layout/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
-import type { CallSignal } from '../../ports/call-signal.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { expiredChanges } from '../publication/record-changes.js';
@@ -19,6 +19,7 @@ import { readStates, type DecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { abortProbeUploads, type ProbeUpload } from './probe-uploads.js';
+import type { GcOptions } from './gc-options.js';
 import { purgeJob } from './purge-job.js';
 import { forgetMetadata } from './forget-metadata.js';
 import { deleteAll } from '../support/delete-all.js';
@@ -26,30 +27,6 @@ import { eachLimit } from '../support/map-limit.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { inEachStaging, stagingRoots, type SkippedStaging } from '../records/staging-roots.js';
 import { abortOpenUploads, type AbortedUploads } from '../uploads/open-uploads.js';
-
-export interface GcOptions {
-  /**
-   * A running job counts as abandoned once all of its objects are this old. Tests pass a negative value to match all.
-   */
-  readonly olderThanMs: number;
-  /** The state files of an ended job are deleted once all of its objects are this old. */
-  readonly ttlMs: number;
-  /** Only report what would be done. The probe object that reads the store's clock is still written. */
-  readonly dryRun: boolean;
-  /**
-   * Limits the run to jobs whose destination is under this URI. The run then also aborts open uploads there that are
-   * older than `olderThanMs`, including those that no ledger lists and those of other software.
-   */
-  readonly prefix?: string;
-  /** Skips jobs whose destination is elsewhere. Unlike `prefix`, it aborts no uploads of other programs. */
-  readonly within?: StoreUri;
-  /** Only the staging root of this root, and there only the jobs that this daemon's roots allow. */
-  readonly only?: Root;
-  /** No operator asked for this run, so each job is kept for as long as the daemon that set it up would keep it. */
-  readonly isAutomatic?: boolean;
-  /** Stops the run before the next job. */
-  readonly stop?: CallSignal;
-}
 
 /** What gc did with a job, or would do in a dry run. */
 export interface GcJob {
@@ -129,7 +106,7 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
     await run.removeProbes(probes);
     await run.removeChanges();
     const scope = prefix ?? options.within;
-    probeUploads.push(...(await abortProbeUploads(ctx, root, { ...options, nowMs, scope })));
+    pushAll(probeUploads, await abortProbeUploads(ctx, root, { ...options, nowMs, scope }));
   });
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
   const report = { dryRun: options.dryRun, seen, jobs, ...(probeUploads.length > 0 && { probeUploads }) };

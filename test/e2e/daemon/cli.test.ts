@@ -81,6 +81,7 @@ describe('usage', () => {
         'prefix',
         'no-pager',
         'force',
+        'accept',
         'yes',
         'endpoint-url',
         'staging',
