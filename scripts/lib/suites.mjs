@@ -103,7 +103,7 @@ const table = [
   ['ci', 'azure/adapter',           ['azure/'],                                  ['daemon', 'azurite']],
   ['ci', 'file/adapter',            ['file/'],                                   ['daemon']],
   ['ci', 'platform',                ['platform/'],                               [...s3, 'platform-tools']],
-  ['ci', 'page',                    ['page/'],                                   ['chromium']],
+  ['ci', 'page',                    ['page/'],                                   ['daemon', 'chromium']],
   ['ci', 'observer',                ['support/'],                                s3],
 
   [1, 'e2e/spark',                  ['e2e/spark/'],                              [...s3, 'spark']],

@@ -5,6 +5,8 @@ import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findChromium } from '../../scripts/lib/chromium.mjs';
 import type { PageServer } from '../../src/page/page-server.js';
+import { startDouble } from '../protocol/s3-scene.js';
+import { addTroubles, startWatchfulDaemon } from '../support/daemon/troubled-lake.js';
 import { closeAllDaemons } from '../support/memory-daemon/index.js';
 import { startScene } from './scene.js';
 
@@ -99,6 +101,22 @@ it('the status page lists stuck jobs first, each with the reason and the command
   expect(text).toContain('The job may be only partly published.');
   expect(text).toContain('commitbridge jobs repair 20260102-orders --config /etc/commitbridge/config.yaml');
   expect(text).toContain(names.markup);
+  await page.close();
+});
+
+it('the status page lists a damaged and a blocked table first, each with its next steps', async () => {
+  const store = await startDouble();
+  const daemon = await startWatchfulDaemon(store, { page: { listen: '127.0.0.1:0' } });
+  await addTroubles(store, daemon);
+  const page = await context!.newPage();
+  await page.goto(String((await daemon.process.waitForLog('page listening'))['url']));
+  await page.getByRole('heading', { name: 'Stuck (2)' }).waitFor();
+  const [damaged, blocked] = await page.locator('.card').allInnerTexts();
+  expect(damaged).toMatch(/^Damaged table: s3:\/\/lake\/orders.*with 1 of the job's 2 files.*State\s+left/s);
+  expect(damaged).toContain(`commitbridge jobs repair orders --config ${daemon.configFile} --accept`);
+  expect(blocked).toMatch(/^Blocked table: s3:\/\/lake\/clicks.*refuses to delete/s);
+  expect(blocked).toContain(`commitbridge jobs repair clicks --config ${daemon.configFile}`);
+  if (pictures !== undefined) await page.screenshot({ path: join(pictures, 'tables.png'), fullPage: true });
   await page.close();
 });
 

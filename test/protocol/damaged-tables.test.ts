@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { connectToEngine } from '../../src/client/engine-connection.js';
+import { runJobOn } from '../../src/client/job.js';
 import { CrashedTable } from '../support/memory-daemon/crashed-table.js';
 import { bucket, closeAllDaemons, expectError, type TestJob } from '../support/memory-daemon/index.js';
 import { append, replace } from '../support/memory-daemon/shared-table.js';
@@ -97,6 +99,27 @@ describe('an overwrite that died half-way, and one of whose old files has expire
     await other.setup(append);
     expect(await other.commit()).toMatchObject({ warnings: [] });
     expect(table.daemon.faults.calls.filter(({ key }) => /\.left-|dead|^t\//.test(key))).toEqual([]);
+  });
+});
+
+it('the Node client and publish do not claim that a left job has published nothing', async () => {
+  const { app, faults } = (await table.start({ completeConcurrency: 1, firstPartBytes: 20_000 })).daemon;
+  const { admin } = (await table.start()).daemon.app;
+  const connection = connectToEngine({ engine: app.context, close: () => Promise.resolve() });
+  const running = runJobOn(
+    connection,
+    { destination: table.uri, client: 'test', options: {} },
+    async (job) => {
+      for (const name of ['a', 'b', 'c']) await job.writeFile(name, Buffer.alloc(20_000));
+      const leave = (): Promise<unknown> => table.put('c').then(() => admin.repair(job.token, 'by hand'));
+      faults.watch(({ op, key }) =>
+        op === 'complete' && key === 't/b' ? { hold: 'before', until: leave() } : undefined,
+      );
+    },
+  );
+  await expect(running).rejects.toMatchObject({
+    reason: 'OUTCOME_UNKNOWN',
+    message: expect.stringMatching(/files may be visible.*jobs show/),
   });
 });
 

@@ -277,6 +277,8 @@ impl Job {
         match self.abort(&error.to_string()).await {
             // The job is published, so only the commit's response was lost. Commit again to get the result.
             Ok(false) => Ok(self.commit().await?),
+            // The first error would hide that a part of the job is visible.
+            Err(left) if left.reason() == "TABLE_DAMAGED" => Err(left.into()),
             _ => Err(error),
         }
     }

@@ -79,8 +79,11 @@ export class Maintenance {
     if (!jobs.some((job) => isDue(job, estimatedMs))) return;
     const nowMs = await storeNowMs(ctx, root);
     this.#clockOffsetMs = nowMs - ctx.clock.monotonicMs();
+    // A repair logs its own failure.
     for (const job of jobs.filter((each) => isDue(each, nowMs)))
-      ctx.background.start(`repair job ${job.token}`, () => repairJob(ctx, root, job, nowMs));
+      ctx.background.start(`repair job ${job.token}`, () =>
+        repairJob(ctx, root, job, nowMs).catch(() => undefined),
+      );
   }
 
   /** One daemon per period wins. A daemon whose clock is wrong causes an extra run, which is harmless. */

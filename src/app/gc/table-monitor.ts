@@ -1,7 +1,7 @@
 import type { TableState } from '../../core/errors.js';
 import type { AppContext } from '../context.js';
 import { findTroubles, type Trouble } from '../damage/troubles.js';
-import type { Queue } from '../queue/list-queue.js';
+import { idOf, type Queue } from '../queue/list-queue.js';
 import { stagingName, type Root } from '../records/roots.js';
 
 const reports = {
@@ -12,6 +12,7 @@ const reports = {
 /** Reports the damaged and the blocked tables of a staging root in the metrics, and each of them once in the log. */
 export class TableMonitor {
   #known: readonly Trouble[] = [];
+  #queued: ReadonlySet<string> = new Set();
   #isChecking = false;
 
   constructor(
@@ -22,9 +23,12 @@ export class TableMonitor {
   }
 
   /** Runs in the background, because it can take one request per file of a left job. */
-  check(queue: Pick<Queue, 'jobs' | 'damage'>, nowMs: number): void {
+  check({ jobs, damage }: Pick<Queue, 'jobs' | 'damage'>, nowMs: number): void {
     if (this.#isChecking) return;
     this.#isChecking = true;
+    // A job that died while no daemon ran is not blocking yet, because its first repair has only just begun.
+    const queue = { jobs: jobs.filter((job) => this.#queued.has(idOf(job))), damage };
+    this.#queued = new Set(jobs.map(idOf));
     this.ctx.background.start('check for damaged tables', async () => {
       try {
         this.#report(await findTroubles(this.ctx, this.root, queue, nowMs, { removesEnded: true }));

@@ -352,6 +352,9 @@ class Job(OpensFiles):
         try:
             return self.abort(f"{type(error).__name__}: {error}"[:250])
         except CommitbridgeError as failure:
+            if failure.reason == "TABLE_DAMAGED":  # No later repair changes that.
+                _log.error("%s", failure)
+                return True
             _log.error(
                 "Job %s could not be aborted, and may be partly published: %s. The next job on"
                 " this table repairs it",
