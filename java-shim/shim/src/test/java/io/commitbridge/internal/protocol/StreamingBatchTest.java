@@ -152,6 +152,18 @@ class StreamingBatchTest extends ProtocolFixture {
   }
 
   @Test
+  void filesThatARepairLeftOfAnEarlierRunAreDeleted() throws Exception {
+    daemon.published = true;
+    daemon.failNext("SetupJob", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
+    StreamingBatch again = setUp(3);
+    File left = new File(folder, "table/p=1/part-00000-" + tokens().get(0) + ".parquet");
+    assertTrue(left.getParentFile().mkdirs());
+    Files.write(left.toPath(), bytes(10));
+    again.commitJob(job(), messages(runTask(again, 0, "p=1", 20)).iterator(), files -> {});
+    assertFalse(left.exists());
+  }
+
+  @Test
   void runBeforeThatPublishedNothingLeavesNothingToDelete() throws Exception {
     daemon.failNext("SetupJob", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
     daemon.failNext("SetupJob", Status.Code.ALREADY_EXISTS, "JOB_EXISTS", 0);
