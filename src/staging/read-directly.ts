@@ -15,11 +15,18 @@ import { resolveStagings, type BuildStores } from './resolve-stagings.js';
 /** Enough keys to get past the task records of one job in most staging roots. */
 const sampleKeys = 100;
 
+interface ReadOptions {
+  readonly buildApp: BuildStores;
+  readonly logger: Logger;
+  /** Receives the warnings about omitted jobs, which are otherwise logged. */
+  readonly warn?: (warnings: readonly string[]) => void;
+}
+
 /** Lists the committed files of a directory without a daemon, and without writing anything. @throws CommitterError */
 export async function readDirectly(
   loaded: Config,
   directory: StoreUri,
-  { buildApp, logger }: { readonly buildApp: BuildStores; readonly logger: Logger },
+  { buildApp, logger, warn }: ReadOptions,
 ): Promise<Iterable<CommittedFile>> {
   const found = await resolveStagings(loaded, { buildApp, logger, destination: directory, isReadOnly: true });
   // Principals restrict the callers of a daemon. This process has the store's credentials.
@@ -28,7 +35,8 @@ export async function readDirectly(
   const uri = formatUri(directory);
   try {
     const { files, warnings } = await listCommittedFiles(app.engine, { directories: [uri] }, 'local');
-    for (const why of warnings) logger.warn('unfinished job not listed', { why });
+    if (warn !== undefined) warn(warnings);
+    else for (const why of warnings) logger.warn('unfinished job not listed', { why });
     const problem = ignoredStaging(app.engine, directory) ?? (await missingState(app.engine, directory));
     if (problem !== undefined) {
       const why = `${problem}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/reading.md).`;

@@ -30,6 +30,7 @@ describe('in a bucket', () => {
     expect(await files(table, { store })).toEqual([`${table}/p=1/old`]);
     expect(await files(`${table}/`, { daemon: daemon.address })).toEqual([`${table}/p=1/old`]);
     const direct = await ls(env, table, '--json');
+    expect(direct.stderr).toMatch(/^The list omits job node-/);
     expect(JSON.parse(direct.stdout)).toMatchObject({ uri: `${table}/p=1/old`, size: 3 });
     expect(await ls({}, table, '--json', '--daemon', daemon.address)).toEqual(direct);
     await expect(files('s3://other/t', { daemon: daemon.address })).rejects.toMatchObject({

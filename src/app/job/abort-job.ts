@@ -7,7 +7,6 @@ import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
 import type { AppContext } from '../context.js';
-import { leftJobError, streamRestartReason } from '../damage/left-job.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -21,6 +20,7 @@ import {
   type JobRef,
 } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
+import { leftJobError, streamRestartReason } from '../records/left-job.js';
 import { overwroteObjects } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';

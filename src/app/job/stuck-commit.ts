@@ -1,17 +1,14 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
+import { isOpenCommit } from '../../core/job/job-state.js';
 import type { AppContext } from '../context.js';
-import { leftJobError } from '../damage/left-job.js';
 import type { Job } from '../records/job.js';
 import { repairCommand } from '../support/repair-command.js';
 
 /** Adds the way out to an error that has stopped a commit half-way and that a retry alone does not cure. */
 export async function withAdvice(ctx: AppContext, job: Job, error: unknown): Promise<unknown> {
-  if (!isCommitterError(error, 'FOREIGN_OBJECT', 'STORE_ACCESS_DENIED', 'JOB_ABORTED')) return error;
-  const state = await job.decidedBy.readState().catch(() => undefined);
-  const why = state && whyLeft(state);
-  if (why !== undefined) return leftJobError(ctx, job.record, why);
-  if (error.reason === 'JOB_ABORTED' || (state !== undefined && !isOpenCommit(state))) return error;
+  if (!isCommitterError(error, 'FOREIGN_OBJECT', 'STORE_ACCESS_DENIED')) return error;
+  const isOpen = await job.decidedBy.readState().then(isOpenCommit, () => true);
+  if (!isOpen) return error;
   const advice = `Fix the cause and run the job again, or end it now with ${repairCommand(ctx, job.record)}`;
   return new CommitterError(error.reason, `${error.message}. ${advice}`, { cause: error.cause });
 }

@@ -1,11 +1,12 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import { jobRefusal, jobStep } from '../../core/job/job-rules.js';
+import { jobStep } from '../../core/job/job-rules.js';
 import { isUndone, type JobState } from '../../core/job/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import type { Job } from '../records/job.js';
+import { commitRefusal } from '../records/left-job.js';
 import { WinnerSets } from '../records/winner-sets.js';
 import type { Commit, Planned } from './commit.js';
 import type { OldMarker } from './old-markers.js';
@@ -41,14 +42,14 @@ export class Publication {
         case 'return the result':
           this.queue.markJobDone();
           if (now.unfinished === undefined) return now.decision;
-          throw new CommitterError('FOREIGN_OBJECT', `job ${this.job.token} was ended: ${now.unfinished}`);
+          throw commitRefusal(this.ctx, this.job, now);
         case 'finish the rollback, then reject':
           await this.queue.fallQuiet();
           await finishRollback(this.ctx, this.job.decidedBy, now.decision);
-          throw jobRefusal(this.job.token, now);
+          throw commitRefusal(this.ctx, this.job, now);
         case 'JOB_ABORTED':
         case 'JOB_SUPERSEDED':
-          throw jobRefusal(this.job.token, now);
+          throw commitRefusal(this.ctx, this.job, now);
         case 'decide':
           // The caller saw a decision, and a decision is never deleted while its job is unfinished.
           throw unreadable(this.job.decidedBy.layout.decision, 'it no longer exists');

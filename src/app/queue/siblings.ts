@@ -1,9 +1,9 @@
 import { isCommitterError } from '../../core/errors.js';
-import { jobRefusal } from '../../core/job/job-rules.js';
 import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
 import type { AppContext } from '../context.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
+import { commitRefusal } from '../records/left-job.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { sendingCalls } from './late-requests.js';
@@ -71,7 +71,7 @@ export async function outwaitClosingSiblings(ctx: AppContext, queue: CommitQueue
       // An AbortJob may be waiting for this call to stop.
       const now = await queue.job.decidedBy.readState();
       if (now.state === 'aborted' || now.state === 'rolling-back' || now.state === 'rolled-back')
-        throw jobRefusal(queue.job.token, now);
+        throw commitRefusal(ctx, queue.job, now);
     }
     await poller.pause();
     const awaited = new Set(closing.map(idOf));

@@ -183,7 +183,16 @@ function othersRelyOnIt(
 
 /** True if the error only means that another call has moved the job on, and perhaps deleted its records. */
 async function isOvertaken(error: unknown, job: JobAttempt, before: JobState): Promise<boolean> {
-  if (!isCommitterError(error, 'RECORD_UNREADABLE', 'FOREIGN_OBJECT', 'JOB_ABORTED', 'DESTINATION_EXISTS'))
+  if (
+    !isCommitterError(
+      error,
+      'RECORD_UNREADABLE',
+      'FOREIGN_OBJECT',
+      'JOB_ABORTED',
+      'TABLE_DAMAGED',
+      'DESTINATION_EXISTS',
+    )
+  )
     return false;
   const { state, isOver } = await readDecidingState(job);
   return isOver || state.state !== before.state;

@@ -4,11 +4,13 @@ import { ConfigError } from '../../config/config.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
 import { isCommitterError } from '../../core/errors.js';
 import type { RelativeFile } from '../../core/destination/file-list.js';
+import { printable } from '../../core/text/printable.js';
 import type { StoreUri } from '../../core/uri.js';
 import { readDirectly } from '../../staging/read-directly.js';
 import { daemonOf, exitCodeOf } from '../client-commands.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
+import { printNotice, type CliIo } from '../io.js';
 import { loadCommandConfig } from '../load-config.js';
 import { openQuietLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
@@ -28,7 +30,7 @@ export async function runLs(parsed: ParsedCommand, deps: CommandDeps): Promise<E
     const uri = spellDestination(location, written);
     const files = await (daemon === undefined
       ? read(location, parsed, deps)
-      : readThroughDaemon(daemon, uri));
+      : readThroughDaemon(daemon, uri, warnOn(io)));
     await printFiles(io, uri, files, parsed.values['json'] === true);
     return exitCodes.ok;
   } catch (error) {
@@ -36,6 +38,12 @@ export async function runLs(parsed: ParsedCommand, deps: CommandDeps): Promise<E
     if (!(error instanceof CommitbridgeError) && !isCommitterError(error)) throw error;
     throw new CommandError(exitCodeOf(error.reason), `${error.message} (${error.reason})`);
   }
+}
+
+function warnOn(io: CliIo): (warnings: readonly string[]) => void {
+  return (warnings) => {
+    for (const warning of warnings) printNotice(io, printable(warning));
+  };
 }
 
 async function read(
@@ -49,7 +57,7 @@ async function read(
   );
   const logger = openQuietLogger(config, deps.io);
   try {
-    return await readDirectly(config, location, { buildApp: deps.buildApp, logger });
+    return await readDirectly(config, location, { buildApp: deps.buildApp, logger, warn: warnOn(deps.io) });
   } finally {
     await logger.close();
   }

@@ -10,7 +10,11 @@ import { jobService } from './wire.js';
 const patienceMs = 5_000;
 
 /** Asks a daemon for the committed files of a directory. */
-export async function readThroughDaemon(daemon: Daemon, directory: string): Promise<Iterable<RelativeFile>> {
+export async function readThroughDaemon(
+  daemon: Daemon,
+  directory: string,
+  warn = emitWarnings,
+): Promise<Iterable<RelativeFile>> {
   const channels = new Channels(daemon);
   const read = async (): Promise<Iterable<RelativeFile>> => {
     const found = new PackedList<RelativeFile>();
@@ -18,7 +22,7 @@ export async function readThroughDaemon(daemon: Daemon, directory: string): Prom
       jobService.ListCommittedFiles,
       { directories: [directory] },
       ({ files, warnings }) => {
-        emitWarnings(warnings);
+        warn(warnings);
         for (const { path, sizeBytes, modifyTime } of files) {
           const lastModifiedMs = Number(modifyTime?.seconds ?? 0) * 1_000 + (modifyTime?.nanos ?? 0) / 1e6;
           found.add({ path, sizeBytes: Number(sizeBytes), lastModifiedMs });

@@ -30,7 +30,9 @@ it('a damaged and a blocked table each raise an alert, whose steps end it', asyn
   const scrapes = [await scrapeWith('0')];
   await addTroubles(store, daemon);
   scrapes.push(await scrapeWith('1'));
-  expect(daemon.process.logs.filter(({ message }) => /^table |^background/.test(message))).toMatchObject([
+  expect(
+    daemon.process.logs.filter(({ message }) => /^table |^background/.test(String(message))),
+  ).toMatchObject([
     { message: 'table blocked', job: 'clicks' },
     { message: 'table damaged', job: 'orders' },
   ]);

@@ -32,7 +32,7 @@ export const damageMutations: readonly Mutation[] = [
     ],
     ['a damaged table is listed', listing, 'await damage.affects(directories)', 'false'],
     ['AbortJob calls a left job invisible', 'app/job/abort-job.ts', 'left === undefined', 'true'],
-    ['CommitJob calls a left job aborted', 'app/job/stuck-commit.ts', 'why !== undefined', 'false'],
+    ['CommitJob calls a left job aborted', 'app/records/left-job.ts', 'why === undefined', 'true'],
   ),
   ...caughtBy('damage, just before a marker', [
     'a commit misses a job that was left a moment ago',

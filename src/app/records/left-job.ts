@@ -1,6 +1,9 @@
 import { CommitterError } from '../../core/errors.js';
+import { jobRefusal } from '../../core/job/job-rules.js';
+import { whyLeft, type JobState } from '../../core/job/job-state.js';
 import type { AppContext } from '../context.js';
 import { commandFor } from '../support/repair-command.js';
+import type { Job } from './job.js';
 
 /**
  * The jar sends this reason when it restarts a batch of a file stream. It asks only whether the earlier run has files that
@@ -18,4 +21,10 @@ export function leftJobError(
     'TABLE_DAMAGED',
     `job ${job.token} could be neither finished nor rolled back, so some of its files may be visible: ${why}. Check the table with ${commandFor(ctx, 'show', job)} before you run the job again`,
   );
+}
+
+/** The error for a commit whose job another call has ended. */
+export function commitRefusal(ctx: AppContext, { token, record }: Job, state: JobState): CommitterError {
+  const why = whyLeft(state);
+  return why === undefined ? jobRefusal(token, state) : leftJobError(ctx, record, why);
 }
