@@ -7,7 +7,9 @@ import {
 import { sameEtag } from './record-set.js';
 import { sendFenced } from '../support/fenced-requests.js';
 
-/** Deletes an object if it still has this ETag. Returns false if it has changed, and true if it is gone. */
+const maxTries = 5;
+
+/** Deletes an object if it still has this ETag. Returns true if it is gone, and false if it has changed or stays contended. */
 export async function removeUnchanged(
   store: ObjectStore,
   object: ObjectRef,
@@ -23,13 +25,18 @@ export async function removeUnchanged(
     };
     return (await sendFenced({ writes: () => [{ store, delete: object, options: {} }], fence })) || isGone;
   }
-  try {
-    await store.delete(object, { ifMatch: etag }, call);
-    return true;
-  } catch (error) {
-    if (isStoreError(error, 'not-found')) return true;
-    if (!isStoreError(error, 'precondition-failed', 'conflict')) throw error;
-    // The object may already be gone, removed by another gc or by an earlier request whose response was lost.
-    return (await store.head(object)) === undefined;
+  for (let tries = 1; ; tries++) {
+    try {
+      await store.delete(object, { ifMatch: etag }, call);
+      return true;
+    } catch (error) {
+      if (isStoreError(error, 'not-found')) return true;
+      if (!isStoreError(error, 'precondition-failed', 'conflict')) throw error;
+      // The object may already be gone, removed by another gc or by an earlier request whose response was lost.
+      const found = await store.head(object);
+      if (found === undefined) return true;
+      // Unlike a 412, a 409 does not say that the object has changed.
+      if (error.kind !== 'conflict' || !sameEtag(found.etag, etag) || tries === maxTries) return false;
+    }
   }
 }
