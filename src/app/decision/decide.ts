@@ -25,7 +25,10 @@ export interface Decided extends Known {
   readonly state: JobState;
 }
 
-/** Finds the winners, writes the plan and decides to commit. If another call decided first, returns that result. */
+/**
+ * Takes a job from the commit queue to its decision. `runSteps` (publication/steps.ts) continues from there to `done`.
+ * If another call decided first, returns that result.
+ */
 export async function decide(
   ctx: AppContext,
   job: Job,
@@ -34,6 +37,7 @@ export async function decide(
 ): Promise<Decided> {
   let winners: Winners;
   try {
+    // A needs nothing. A task attempt that commits after this step is a loser.
     winners = await findWinners(ctx, job, named);
   } catch (error) {
     if (!isCommitterError(error, 'WINNER_NOT_COMMITTED')) throw error;
@@ -42,6 +46,8 @@ export async function decide(
   const { list, files, bytes, sets, keys, records } = winners;
   let affected: Affected | undefined;
   try {
+    // B waits for the job's turn. It needs A, because the winners' directories determine which commits conflict.
+    // C reads the destination. It needs B, or the plan could miss the files of an earlier job.
     affected = await queueAndJudge(ctx, job, queue, winners, named);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
@@ -54,8 +60,10 @@ export async function decide(
   // Free the keys first, because writing the plan is a large job's peak in memory use.
   keys.clear();
   if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
+  // D needs C. A daemon that resumes the job cannot repeat C, because it would take the job's files for old ones.
   const hash = await job.writePlan(plan);
   ctx.commits.callers.requireOne(job.token);
+  // E needs D, or a crash would leave a decision that no daemon can carry out. It is write-once, so it or an abort wins.
   const creating = job.createDecision({
     decision: 'commit',
     plan: hash,

@@ -23,8 +23,8 @@ export type StepsResult = 'done' | 'stopped' | Failure;
  * Takes a job from its decision to `done`. Every step is idempotent, so any daemon can resume at step 1 or 6, even while
  * another one is still running.
  *
- * The job holds its turn in the commit queue until step 11. `decide` waited for that turn before it read the destination,
- * or the plan could miss an earlier job's files. It wrote the plan before the decision, or no daemon could resume.
+ * Steps A to E, from the commit queue to the decision, are in `decide` (decision/decide.ts). They are separate because a
+ * job that waits in the queue may have to run this function for a dead job. The job holds its turn until step 11.
  */
 export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
   const { ctx, queue, job, sets } = commit;

@@ -109,7 +109,8 @@ export class CommitQueue {
 
   /**
    * Runs a repair. All repairs of a job share one intent, so failed attempts do not pile up. The intent stays behind,
-   * which tells the repair loops of all daemons to wait before the next attempt.
+   * which tells the repair loops of all daemons to wait before the next attempt. It stays after a success too, because a
+   * concurrent repair fails if its listing lacks it. It blocks no job then, and the repair loop or gc removes it.
    */
   static async duringRepair<T>(
     ctx: AppContext,
