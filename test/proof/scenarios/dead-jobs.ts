@@ -3,6 +3,7 @@ import { collectGarbage } from '../../../src/app/gc/collect-garbage.js';
 import { Maintenance } from '../../../src/app/gc/maintenance.js';
 import { JobAdmin } from '../../../src/app/operator/job-admin.js';
 import { Roots } from '../../../src/app/records/roots.js';
+import { isCommitterError } from '../../../src/core/errors.js';
 import type { Scenario, Stage } from '../stage.js';
 import { bucket, stagingKey } from '../world.js';
 import { dieWhen, listTable, names, readyJob, visibleOf } from './dead-job-support.js';
@@ -27,7 +28,12 @@ async function tendBackup(own: AppContext): Promise<void> {
   await new Maintenance(ctx, backup, { intervalMs: 0, ttlMs }).poll();
   await ctx.background.idle();
   await collectGarbage(ctx, { olderThanMs: -1, ttlMs, dryRun: false });
-  await new JobAdmin(ctx).repair('job', 'by hand');
+  const repair = (): Promise<unknown> => new JobAdmin(ctx).repair('job', 'by hand');
+  await repair().catch((error: unknown) => {
+    // The command reports a staging root whose credentials have expired, and the operator runs it again.
+    if (!isCommitterError(error, 'STORE_ACCESS_DENIED')) throw error;
+    return repair();
+  });
 }
 
 export const deadJobScenarios: readonly Scenario[] = [
