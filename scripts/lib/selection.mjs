@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './setup.mjs';
-import { manualTests, shards, suites } from './suites.mjs';
+import { longRuns, manualTests, shards, suites } from './suites.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
 
@@ -43,7 +43,11 @@ export function notRun(ran) {
       .filter((name) => !ran.includes(name));
     return names.length === 0 ? [] : [`${tierName(tier)}: ${names.join(' ')}`];
   });
-  return [...lines, `with a cloud account: ${Object.values(manualTests).join(', ')}`];
+  return [
+    ...lines,
+    `only sampled, because they take hours: ${longRuns.join(', ')}`,
+    `with a cloud account: ${Object.values(manualTests).join(', ')}`,
+  ];
 }
 
 /** @type {(tier: import('./suites.mjs').Tier) => string} */

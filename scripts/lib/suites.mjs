@@ -151,8 +151,8 @@ const table = [
   ...shards.flatMap((n) => {
     const part = `--part=${n}/${shards.length}`;
     return [
-      [n, `proof/full/${n}`,        proof(part)],
-      [n, `proof/oss/${n}`,         proof(part, '--store=oss')],
+      [n, `proof/s3/${n}`,          proof(part, '--quick')],
+      [n, `proof/oss/${n}`,         proof(part, '--quick', '--store=oss')],
       [n, `mutations/full/${n}`,    proof(part, '--mutate')],
       [n, `kills/${n}`,             proof(part, '--real=1000'),                  s3],
     ];
@@ -161,6 +161,13 @@ const table = [
 
 /** These tests need a cloud account, so no tier has them. Each path comes with the command that runs it. */
 export const manualTests = { 'oss-real/': 'npm run test:oss-real', 'own-store/': 'npm run test:store' };
+
+/** These commands take hours, which eight shards cannot hold. The suites above run rotating samples of them. */
+export const longRuns = [
+  'npm run proof',
+  'npm run proof -- --store oss',
+  'COMMITBRIDGE_TEST_FAULTS=all npx vitest run crash-points',
+];
 
 /** @type {Suite[]} */
 export const suites = table.map(([tier, name, tests, needs = [], env = {}]) => ({
