@@ -105,7 +105,8 @@ it('the Helm chart applies the values that `helm create` generates', async () =>
     image: 'example/daemon:v2',
     imagePullPolicy: 'Always',
     securityContext: { readOnlyRootFilesystem: false, runAsNonRoot: true },
-    livenessProbe: { failureThreshold: 9, timeoutSeconds: 5 },
+    livenessProbe: { failureThreshold: 9, timeoutSeconds: 5, httpGet: { path: '/healthz', port: 'admin' } },
+    readinessProbe: { httpGet: { path: '/readyz', port: 'admin' } },
     volumeMounts: [{}, {}, {}, mount],
   };
   const deployment = await specOf('deployment/renamed');
@@ -167,6 +168,17 @@ it.each(['passed', 'reused'])('the values of the released chart still work if th
       },
     },
   });
+});
+
+it.each(['replicas', 'replicaCount'])('%s: null leaves the count to an external autoscaler', async (key) => {
+  expect(await succeed('helm', 'template', chart, ...valuesOf({ [key]: null }))).toMatch(
+    /^ {2}replicas: *$/m,
+  );
+});
+
+it('the Helm chart replaces addresses that are only port numbers', async () => {
+  const config = { roots, listen: 7420, admin: { listen: 7421 } };
+  expect(await succeed('helm', 'template', chart, ...valuesOf({ config }))).toContain('- 0.0.0.0:7420');
 });
 
 it.each([

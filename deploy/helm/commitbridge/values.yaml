@@ -21,7 +21,7 @@ environmentSecret: ''
 #   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The earlier name `replicas` still works, and takes precedence.
+# The earlier name `replicas` still works, and takes precedence. Set null if your own autoscaler manages the count.
 replicaCount: 2
 autoscaling:
   enabled: false
@@ -66,7 +66,8 @@ ingress:
   hosts: []
   tls: []
 
-# The probes request /healthz and /readyz on the port `admin`. Each key here replaces that default.
+# The probes request /healthz and /readyz on the port `admin`. Each key here replaces that default, except for an
+# httpGet on the port `http`, which this pod does not have.
 livenessProbe: {}
 readinessProbe: {}
 

@@ -20,11 +20,11 @@
 {{- $config := deepCopy .Values.config }}
 {{- $everywhere := `^(0\.0\.0\.0|\[::\]):[1-9]\d*$` }}
 {{- $listen := list }}
-{{- range kindIs "string" $config.listen | ternary (list $config.listen) $config.listen }}
+{{- range toStrings $config.listen }}
   {{- if regexMatch $everywhere . }}{{ $listen = append $listen . }}{{ end }}
 {{- end }}
 {{- $listen = $listen | default (list "0.0.0.0:7420") }}
-{{- $admin := regexFind $everywhere (($config.admin).listen | default "") | default (regexReplaceAll `\d+$` (first $listen) "7421") }}
+{{- $admin := regexFind $everywhere (toString ($config.admin).listen) | default (regexReplaceAll `\d+$` (first $listen) "7421") }}
 {{- $tls := dict "cert" "/etc/commitbridge/tls/tls.crt" "key" "/etc/commitbridge/tls/tls.key" }}
 {{- $auth := dict "tokensFile" "/etc/commitbridge/tokens/tokens" }}
 {{- merge (dict "listen" $listen "admin" (dict "listen" $admin) "tls" $tls "auth" $auth) (omit $config "listen") | toYaml }}
@@ -41,6 +41,8 @@
 
 {{- define "commitbridge.probe" -}}
 {{- $probe := mergeOverwrite .timing (.given | default dict) }}
+{{- /* The probes that `helm create` generates name the port `http`. This pod has no such port, so they would always fail. */}}
+{{- if eq (toString ($probe.httpGet).port) "http" }}{{ $probe = omit $probe "httpGet" }}{{ end }}
 {{- if not (pick $probe "httpGet" "exec" "grpc" "tcpSocket") }}
   {{- $probe = set $probe "httpGet" (dict "path" .path "port" "admin") }}
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   labels: {{ include "commitbridge.labels" . }}
 spec:
   {{- if not (.Values.autoscaling).enabled }}
-  replicas: {{ kindIs "invalid" .Values.replicas | ternary .Values.replicaCount .Values.replicas }}
+  replicas: {{ hasKey .Values "replicas" | ternary .Values.replicas .Values.replicaCount }}
   {{- end }}
   strategy:
     rollingUpdate: { maxUnavailable: 0 }
