@@ -13,6 +13,8 @@ const opaqueKeys: ReadonlySet<unknown> = new Set(['principals', 'readers', 'cont
 const namedSecret =
   /(?:^|[\s;,])\w*(?:secret_?(?:access_?)?key|key_?secret|account_?key|session_?token|(?:password|signature)(?=\s*[:=]))[\s:=]+\S/i;
 const secretParameter = /[?#](?:.*[&;])?[\w.-]*(?:sig|key|secret|token|pass|credential)[\w.-]*=/i;
+/** The content of a PEM or JSON file. Many other programs accept that in place of the file's path. */
+const fileContent = /-----BEGIN [A-Z ]+-----|^\s*\{\s*"/;
 
 const whereSecretsGo = 'Put credentials in stores.NAME.credentials, or in stores.NAME.proxy for a proxy.';
 
@@ -44,7 +46,10 @@ export function* misplacedSecrets(raw: unknown, path: Path): Generator<[Path, st
     !['secret text', undefined].includes(typeAt(path)) &&
     !opaqueKeys.has(key)
   ) {
-    const why = secretIn(raw, key);
+    const why =
+      typeAt(path) === 'path' && fileContent.test(raw)
+        ? 'must be the path of a file, but seems to be its content. Save the value in a file, and name that file.'
+        : secretIn(raw, key);
     if (why !== undefined) yield [path, why];
   }
 }

@@ -136,6 +136,16 @@ it('no output shows a secret in an address from the environment or the command l
   );
 });
 
+it.each([
+  ['tls.key', `-----BEGIN PRIVATE KEY-----\n${mark}\n-----END PRIVATE KEY-----\n`],
+  ['stores.main.credentials.file', JSON.stringify({ AccessKeyId: 'AKIA', SecretAccessKey: mark })],
+])('no output shows the content of a file that is given as the path %s', async (key, content) => {
+  const { code, output } = await printConfig(minimal, {}, '--set', `${key}=${content}`);
+  expect(output).not.toContain(mark);
+  expect(output).toContain(`${key} (flag --set) must be the path of a file`);
+  expect(code).toBe(2);
+});
+
 it.each(['s3://lake/at=12:00/me@home', 's3://tenant:lake/what?', 's3://lake/reset password=1'])(
   'the root %s is not taken for a secret',
   async (uri) => {
