@@ -4,7 +4,7 @@ import type { Config, RootConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
 import type { Settings } from './settings.js';
 
-/** Decides who may write and read each root. A root that names nobody is no more open than the root around it. */
+/** Decides who may write and read each root. A root without `principals` inherits from the nearest outer root. */
 export function withAccess(
   roots: readonly RootConfig[],
   values: SchemaValues,

@@ -1,6 +1,7 @@
 import { withoutLineEnd } from '../core/text/text-file.js';
 import { dotted, keyAt, type Path } from './keys.js';
 import { looksLikePath, misplacedSecrets } from './misplaced-secrets.js';
+import { nearest } from './nearest.js';
 import { escapesInPath, hasEscapes, missingQuotes } from './quotes.js';
 
 /** The precedence of configuration sources. For each key, the source with the highest rank wins. */
@@ -151,18 +152,19 @@ export class Settings {
 }
 
 /**
- * Drops final line breaks, and unsets the keys without a value in the items of a list. A list stays, as an empty one:
- * `principals:` is what remains when the last name is removed, and must not turn into the default.
+ * Drops final line breaks, and unsets the keys without a value in the items of a list. An access list without a value
+ * becomes empty, because `principals:` is what remains when the last name is removed.
  */
 function withoutBlanks(raw: unknown, path: Path): unknown {
   if (raw === null) return keyAt(path)?.items === undefined ? undefined : [];
   if (Array.isArray(raw)) return raw.map((item, index) => withoutBlanks(item, [...path, index]));
   if (typeof raw === 'string') return withoutLineEnd(raw);
   if (typeof raw !== 'object') return raw;
-  // A misspelled key is kept for the schema to report, because it may have been meant to close a root.
-  return Object.fromEntries(
-    Object.entries(raw).map(([name, value]) => [name, withoutBlanks(value, [...path, name])]),
+  // A misspelled access list is kept for the schema to report, because it may have been meant to close a root.
+  const kept = Object.entries(raw).filter(
+    ([name, value]) => value !== null || nearest(name, ['principals', 'readers']) !== undefined,
   );
+  return Object.fromEntries(kept.map(([name, value]) => [name, withoutBlanks(value, [...path, name])]));
 }
 
 /** Creates an object without a prototype, so that names such as `constructor` are not mistaken for configured keys. */

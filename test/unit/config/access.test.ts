@@ -73,6 +73,10 @@ it('a misspelled list without a value is reported', () => {
   expect(() => grantsOf({ a: 'principal: ' })).toThrow('Did you mean roots[0].principals?');
 });
 
+it('any other key without a value is ignored', () => {
+  expect(grantsOf({ a: 'principals: [ann], comment: , staging: ' })).toEqual(['ann writes a', 'ann reads a']);
+});
+
 it('removing a name from any list never gives anyone more access', () => {
   const list = fc.option(fc.subarray(names), { nil: undefined, freq: 3 });
   const prefixes = ['a', 'a/b', 'a/b/c', 'd'];
