@@ -52,8 +52,9 @@ function loadOperatorConfig(parsed: ParsedCommand, deps: CommandDeps): Config {
   try {
     return loadCommandConfig(parsed, deps).config;
   } catch (error) {
-    // A recommended command always names its destination.
-    if (!(error instanceof CommandError) || parsed.root === undefined) throw error;
+    // A command that an error recommends always names its destination, and never sets a configuration key.
+    const mayBeRecommended = parsed.root !== undefined && parsed.configFlags.length === 0;
+    if (!(error instanceof CommandError) || !mayBeRecommended) throw error;
     throw new CommandError(error.exitCode, `${error.message}\n${whoCanRun}`);
   }
 }

@@ -55,3 +55,10 @@ it('a team without the configuration or the credentials learns who can run a rec
     /can't be read.*ask the daemon's operator/s,
   );
 });
+
+it('a mistyped option is not blamed on missing credentials', async () => {
+  expect(await runInProcess(['jobs', 'list', 's3://lake', '--log-level', 'loud'], {})).toMatchObject({
+    code: 2,
+    stderr: 'log.level (flag --log-level) must be one of debug, info, warn, error, not "loud".\n',
+  });
+});

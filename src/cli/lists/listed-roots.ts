@@ -23,7 +23,7 @@ export async function listedRoots(
   const skipped = await inEachStaging(stagingRoots(all), async (root) => {
     const { bucket, key } = root.staging;
     const store = await ListedStore.of(root.store, bucket, `${key}/`, (jobs) => chosen(jobs, query));
-    // Each former staging root has its own turn.
+    // stagingRoots() returns the former staging roots as separate entries.
     listed.push({ ...root, store, formerStagings: [] });
   });
   for (const staging of skipped) onSkipped(staging);
