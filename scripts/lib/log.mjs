@@ -16,6 +16,7 @@ process.on('exit', () => unfinished.forEach((log) => log.printEnd()));
 
 export class Log {
   cpuSeconds = 0;
+  niceness = 0;
 
   /**
    * @param {string} name

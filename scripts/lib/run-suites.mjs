@@ -99,6 +99,8 @@ function resourcesOf({ tests, needs }) {
 /** @type {(suite: Suite, failedPreparations: string[]) => Promise<import('./report.mjs').Result>} */
 async function runSuite(suite, failedPreparations) {
   const log = new Log(suite.name, suite.env);
+  // The suites with JVMs get the CPU first, because they take longest and have real timeouts.
+  if ('suites' in resourcesOf(suite)) log.niceness = 4;
   const started = performance.now();
   let counts;
   try {

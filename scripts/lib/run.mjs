@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
 
 const beatMs = 30_000;
 /** The child processes that are running. */
@@ -18,6 +19,7 @@ let beat;
  * @typedef {object} Sink
  * @property {(text: string) => void} write
  * @property {number} cpuSeconds the CPU time of the commands that have exited, if the system reports it
+ * @property {number} [niceness] the commands' nice value; a higher value means a lower CPU priority
  * @property {string} file where the output goes
  * @property {Record<string, string>} env variables for the commands
  * @property {AbortSignal} [signal] kills the commands
@@ -196,6 +198,13 @@ function start(command, args, options, stdio) {
   // `detached` gives the child its own process group, which `signalGroup` needs.
   const child = spawn(command, args, { cwd: options.cwd, env, stdio, detached: true });
   running.add(child);
+  if (sink?.niceness > 0 && child.pid !== undefined) {
+    try {
+      setPriority(child.pid, sink.niceness);
+    } catch {
+      // The child has already exited, or the system does not allow the change.
+    }
+  }
   const kill = () => signalGroup(child, 'SIGKILL');
   sink?.signal?.addEventListener('abort', kill);
   child.on('exit', () => {

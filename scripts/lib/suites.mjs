@@ -23,7 +23,7 @@ export const shards = [1, 2, 3, 4, 5, 6, 7, 8];
  * @property {string} name `--only` takes this name, or its start up to a slash
  * @property {Tests} tests
  * @property {string[]} needs names of preparations
- * @property {Record<string, string>} env selects versions, for the tests and their preparations
+ * @property {Record<string, string>} env selects versions or faults, for the tests and their preparations
  */
 
 const s3 = ['daemon', 's3proxy', 'versitygw'];
@@ -35,6 +35,7 @@ const python = [...s3, 'azurite', 'python-package'];
 const [spark35, spark43] = ['3.5.8-2.12', '4.3.0-2.13'];
 const onSpark = (version) => ({ COMMITBRIDGE_TEST_SPARK: version });
 const olderHadoop = { COMMITBRIDGE_TEST_HADOOP: '3.4.2' };
+const everyFault = { COMMITBRIDGE_TEST_FAULTS: 'all' };
 const below = (folder, names) => names.split(' ').map((name) => `${folder}/${name}`);
 const inMatrix = (names) => below('e2e/spark-matrix', names);
 const proof =
@@ -98,10 +99,10 @@ const table = [
   ['ci', 'rust',                    testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                      testGoClient,                                s3],
   ['ci', 'conformance/adapters',    ['conformance/'],                            s3],
-  ['ci', 'oss/adapter',             ['oss/'],                                    s3],
-  ['ci', 'gcs/adapter',             ['gcs/'],                                    ['daemon']],
-  ['ci', 'azure/adapter',           ['azure/'],                                  ['daemon', 'azurite']],
-  ['ci', 'file/adapter',            ['file/'],                                   ['daemon']],
+  ['ci', 'oss/adapter',             ['oss/', 'oss/crash-points'],                s3],
+  ['ci', 'gcs/adapter',             ['gcs/', 'gcs/crash-points'],                ['daemon']],
+  ['ci', 'azure/adapter',           ['azure/', 'azure/crash-points'],            ['daemon', 'azurite']],
+  ['ci', 'file/adapter',            ['file/', 'file/crash-points'],              ['daemon']],
   ['ci', 'platform',                ['platform/'],                               [...s3, 'platform-tools']],
   ['ci', 'page',                    ['page/'],                                   ['daemon', 'chromium']],
   ['ci', 'observer',                ['support/'],                                s3],
@@ -120,20 +121,24 @@ const table = [
   [2, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
 
   [3, 'mapreduce/3.4.2',            ['e2e/mapreduce/', ...below('e2e/mapreduce', 'local. yarn.')], [...s3, 'formats'], olderHadoop],
+  [3, 'file/every-fault',           ['file/crash-points'],                       [], everyFault],
   [3, 'engines',                    ['e2e/engines/'],                            [...hadoop, 'engines']],
 
   differential(4, spark43, '1-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),
+  [4, 'gcs/every-fault',            ['gcs/crash-points'],                        [], everyFault],
   [4, 'scale',                      runScale,                                    s3],
   [4, 'oss/clients',                ['oss/clients/'],                            ['oss-clients']],
 
   differential(5, spark35, '1-350'),
   sparkVersion(5, '4.1.2-2.13', inMatrix('hadoop-cloud.')),
+  [5, 'oss/every-fault',            ['oss/crash-points'],                        [], everyFault],
   [5, 'python/clusters',            () => testPythonPackage('full'),             python],
 
   differential(6, spark43, '351-500'),
   [6, `spark/${spark43}/rest`,      ['e2e/spark-matrix/', ...inMatrix('unknown-spark.')], [...matrix, 'hive'], onSpark(spark43)],
   [6, 'spark/read-loop',            inMatrix('read-loop.'),                      [...matrix, 'python-package'], onSpark(`${spark35},${spark43}`)],
+  [6, 'azure/every-fault',          ['azure/crash-points'],                      [], everyFault],
   [6, 'release',                    ['release/'],                                [...s3, 'spark', 'release']],
 
   differential(7, spark35, '351-500'),
@@ -163,11 +168,7 @@ const table = [
 export const manualTests = { 'oss-real/': 'npm run test:oss-real', 'own-store/': 'npm run test:store' };
 
 /** These commands take hours, which eight shards cannot hold. The suites above run rotating samples of them. */
-export const longRuns = [
-  'npm run proof',
-  'npm run proof -- --store oss',
-  'COMMITBRIDGE_TEST_FAULTS=all npx vitest run crash-points',
-];
+export const longRuns = ['npm run proof', 'npm run proof -- --store oss'];
 
 /** @type {Suite[]} */
 export const suites = table.map(([tier, name, tests, needs = [], env = {}]) => ({
