@@ -1,4 +1,5 @@
 import { keyAt, type Path } from './keys.js';
+import { secretInAddress } from './secret-in-address.js';
 
 /**
  * Messages, logs, metrics and `--print-config` show every value that is not the value of a secret key. So a secret in
@@ -12,20 +13,10 @@ const opaqueKeys: ReadonlySet<unknown> = new Set(['principals', 'readers', 'cont
 /** A secret's name and more text, as in a connection string, or in two lines that a typo has joined. */
 const namedSecret =
   /(?:^|[\s;,])\w*(?:secret_?(?:access_?)?key|key_?secret|account_?key|session_?token|(?:password|signature)(?=\s*[:=]))[\s:=]+\S/i;
-const secretParameter = /[?#](?:.*[&;])?[\w.-]*(?:sig|key|secret|token|pass|credential)[\w.-]*=/i;
 /** The content of a PEM or JSON file. Many other programs accept that in place of the file's path. */
 const fileContent = /-----BEGIN [A-Z ]+-----|^\s*\{\s*"/;
 
 const whereSecretsGo = 'Put credentials in stores.NAME.credentials, or in stores.NAME.proxy for a proxy.';
-
-/** Names the part of a URL or of a store's URI that may be a secret. */
-export function secretInAddress(text: string, isUrl = /https?:\/\//i.test(text)): string | undefined {
-  if (/^(?:file|unix):\//i.test(text)) return undefined;
-  // A secret key may contain slashes. The `container@account` of Azure has no colon.
-  const hasUser = isUrl ? text.includes('@') : /^[^/@]*:.*@/s.test(text.replace(/^[^/]*:\/\//, ''));
-  if (hasUser) return 'a user name or password';
-  return (isUrl ? /[?#]./s : secretParameter).test(text) ? 'a query' : undefined;
-}
 
 /** Yields each key that holds a secret although it should not, with the rest of the error message. */
 export function* misplacedSecrets(raw: unknown, path: Path): Generator<[Path, string]> {

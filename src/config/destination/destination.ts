@@ -3,7 +3,7 @@ import { isCommitterError } from '../../core/errors.js';
 import { canonicalScheme, formatUri, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
-import { secretInAddress } from '../misplaced-secrets.js';
+import { secretInAddress } from '../secret-in-address.js';
 import { searchedStaging } from '../staging.js';
 import { azureAccountOf, azureCloudOf } from './cloud-stores.js';
 import { realPathOf } from './local-paths.js';
