@@ -170,6 +170,42 @@ it.each(['passed', 'reused'])('the values of the released chart still work if th
   });
 });
 
+it('nameOverride changes no selector, so an upgrade succeeds', async () => {
+  await succeed('helm', 'install', 'named', chart, ...valuesOf({}));
+  await succeed('helm', 'upgrade', 'named', chart, ...valuesOf({ nameOverride: 'other' }));
+  const labels = await get('deployment/named', '.spec.template.metadata.labels');
+  expect(await get('service/named', '.spec.selector')).toBe(labels);
+  expect(await get('pdb/named', '.spec.selector.matchLabels')).toBe(labels);
+});
+
+it.each([[false], [0], [null], [[]], [{}]])(
+  'environmentSecret: %j names no secret',
+  async (environmentSecret) => {
+    // Helm itself warns about a map in place of a string.
+    const { code, stdout } = await cluster.run('helm', 'template', chart, ...valuesOf({ environmentSecret }));
+    expect(code).toBe(0);
+    expect(stdout).not.toContain('envFrom');
+  },
+);
+
+it('the released values may be null, and the name of a secret may be a number', async () => {
+  const keys = [
+    'imagePullSecrets',
+    'resources',
+    'nodeSelector',
+    'tolerations',
+    'terminationGracePeriodSeconds',
+  ];
+  const values = {
+    ...Object.fromEntries(keys.map((key) => [key, null])),
+    serviceAccount: { annotations: { role: null } },
+    tlsSecret: 1,
+    tokensSecret: 2,
+  };
+  await succeed('helm', 'install', 'blank', chart, ...valuesOf(values));
+  expect(await get('deployment/blank', '.spec..secretName')).toBe('1 2');
+});
+
 it.each(['replicas', 'replicaCount'])('%s: null leaves the count to an external autoscaler', async (key) => {
   expect(await succeed('helm', 'template', chart, ...valuesOf({ [key]: null }))).toMatch(
     /^ {2}replicas: *$/m,

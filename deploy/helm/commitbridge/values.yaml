@@ -29,7 +29,7 @@ autoscaling:
   maxReplicas: 10
   targetCPUUtilizationPercentage: 80
 
-# The label app.kubernetes.io/name. It cannot change in an upgrade.
+# The label app.kubernetes.io/name of all objects but the pods, whose selector cannot change.
 nameOverride: ''
 # The name of all objects. Default: the release's name.
 fullnameOverride: ''

@@ -8,6 +8,11 @@
 {{ dict "app.kubernetes.io/name" (.Values.nameOverride | default "commitbridge") "app.kubernetes.io/instance" .Release.Name | toJson }}
 {{- end }}
 
+{{/* A Deployment's selector is immutable, so it depends on no value. */}}
+{{- define "commitbridge.selector" -}}
+{{ dict "app.kubernetes.io/name" "commitbridge" "app.kubernetes.io/instance" .Release.Name | toJson }}
+{{- end }}
+
 {{- define "commitbridge.serviceAccountName" -}}
 {{- if .Values.serviceAccount.name }}{{ quote .Values.serviceAccount.name }}
 {{- else if dig "create" true .Values.serviceAccount }}{{ include "commitbridge.fullname" . }}

@@ -11,10 +11,10 @@ spec:
   strategy:
     rollingUpdate: { maxUnavailable: 0 }
   selector:
-    matchLabels: {{ include "commitbridge.labels" . }}
+    matchLabels: {{ include "commitbridge.selector" . }}
   template:
     metadata:
-      labels: {{ merge (include "commitbridge.labels" . | fromJson) (.Values.podLabels | default dict) | toJson }}
+      labels: {{ merge (include "commitbridge.selector" . | fromJson) (.Values.podLabels | default dict) | toJson }}
       annotations:
         # The daemon reads its configuration only at startup, so a change must replace the pods.
         checksum/config: {{ toJson .Values.config | sha256sum | quote }}
@@ -34,7 +34,7 @@ spec:
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {{ include "commitbridge.labels" . }}
+            matchLabels: {{ include "commitbridge.selector" . }}
       containers:
         - name: commitbridge
           {{- if kindIs "string" .Values.image }}

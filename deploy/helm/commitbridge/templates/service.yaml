@@ -7,6 +7,6 @@ metadata:
   annotations: {{ (.Values.service).annotations | default dict | toJson }}
 spec:
   type: {{ (.Values.service).type | default "ClusterIP" }}
-  selector: {{ include "commitbridge.labels" . }}
+  selector: {{ include "commitbridge.selector" . }}
   ports:
     - { name: grpc, port: {{ (.Values.service).port | default 7420 }}, targetPort: grpc }
