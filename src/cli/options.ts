@@ -2,6 +2,7 @@ import { parseArgs, type ParseArgsConfig } from 'node:util';
 import { fixedKeys, isNested } from '../config/keys.js';
 import type { ConfigFlag } from '../config/load.js';
 import { nearest } from '../config/nearest.js';
+import { secretInAddress } from '../config/secret-in-address.js';
 import { envName } from '../config/sources.js';
 import type { StoreUri } from '../core/uri.js';
 import { CommandError, exitCodes } from './exit-codes.js';
@@ -114,6 +115,10 @@ export function parseCommand(
     if (Array.isArray(value)) lists[name] = value.map(String);
     else single[name] = value;
   }
+  for (const [name, { placeholder = '' }] of Object.entries(options))
+    if (['URI', 'URL', 'ADDRESS'].includes(placeholder))
+      refuseSecret(`--${name}`, String(values[name] ?? ''));
+  for (const word of positionals) if (word.includes('://')) refuseSecret('A URI', word);
   return {
     values: single,
     lists,
@@ -121,6 +126,17 @@ export function parseCommand(
     configFile: typeof single['config'] === 'string' ? single['config'] : env[configFileEnv],
     configFlags: [...namedFlags(values), ...setFlags(values['set'])],
   };
+}
+
+/** Later errors quote their argument, so this check comes before them. */
+function refuseSecret(subject: string, address: string): void {
+  const isPath = /^[./~]/.test(address);
+  const part = isPath ? undefined : secretInAddress(address);
+  if (part !== undefined)
+    throw new CommandError(
+      exitCodes.usage,
+      `${subject} must not contain ${part}. Put credentials in the environment.`,
+    );
 }
 
 type Values = Readonly<Record<string, string | boolean | (string | boolean)[] | undefined>>;

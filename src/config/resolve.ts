@@ -35,6 +35,8 @@ function messagesForIssue(issue: z.core.$ZodIssue, input: unknown, settings: Set
   const key = keyAt(path);
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((name) => {
+      if (name.includes('.'))
+        return `${settings.subject([...path, name])} is not a key of the configuration. Write it as nested YAML, without the dots that --print-config shows.`;
       const hint = nearest(name, Object.keys(key?.keys ?? {}));
       const didYouMean = hint === undefined ? '' : ` Did you mean ${dotted([...path, hint])}?`;
       return `${settings.subject([...path, name])} is not a key of the configuration.${didYouMean}`;

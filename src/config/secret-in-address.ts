@@ -1,4 +1,14 @@
-const secretParameter = /[?#](?:.*[&;])?[\w.-]*(?:sig|key|secret|token|pass|credential)[\w.-]*=/i;
+/** `?` and `#` are legal in an object's key, so names such as `monkey`, `sort_key` and `design` must not match. */
+const credentialParameters = [
+  /[\w.-]*(?:secret|token|signature|credentials?|pass(?:word|wd|phrase)|authorization)=/,
+  /[\w.-]*(?:access|secret|account|api|private|shared|sas|customer|encryption)[_.-]?key[\w.-]*=/,
+  /(?:[\w.-]*[_.-])?(?:sig|auth|pass|pwd)=/,
+  /key=[^&;]{16}/,
+];
+const secretParameter = new RegExp(
+  `[?#](?:.*[&;])?(?:${credentialParameters.map(({ source }) => source).join('|')})`,
+  'i',
+);
 
 /** Names the part of a URL or of a store's URI that may be a secret. */
 export function secretInAddress(text: string, isUrl = /https?:\/\//i.test(text)): string | undefined {

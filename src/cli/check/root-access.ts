@@ -9,6 +9,9 @@ export function rootAccess(root: RootConfig): Outcome {
   const who = `${names(principals)} may write; ${names([...principals, ...readers])} may read`;
   const key = `roots[${inheritsFrom ?? index}].principals`;
   if (principals.length === 0)
-    return { status: 'warn', message: `${who}. Add the writers to ${key}, which is empty.` };
+    return {
+      status: 'warn',
+      message: `${who}. Add the writers to ${key}, which is empty. To admit every caller, replace it with allPrincipals: true.`,
+    };
   return ok(inheritsFrom === undefined ? who : `${who} (the writers are inherited from ${key})`);
 }

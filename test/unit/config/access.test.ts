@@ -134,7 +134,7 @@ it('check prints who may write and read each root', async () => {
   expect(stdout.split('\n').filter((line) => line.includes(': access: '))).toEqual([
     'ok      roots[0] s3://lake/a: access: ann may write; ann, bob may read',
     'ok      roots[1] s3://lake/a/b: access: ann may write; ann, bob may read (the writers are inherited from roots[0].principals)',
-    'warn    roots[2] s3://lake/c: access: nobody may write; nobody may read. Add the writers to roots[2].principals, which is empty.',
+    'warn    roots[2] s3://lake/c: access: nobody may write; nobody may read. Add the writers to roots[2].principals, which is empty. To admit every caller, replace it with allPrincipals: true.',
     'ok      roots[3] s3://lake/d: access: every caller that the daemon accepts may write and read',
   ]);
   expect(code).toBe(0);

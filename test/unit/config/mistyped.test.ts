@@ -146,12 +146,53 @@ it.each([
   expect(code).toBe(2);
 });
 
-it.each(['s3://lake/at=12:00/me@home', 's3://tenant:lake/what?', 's3://lake/reset password=1'])(
-  'the root %s is not taken for a secret',
-  async (uri) => {
-    expect(await printConfig(`${stores}roots: [{uri: "${uri}", store: main}]`)).toMatchObject({ code: 0 });
-  },
-);
+it.each([
+  's3://lake/at=12:00/me@home',
+  's3://tenant:lake/what?',
+  's3://lake/reset password=1',
+  's3://lake/c#key=1',
+  's3://lake/t?monkey=1',
+  's3://lake/t?sort_key=1&design=2&bypass=3&author=4&tokens=5',
+])('the root %s is not taken for a secret', async (uri) => {
+  expect(await printConfig(`${stores}roots: [{uri: "${uri}", store: main}]`)).toMatchObject({ code: 0 });
+  expect(await printConfig('', {}, uri)).toMatchObject({ code: 0 });
+});
+
+it.each(
+  'auth key api_key AccountKey fs.s3a.secret.key client_secret sessionToken password X-Amz-Signature X-Amz-Credential'.split(
+    ' ',
+  ),
+)('a root with the parameter %s is refused and not shown', async (name) => {
+  const { code, output } = await printConfig(
+    `${stores}roots: [{uri: "s3://lake/t?${name}=${mark}01234567", store: main}]`,
+  );
+  expect(output).not.toContain(mark);
+  expect(code).toBe(2);
+});
+
+it.each([
+  'uploads list --prefix',
+  'uploads abort --prefix',
+  'jobs list --prefix',
+  'gc --prefix',
+  'gc --staging',
+  'gc --endpoint-url',
+  'ls --daemon',
+  'uploads',
+  'jobs list s3://lake',
+])('"%s" refuses an address with a secret and does not show it', async (command) => {
+  const { code, stdout, stderr } = await runInProcess([...command.split(' '), `s3://key:${mark}@lake/t`], {});
+  expect(stdout + stderr).not.toContain(mark);
+  expect(stderr).toContain('must not contain a user name or password');
+  expect(code).toBe(2);
+});
+
+it('the output of --print-config is refused as a configuration, with advice', async () => {
+  const printed = `${(await printConfig(minimal)).output}roots[0].principals: []  # default\n`;
+  const { code, output } = await printConfig(printed);
+  expect(output).toMatch(/roots\[0\]\.principals .* Write it as nested YAML/);
+  expect(code).toBe(2);
+});
 
 it.each(['store: main, principals: *team', '<<: *root'])(
   '120 roots can share an anchor with "%s"',
