@@ -8,6 +8,7 @@ import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';
 import type { CommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
+import type { StoreUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
@@ -75,6 +76,8 @@ export interface JobsQuery {
   readonly sinceMs?: number;
   /** An optimization hint: the result may be limited to this many of the newest jobs. */
   readonly newest?: number;
+  /** A failing staging root is reported only if it can hold jobs under this prefix. */
+  readonly prefix?: StoreUri;
 }
 
 /** One job as the CLI prints it. `jobs list` uses the named fields; `jobs show` and `--json` print all fields. */

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Refusal, type KnownCall } from '../support/aws-rules/index.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { expectError } from '../support/memory-daemon/index.js';
-import { S3Scene, startDouble, written } from './s3-scene.js';
+import { replace, S3Scene, startDouble, written } from './s3-scene.js';
 
 const inBuckets = [{ uri: 's3://ads/tables' }, { uri: 's3://lake/tables' }];
 const inPrefixes = ['tables', 'ads'].map((team) => ({
@@ -96,4 +96,50 @@ it('a missing directory does not keep the uploads of another root on the disk fr
   expect(await runInProcess(['uploads', 'list', '--prefix', `file://${home}/lake`], env)).toMatchObject({
     code: 0,
   });
+});
+
+it.each([
+  ['an unrelated root', 0, inBuckets],
+  [
+    'an inner root',
+    1,
+    [{ uri: 's3://lake/tables' }, { uri: 's3://lake/tables/in', staging: 's3://ads/state' }],
+  ],
+  ['an outer root', 1, [{ uri: 's3://lake/tables' }, { uri: 's3://lake', staging: 's3://ads/state' }]],
+  ['earlier jobs', 1, [{ uri: 's3://lake/tables', formerStaging: ['s3://ads/state'] }]],
+  ['a root that may have been removed', 1, [{ uri: 's3://lake/other' }, { uri: 's3://ads' }]],
+])('if the staging root of %s is denied, --prefix exits with %i', async (_name, code, roots) => {
+  const { scene, breakAds } = await twoTeams(roots);
+  breakAds(refuse(403, 'AccessDenied'));
+  expect(await scene.run('jobs', 'list', '--prefix', 's3://lake/tables')).toMatchObject({ code });
+  expect(await scene.run('gc', '--yes', '--prefix', 's3://lake/tables')).toMatchObject({ code });
+});
+
+it('gc --prefix keeps an upload whose owner may be in a denied staging root', async () => {
+  const { scene, breakAds } = await twoTeams(inBuckets);
+  const { memory } = scene.double;
+  await written((await scene.serve())(), { a: 'a' });
+  await memory.deleteMany(
+    'lake',
+    memory.objects('lake').map(({ key }) => key),
+  );
+  const gc = () => scene.run('gc', '--yes', '--older-than', '0s', '--prefix', 's3://lake/tables');
+  breakAds(refuse(403, 'AccessDenied'));
+  expect(await gc()).toMatchObject({ code: 1, stderr: expect.stringContaining('was skipped') as unknown });
+  expect(memory.uploads()).toHaveLength(1);
+  breakAds(() => undefined);
+  expect(await gc()).toMatchObject({ code: 0 });
+  expect(memory.uploads()).toEqual([]);
+});
+
+it('a root whose search was denied at startup refuses to overwrite beside a nearer staging root until a restart', async () => {
+  const { scene, breakAds } = await twoTeams(inBuckets.map((root) => ({ ...root, staging: 'auto' })));
+  const marker = { bucket: 'ads', key: 'tables/.commitbridge/jobs/.staging-root' };
+  await scene.double.memory.put(marker, new Uint8Array(), {});
+  breakAds(refuse(403, 'AccessDenied'));
+  const newJob = await scene.serve();
+  breakAds(() => undefined);
+  const table = { destination: 's3://ads/tables/t' };
+  await expectError(newJob(table).setup(replace), 'UNSUPPORTED');
+  await (await scene.serve())(table).setup(replace);
 });

@@ -5,7 +5,7 @@ import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { probeLifeMs } from '../../core/layout/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
-import type { ListedObject } from '../../ports/object-store.js';
+import { isStoreError, type ListedObject } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { expiredChanges } from '../publication/record-changes.js';
 import { listQueue, type Queue } from '../queue/list-queue.js';
@@ -25,7 +25,7 @@ import { forgetMetadata } from './forget-metadata.js';
 import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
 import { stagingName, type Root } from '../records/roots.js';
-import { inEachStaging, stagingRoots, type SkippedStaging } from '../records/staging-roots.js';
+import { inEachStaging, mayHoldJobs, stagingRoots, type SkippedStaging } from '../records/staging-roots.js';
 import { abortOpenUploads, type AbortedUploads } from '../uploads/open-uploads.js';
 
 /** What gc did with a job, or would do in a dry run. */
@@ -74,6 +74,7 @@ const jobConcurrency = 8;
  */
 export async function collectGarbage(ctx: AppContext, options: GcOptions): Promise<GcReport> {
   const prefix = options.prefix === undefined ? undefined : parseUri(options.prefix, '--prefix');
+  const scope = prefix ?? options.within;
   const jobs: GcJob[] = [];
   const probeUploads: ProbeUpload[] = [];
   let seen = 0;
@@ -105,15 +106,20 @@ export async function collectGarbage(ctx: AppContext, options: GcOptions): Promi
     );
     await run.removeProbes(probes);
     await run.removeChanges();
-    const scope = prefix ?? options.within;
     pushAll(probeUploads, await abortProbeUploads(ctx, root, { ...options, nowMs, scope }));
   });
   jobs.sort((a, b) => (a.token < b.token ? -1 : 1));
   const report = { dryRun: options.dryRun, seen, jobs, ...(probeUploads.length > 0 && { probeUploads }) };
-  // A job in a skipped staging root may still need metadata and uploads in any root.
-  if (skipped.length > 0) return { ...report, skipped };
-  if (!options.dryRun) await forgetMetadata(ctx, roots, publishingSinceMs);
-  return { ...report, ...(await abortOrphans(ctx, options)) };
+  if (skipped.some((staging) => mayHoldJobs(staging, ctx.roots.all, scope))) return { ...report, skipped };
+  // A job can write outside its destination, so one in a skipped staging root may need metadata and uploads in any root.
+  if (!options.dryRun && skipped.length === 0) await forgetMetadata(ctx, roots, publishingSinceMs);
+  try {
+    return { ...report, ...(await abortOrphans(ctx, options)) };
+  } catch (error) {
+    // If there are old uploads, the search for their owners reads every staging root.
+    if (!isStoreError(error) || skipped.length === 0) throw error;
+    return { ...report, skipped };
+  }
 }
 
 /** Runs after the jobs are processed, so that the uploads of abandoned jobs are no longer protected as running. */

@@ -1,4 +1,5 @@
 import { CommitterError, type ErrorReasonName } from '../../core/errors.js';
+import { isWithin, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { toCommitterError } from '../support/store-errors.js';
 import { formerRoots, stagedName, stagingName, type Root } from './roots.js';
@@ -40,6 +41,18 @@ export async function inEachStaging(
     }
   }
   return skipped;
+}
+
+/** False if no job with a destination under the prefix belongs in the skipped staging root. */
+export function mayHoldJobs(
+  { staging }: SkippedStaging,
+  roots: readonly Root[],
+  prefix: StoreUri | undefined,
+): boolean {
+  // The jobs of a root that is no longer configured can be in any staging root.
+  if (prefix === undefined || !roots.some(({ uri }) => isWithin(uri, prefix))) return true;
+  const near = roots.filter(({ uri }) => isWithin(uri, prefix) || isWithin(prefix, uri));
+  return stagingRoots(near).map(stagingName).includes(staging);
 }
 
 /** The error for a result that is incomplete. */

@@ -2,7 +2,7 @@ import { skippedError, type SkippedStaging } from '../../app/records/staging-roo
 import { showAge } from '../../core/text/amounts.js';
 import type { JobSummary } from '../../app/operator/job-summary.js';
 import type { TableState } from '../../core/errors.js';
-import { isWithin, parseUri } from '../../core/uri.js';
+import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import { printable } from '../../core/text/printable.js';
 import { parseAge } from '../age.js';
 import type { JobView } from '../app.js';
@@ -43,7 +43,8 @@ export const listOptions: Options = {
 };
 
 export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promise<ExitCode> {
-  const isWanted = filterOf(parsed);
+  const prefix = parsePrefix(parsed);
+  const isWanted = filterOf(parsed, prefix);
   const limit = parseLimit(parsed);
   const newerMs = parseAge(parsed, 'newer-than');
   const open = parsed.values['open'] === true;
@@ -57,6 +58,7 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
       const nowMs = clock.nowMs();
       const query = {
         open,
+        ...(prefix && { prefix }),
         ...(newerMs === undefined ? {} : { sinceMs: nowMs - newerMs }),
         // Apply the limit early only if no later filter can drop jobs.
         ...(open || isNarrowed || limit === Infinity ? {} : { newest: limit }),
@@ -83,10 +85,12 @@ function emptyListMessage(open: boolean, isNarrowed: boolean): string {
  * Builds the filter for the given options. A job whose age or destination is unknown never matches a filter on that
  * field.
  */
-function filterOf(parsed: ParsedCommand): (view: JobView, nowMs: number) => boolean {
+function filterOf(
+  parsed: ParsedCommand,
+  prefix: StoreUri | undefined,
+): (view: JobView, nowMs: number) => boolean {
   const wanted = parseStates(parsed, states);
   const [olderMs, newerMs] = [parseAge(parsed, 'older-than'), parseAge(parsed, 'newer-than')];
-  const prefix = parsePrefix(parsed);
   return (view, nowMs) => {
     const ageMs = ageOf(view, nowMs);
     return (

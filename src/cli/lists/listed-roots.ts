@@ -1,7 +1,12 @@
 import { type Folders, ListedStore } from '../../adapters/decorators/listed-store.js';
 import { Roots, type Root } from '../../app/records/roots.js';
 import { showsDone } from '../../app/records/staged-jobs.js';
-import { inEachStaging, stagingRoots, type SkippedStaging } from '../../app/records/staging-roots.js';
+import {
+  inEachStaging,
+  mayHoldJobs,
+  stagingRoots,
+  type SkippedStaging,
+} from '../../app/records/staging-roots.js';
 import { parentKey } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { JobsQuery } from '../app.js';
@@ -26,7 +31,7 @@ export async function listedRoots(
     // stagingRoots() returns the former staging roots as separate entries.
     listed.push({ ...root, store, formerStagings: [] });
   });
-  for (const staging of skipped) onSkipped(staging);
+  for (const staging of skipped) if (mayHoldJobs(staging, all, query.prefix)) onSkipped(staging);
   return new Roots(listed);
 }
 

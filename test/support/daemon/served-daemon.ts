@@ -1,5 +1,6 @@
 import { loadConfig } from '../../../src/config/load.js';
 import { startServer } from '../../../src/rpc/server/server.js';
+import { resolveStagings } from '../../../src/staging/resolve-stagings.js';
 import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../silent.js';
 
@@ -10,7 +11,8 @@ export type Settings = Readonly<Record<string, string>>;
 export async function startServed(
   env: Settings,
 ): Promise<{ readonly address: string; stop(): Promise<void> }> {
-  const { config } = loadConfig({ env: { COMMITBRIDGE_LISTEN: '127.0.0.1:0', ...env } });
+  const loaded = loadConfig({ env: { COMMITBRIDGE_LISTEN: '127.0.0.1:0', ...env } });
+  const config = await resolveStagings(loaded.config, { buildApp, logger: silent, mustStart: true });
   const deps = { config, logger: silent, metrics: unmeasured };
   const app = await buildApp(deps);
   const server = await startServer({ ...deps, ...app });
