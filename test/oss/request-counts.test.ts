@@ -29,7 +29,12 @@ describe('request counts of the same job on S3 (s3proxy) and on the fake OSS ser
   beforeAll(async () => {
     for (const store of stores) {
       const stack = await Stack.start(bucket, store, withoutUpkeep);
-      stacks.set(store, { stack, client: new DaemonClient(stack.daemon.endpoint) });
+      const client = new DaemonClient(stack.daemon.endpoint);
+      stacks.set(store, { stack, client });
+      // A server's first job is slow enough to get those checks, so it is not compared.
+      const destination = `${stack.uri}/warm-up`;
+      await runJob(client, { token: 'warm-up', destination, keys: 'a', options: {}, inline: false });
+      await stack.cleanedUp();
     }
   });
   afterAll(async () => {
