@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { printSummary } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
-import { testSeed } from './lib/seed.mjs';
+import { shardNamedByCommit, testSeed } from './lib/seed.mjs';
 import { inTiers, named, notRun, shardOf } from './lib/selection.mjs';
 import { shards, suites } from './lib/suites.mjs';
 
@@ -12,7 +12,7 @@ const usage = `Usage: npm test [-- OPTION …]
 Without options, it runs the tier "quick", which needs only Node.js, a JDK and Maven.
 
   --ci           run the tiers "quick" and "ci", and one shard
-  --shard N      run this shard; with --ci, in place of the shard that the seed selects
+  --shard N      run this shard; with --ci, in place of the shard that the commit selects
   --only A,B     run these suites; "spark" selects every suite that starts with "spark/"
   --all          run every suite, which takes hours (npm run test:all)
   --seed N       rotate the samples with this seed (default: COMMITBRIDGE_TEST_SEED, or the commit's hash)
@@ -73,8 +73,8 @@ function select({ ci, all, shard, only }) {
     return { chosen: named(...names), args: [`--only ${names.join(',')}`] };
   }
   if (!ci && shard === undefined) return { chosen: inTiers('quick'), args: [] };
-  const number = Number(shard ?? shardOf(testSeed()));
-  if (!shards.includes(number)) throw new Error(`There is no shard '${shard}'. Use 1 to ${shards.length}.`);
+  const number = Number(shard ?? shardNamedByCommit() ?? shardOf(testSeed()));
+  if (!shards.includes(number)) throw new Error(`The shard must be a number from 1 to ${shards.length}.`);
   if (!ci) return { chosen: inTiers(number), args: [`--shard ${number}`] };
   // A shard has the longest suites, so it starts before the tier "ci".
   return {

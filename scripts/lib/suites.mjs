@@ -58,7 +58,7 @@ const quickScenarios = [
 const sparkVersion = (shard, version, more = []) => [
   shard,
   `spark/${version}`,
-  ['e2e/spark-matrix/', ...inMatrix('matrix.'), ...more],
+  ['e2e/spark-matrix/', ...more],
   [...matrix, 'hive'],
   onSpark(version),
 ];
@@ -87,19 +87,15 @@ const table = [
   ['quick', 'conformance/s3proxy',  ['conformance/s3-s3proxy.'],                 ['s3proxy']],
   ['quick', 'proof/basics',         proof('--quick', ...quickScenarios)],
 
-  ['ci', `spark/${spark43}/writes`, inMatrix('matrix.'),                         matrix, onSpark(spark43)],
   ['ci', 'e2e/upgrade',             ['e2e/spark/rolling-restart.'],              [...spark, 'last-release']],
   ['ci', 'install',                 ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
-  ['ci', 'e2e/quickstart',          ['e2e/quickstart/'],                         spark],
   ['ci', 'python/package',          () => testPythonPackage('not full'),         python],
   ['ci', 'e2e/daemon',              ['e2e/'],                                    [...s3, 'python', 'promtool']],
   ['ci', 'node/library',            ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/sample',            proof('--sample')],
   ['ci', 'mutations/sample',        proof('--sample', '--mutate')],
-  ['ci', 'rust',                    testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                      testGoClient,                                s3],
   ['ci', 'conformance/adapters',    ['conformance/'],                            s3],
-  ['ci', 'oss/adapter',             ['oss/', 'oss/crash-points'],                s3],
   ['ci', 'gcs/adapter',             ['gcs/', 'gcs/crash-points'],                ['daemon']],
   ['ci', 'azure/adapter',           ['azure/', 'azure/crash-points'],            ['daemon', 'azurite']],
   ['ci', 'file/adapter',            ['file/', 'file/crash-points'],              ['daemon']],
@@ -122,21 +118,24 @@ const table = [
 
   [3, 'mapreduce/3.4.2',            ['e2e/mapreduce/', ...below('e2e/mapreduce', 'local. yarn.')], [...s3, 'formats'], olderHadoop],
   [3, 'file/every-fault',           ['file/crash-points'],                       [], everyFault],
+  [3, 'oss/adapter',                ['oss/', 'oss/crash-points'],                s3],
   [3, 'engines',                    ['e2e/engines/'],                            [...hadoop, 'engines']],
 
   differential(4, spark43, '1-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),
   [4, 'gcs/every-fault',            ['gcs/crash-points'],                        [], everyFault],
   [4, 'scale',                      runScale,                                    s3],
+  [4, 'rust',                       testRustClient,                              [...s3, 'cargo']],
   [4, 'oss/clients',                ['oss/clients/'],                            ['oss-clients']],
 
   differential(5, spark35, '1-350'),
   sparkVersion(5, '4.1.2-2.13', inMatrix('hadoop-cloud.')),
   [5, 'oss/every-fault',            ['oss/crash-points'],                        [], everyFault],
+  [5, 'e2e/quickstart',             ['e2e/quickstart/'],                         spark],
   [5, 'python/clusters',            () => testPythonPackage('full'),             python],
 
   differential(6, spark43, '351-500'),
-  [6, `spark/${spark43}/rest`,      ['e2e/spark-matrix/', ...inMatrix('unknown-spark.')], [...matrix, 'hive'], onSpark(spark43)],
+  sparkVersion(6, spark43, inMatrix('unknown-spark.')),
   [6, 'spark/read-loop',            inMatrix('read-loop.'),                      [...matrix, 'python-package'], onSpark(`${spark35},${spark43}`)],
   [6, 'azure/every-fault',          ['azure/crash-points'],                      [], everyFault],
   [6, 'release',                    ['release/'],                                [...s3, 'spark', 'release']],
@@ -157,7 +156,7 @@ const table = [
     const part = `--part=${n}/${shards.length}`;
     return [
       [n, `proof/s3/${n}`,          proof(part, '--quick')],
-      [n, `proof/oss/${n}`,         proof(part, '--quick', '--store=oss')],
+      [n, `proof/oss/${n}`,         proof(part, '--sample', '--store=oss')],
       [n, `mutations/full/${n}`,    proof(part, '--mutate')],
       [n, `kills/${n}`,             proof(part, '--real=1000'),                  s3],
     ];
