@@ -55,6 +55,8 @@ const filesPerOutcomeRead = 128;
  * ended.
  */
 const secondsPerDecisionRead = 10;
+/** A commit renews its queue entry this often. */
+const renewalMs = 5_000;
 
 describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
   let stack: Stack;
@@ -133,18 +135,17 @@ describe(`requests for ${files} small Parquet files in ${files} tasks`, () => {
 
       for (const count of Object.values(constant.data)) expect(count).toBeGreaterThan(0);
       expect(exceeding(constant.data, constantBounds.data)).toEqual({});
-      // If no task record lists the uploads, every ledger flush has new uploads and checks the decision.
-      const decisionReadsPerSecond = isGrouped
-        ? 3
-        : isNamed
-          ? 2
-          : isDriverHeld && outcomeReads === 0
-            ? 1
-            : 1 / secondsPerDecisionRead;
-      const flushes = decisionReadsPerSecond * (seconds + 2);
+      // The decision is read after each ledger segment, periodically, and by the deferred checks of the commit protocol.
+      const segments = ledger.filter(({ kind }) => kind === 'put').length - groups.length;
+      const deferredChecksPerSecond = isNamed ? 2 : isGrouped ? 1 : 0;
+      const flushes = segments + (deferredChecksPerSecond + 1 / secondsPerDecisionRead) * (seconds + 2);
+      const queuedAt = others
+        .filter(({ kind, key }) => kind === 'put' && key.includes('/.queue/'))
+        .map(({ at }) => at);
+      const renewals = Math.round((Math.max(...queuedAt) - Math.min(...queuedAt)) / renewalMs);
       const claims = isDriverHeld ? claimRequests : { put: 0, get: 0 };
       const get = constantBounds.staging.get + Math.ceil(flushes) + Math.ceil(outcomeReads) + claims.get;
-      const put = constantBounds.staging.put + claims.put;
+      const put = constantBounds.staging.put + claims.put + renewals;
       const deletions = constantBounds.staging.delete_many + (isGrouped ? deferredEndChecks : 0);
       expect(
         exceeding(constant.staging, { ...constantBounds.staging, get, put, delete_many: deletions }),
