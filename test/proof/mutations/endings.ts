@@ -155,7 +155,7 @@ export const endingMutations: readonly Mutation[] = [
         'stateFiles.sort((a, b) => b.rank - a.rank)',
       ),
     ],
-    tryFirst: ['replays during gc', 'replays after gc', 'gc twice at once'],
+    tryFirst: ['replays after half a purge'],
   },
   {
     name: 'the ledger is not written',

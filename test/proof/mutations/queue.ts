@@ -123,7 +123,7 @@ export const queueMutations: readonly Mutation[] = [
   },
   {
     name: 'marker: it is left to an undecided sibling',
-    edits: [edit(siblings, 'return (await attempt.readDecision()) !== undefined;', 'return true;')],
+    edits: [edit(siblings, 'isDecided(attempt)))) return false;', 'isDecided(attempt)))) return true;')],
     tryFirst: ['queue, an append next to a refused job'],
   },
   {

@@ -1,3 +1,4 @@
+import { StoreError } from '../../../src/ports/object-store.js';
 import type { Scenario, Stage } from '../stage.js';
 
 /** Scenarios for cleanup after a job ends, and for calls that arrive after that cleanup. */
@@ -65,6 +66,31 @@ export const cleanupScenarios: readonly Scenario[] = [
       await stage.expire();
       await replayAll(stage, 'commit', true);
       await replayAll(stage, 'abort', true);
+    },
+  },
+  {
+    name: 'replays after half a purge',
+    about:
+      'gc cannot delete the job.json of an aborted job, whose calls are then replayed; the job stays aborted',
+    leavesToGc: 'uploads',
+    async run(stage) {
+      stage.daemons(2);
+      const job = stage.driver({ token: 'job' });
+      await job.setup();
+      await job.runTask(0, ['part-0']);
+      await job.abort();
+      const { raw } = stage.world;
+      const remove = raw.delete.bind(raw);
+      raw.delete = (object, ...rest) =>
+        object.key.endsWith('/job.json')
+          ? Promise.reject(new StoreError('conflict', 'the object is contended'))
+          : remove(object, ...rest);
+      try {
+        await stage.expire();
+      } finally {
+        raw.delete = remove;
+      }
+      await replayAll(stage, 'job', true);
     },
   },
   {
