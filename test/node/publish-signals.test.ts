@@ -55,7 +55,7 @@ describe.each([
     expect(await lake.read(table)).toEqual(digests({ ...newFiles, _SUCCESS: '' }));
   });
 
-  // Each round has its own share of the job's duration, so that even two rounds reach the upload and the commit.
+  // Each round has its own share of the job's duration, so that the rounds reach both the upload and the commit.
   const moments = fc.sample(fc.noBias(fc.nat(999)), 2 * rounds).map((offset, index) => ({
     signal: index % 2 === 0 ? ('SIGKILL' as const) : ('SIGINT' as const),
     percent: Math.floor((100 * (Math.floor(index / 2) + offset / 1_000)) / rounds),

@@ -1,7 +1,6 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { mapLimit } from '../../src/app/support/map-limit.js';
 import fc, { seed } from '../support/fast-check.js';
 import { repoRoot } from '../support/servers/index.js';
 import { digests, Disk, start, startCommand, type Files, type Variables } from './lakes.js';
@@ -127,28 +126,23 @@ async function play(client: keyof typeof clients, table: Table, round: Round): P
   return hitsDaemon ? stderr : '';
 }
 
-it.concurrent.each([
-  ['publish', 'S3', 0],
-  ['Python', 'S3', 1],
-  ['publish', 'a disk', 2],
-  ['Python', 'a disk', 3],
-] as const)(
-  `a rerun of %s on %s right after kill -9 gives the right table (seed ${seed})`,
-  async (client, store, offset) => {
-    const rounds = fc.sample(fc.noBias(anyRound), { numRuns: roundsPerStore, seed: seed + offset });
-    // Rounds on S3 mostly sleep, because the requests of a killed process may still arrive.
-    const failures = await mapLimit(rounds, store === 'S3' ? 10 : 2, async (round) => {
-      const table = store === 'S3' ? await tableOnS3() : tableOnDisk(disk);
-      try {
-        expect(await play(client, table, round)).not.toMatch(store === 'S3' ? /may resume/ : /Waiting/);
-        return [];
-      } catch (error) {
-        return [`${JSON.stringify(round)}: ${String(error)}`];
-      } finally {
-        await table.close();
-      }
-    });
-    expect(failures.flat()).toEqual([]);
+// The stores alternate, because rounds on S3 mostly wait for the requests of the killed process to expire.
+const pairs = [
+  ['publish', 'S3'],
+  ['publish', 'a disk'],
+  ['Python', 'S3'],
+  ['Python', 'a disk'],
+] as const;
+const rounds = fc
+  .sample(fc.noBias(anyRound), { numRuns: pairs.length * roundsPerStore, seed })
+  .map((round, index) => [...pairs[index % pairs.length]!, round] as const);
+
+it.concurrent.for(rounds)(
+  'a rerun of %s on %s right after kill -9 gives the right table: %j',
+  async ([client, store, round], { onTestFinished }) => {
+    const table = store === 'S3' ? await tableOnS3() : tableOnDisk(disk);
+    onTestFinished(() => table.close());
+    expect(await play(client, table, round)).not.toMatch(store === 'S3' ? /may resume/ : /Waiting/);
   },
 );
 
