@@ -1,20 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll } from 'vitest';
+import { filesIn } from '../support/files-in.js';
 import { Observer, StoreReader } from '../support/observer/index.js';
 import { repoRoot, startVersityGw, type S3Server } from '../support/servers/index.js';
 
@@ -72,13 +64,6 @@ export class Disk implements Lake {
     const descriptions = filesIn(this.env.XDG_STATE_HOME).filter((file) => file.endsWith('/upload.json'));
     return descriptions.filter((file) => readFileSync(file, 'utf8').includes(`${table.slice(1)}/`)).length;
   }
-}
-
-function filesIn(directory: string): string[] {
-  const entries = existsSync(directory)
-    ? readdirSync(directory, { recursive: true, withFileTypes: true })
-    : [];
-  return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
 }
 
 /** A bucket on a real S3 server for the tests of one file. Commitbridge reaches it through the observer. */

@@ -1,7 +1,8 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { filesIn } from '../support/files-in.js';
 import { bucket, expectError } from '../support/memory-daemon/index.js';
 import { servers, type S3Double } from '../support/s3-double/index.js';
 import { replace, S3Scene, startDouble, storeSettings, written } from './s3-scene.js';
@@ -16,10 +17,7 @@ const stagings = {
   'a disk': async (files: S3Double): Promise<Split> => {
     const directory = await mkdtemp(join(tmpdir(), 'commitbridge-staging-'));
     onTestFinished(() => rm(directory, { recursive: true }));
-    const staged = async (): Promise<string[]> =>
-      (await readdir(directory, { recursive: true, withFileTypes: true }))
-        .filter((entry) => !entry.isDirectory())
-        .map(({ name }) => name);
+    const staged = async (): Promise<string[]> => filesIn(directory).map((file) => basename(file));
     return { scene: new S3Scene(files, { staging: `file://${directory}` }), staged };
   },
   // Both stores have a bucket of that name.

@@ -1,6 +1,7 @@
-import { mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { filesIn } from '../../support/files-in.js';
 import { StoreReader } from '../../support/observer/index.js';
 import { startVersityGw } from '../../support/servers/index.js';
 
@@ -45,13 +46,7 @@ export async function diskLake(): Promise<Lake> {
   return {
     uri: `file://${top}`,
     keys: { stores: { main: { type: 'file' } }, roots: [{ uri: `file://${top}`, store: 'main' }] },
-    async list(directory) {
-      const entries = await readdir(join(top, directory), { recursive: true, withFileTypes: true }).catch(
-        ifThere,
-      );
-      const files = (entries ?? []).filter((entry) => entry.isFile());
-      return files.map(({ parentPath, name }) => relative(top, join(parentPath, name)));
-    },
+    list: async (directory) => filesIn(join(top, directory)).map((file) => relative(top, file)),
     read: (key) => readFile(join(top, key), 'utf8').catch(ifThere),
     stop: () => rm(top, { recursive: true, force: true }),
   };
