@@ -103,6 +103,7 @@ const table = [
   ['ci', 'page',                    ['page/'],                                   ['daemon', 'chromium']],
   ['ci', 'observer',                ['support/'],                                s3],
 
+  [1, 'e2e/spark-kills',            below('e2e/spark', 'daemon-killed. driver-killed. shared-table.'), [...s3, 'spark']],
   [1, 'e2e/spark',                  ['e2e/spark/'],                              [...s3, 'spark']],
   [1, 'cost',                       ['cost/'],                                   [...s3, 'spark']],
   [1, 'oss/spark',                  below('oss', 'spark. sdk-spark. quickstart.'), [...spark, 'aliyun']],
