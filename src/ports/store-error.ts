@@ -40,12 +40,6 @@ export class StoreError extends Error {
       /** The daemon rejected the store's TLS certificate. */
       readonly isUntrusted?: boolean;
       readonly retryAfterMs?: number;
-      /**
-       * An earlier attempt of this call may have taken effect. An error such as `precondition-failed` or
-       * `no-such-upload` may then be caused by that success, so check the store before treating the call as
-       * failed.
-       */
-      readonly afterAmbiguousAttempt?: boolean;
       readonly cause?: unknown;
     } = {},
   ) {

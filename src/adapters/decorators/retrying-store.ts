@@ -63,19 +63,16 @@ export class RetryingStore extends InterceptedStore {
     first: Promise<T>,
     startedMs: number,
   ): Promise<T> {
-    let isAmbiguous = false;
     let isRefreshed = false;
     for (let attempt = 1; ; attempt += 1) {
       try {
         return await (attempt === 1 ? first : send(call));
-      } catch (thrown) {
-        if (!(thrown instanceof StoreError)) throw thrown;
-        const error = isAmbiguous ? afterAmbiguousAttempt(thrown) : thrown;
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error;
         if (error.kind === 'expired-credentials' && !isRefreshed && !request.isPrepared) {
           isRefreshed = true;
         } else {
           if (!error.isTransient || call.isExpected?.(error) === true) throw error;
-          isAmbiguous = true;
           const waitMs = this.waitMs(attempt, error);
           const laterMs = this.parts.clock.monotonicMs() - startedMs + waitMs;
           if (attempt >= this.options.attempts && laterMs > (call.patienceMs ?? 0)) throw error;
@@ -103,10 +100,7 @@ export class RetryingStore extends InterceptedStore {
       throw new StoreError(
         'cancelled',
         `the request was cancelled while it waited for a retry: ${error.message}`,
-        {
-          afterAmbiguousAttempt: true,
-          cause: reason,
-        },
+        { cause: reason },
       );
     }
   }
@@ -118,8 +112,4 @@ export class RetryingStore extends InterceptedStore {
       metrics.count('commitbridge_store_uploads_maybe_orphaned_total', { store });
     }
   }
-}
-
-function afterAmbiguousAttempt(error: StoreError): StoreError {
-  return new StoreError(error.kind, error.message, { ...error.details, afterAmbiguousAttempt: true });
 }

@@ -22,10 +22,7 @@ export async function failureOfComplete(error: unknown, listParts: () => Promise
   if (!isStoreError(error) || error.details.status !== 500) return error;
   const mayBeOpen = await isThere(listParts(), 'no-such-upload').catch(() => true);
   if (mayBeOpen) return error;
-  return new StoreError('no-such-upload', `the upload no longer exists (${error.message})`, {
-    afterAmbiguousAttempt: true,
-    cause: error,
-  });
+  return new StoreError('no-such-upload', `the upload no longer exists (${error.message})`, { cause: error });
 }
 
 /** Garage and Ozone refuse an expired URL with 400 instead of 403. The engine signs again only after `access-denied`. */

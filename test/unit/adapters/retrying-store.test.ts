@@ -131,21 +131,14 @@ describe('RetryingStore', () => {
     }
   });
 
-  it('RetryingStore flags an error as afterAmbiguousAttempt if an earlier attempt may have taken effect', async () => {
+  it('a retried conditional PUT fails its precondition if an earlier attempt took effect', async () => {
     const { clock, store } = retrying([{ fail: 'unavailable', after: true }]);
     const put = expect(store.put(object, body, { ifNoneMatch: '*' })).rejects.toMatchObject({
       kind: 'precondition-failed',
-      details: { status: 412, afterAmbiguousAttempt: true },
+      details: { status: 412 },
     });
     await clock.advance(1_000);
     await put;
-  });
-
-  it('RetryingStore does not flag an error from the first attempt as afterAmbiguousAttempt', async () => {
-    const { store } = retrying(times(1, 'precondition-failed'));
-    const error: unknown = await store.put(object, body, {}).catch((thrown: unknown) => thrown);
-    expect(error).toMatchObject({ kind: 'precondition-failed' });
-    expect(error).not.toHaveProperty('details.afterAmbiguousAttempt');
   });
 
   it('RetryingStore counts the uploads that a retried CreateMultipartUpload may have orphaned', async () => {
@@ -172,10 +165,7 @@ describe('RetryingStore', () => {
     const { inner, clock, store } = retrying(times(3, 'unavailable'));
     const controller = new AbortController();
     const put = store.put(object, body, {}, { signal: controller.signal });
-    const ended = expect(put).rejects.toMatchObject({
-      kind: 'cancelled',
-      details: { afterAmbiguousAttempt: true },
-    });
+    const ended = expect(put).rejects.toMatchObject({ kind: 'cancelled' });
     await settle();
     controller.abort();
     await ended;
