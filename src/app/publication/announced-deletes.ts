@@ -3,8 +3,9 @@
  * hit the file of a rerun. So a call announces its DELETEs in the store, and the rollback ends only after all of them.
  */
 import type { AppContext } from '../context.js';
+import { isOnLocalDisk } from '../queue/late-requests.js';
 import { pause } from '../queue/poller.js';
-import { reportingWaits } from '../queue/waits.js';
+import { reportingOneWait } from '../queue/waits.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { listAll } from '../support/list-all.js';
 import { isRefusal } from '../support/refusals.js';
@@ -14,11 +15,6 @@ import { ignoring } from '../support/store-errors.js';
 const namePrefix = 'rollback';
 const firstPollMs = 100;
 
-/** No network can delay a request to a disk, and a full disk must not keep a rollback from freeing space. */
-function isOnDisk({ root }: JobAttempt): boolean {
-  return root.uri.scheme === 'file';
-}
-
 /** Runs `work`, which must await `announce` before the fence check of each DELETE. */
 export async function announcingDeletes(
   ctx: AppContext,
@@ -27,7 +23,7 @@ export async function announcingDeletes(
 ): Promise<void> {
   let announced: Promise<string | undefined> | undefined;
   const write = async (): Promise<string | undefined> => {
-    if (isOnDisk(deciding)) return undefined;
+    if (isOnLocalDisk(ctx, deciding.root)) return undefined;
     const name = namePrefix + Buffer.from(ctx.random.bytes(8)).toString('hex');
     return deciding.writeLedgerSegment(name, 0, []).catch((error: unknown) => {
       // Half a job that stays visible is worse than the race.
@@ -55,18 +51,19 @@ export async function announcingDeletes(
  * announcements are withdrawn, or after `requestBoundMs`.
  */
 export async function outwaitDeletes(ctx: AppContext, deciding: JobAttempt): Promise<void> {
-  const { clock, onWait } = ctx;
-  if (isOnDisk(deciding)) return;
-  if (onWait === undefined)
-    return reportingWaits(ctx, deciding, (reporting) => outwaitDeletes(reporting, deciding));
+  if (isOnLocalDisk(ctx, deciding.root)) return;
+  await reportingOneWait(ctx, deciding, (reporting) => outwait(reporting, deciding));
+}
+
+async function outwait(ctx: AppContext, deciding: JobAttempt): Promise<void> {
+  const { clock } = ctx;
   const endMs = clock.monotonicMs() + ctx.options.requestBoundMs;
   for (let pollMs = firstPollMs; await mayBeAnnounced(deciding); pollMs *= 2) {
     const remainingMs = endMs - clock.monotonicMs();
     if (remainingMs <= 0) break;
-    onWait({ job: deciding.token, reason: 'requests', remainingMs });
+    ctx.onWait?.({ job: deciding.token, reason: 'requests', remainingMs });
     await pause(ctx, Math.min(pollMs, remainingMs));
   }
-  onWait(undefined);
 }
 
 async function mayBeAnnounced({ root, bucket, layout }: JobAttempt): Promise<boolean> {

@@ -7,16 +7,19 @@ import { allDone } from '../support/map-limit.js';
 import { listEntries, type QueuedCall, type QueuedJob } from './list-queue.js';
 import { hasEnded } from './liveness.js';
 import { pause } from './poller.js';
-import { reportingWaits } from './waits.js';
+import { reportingOneWait } from './waits.js';
+
+/** A network can deliver the request of a dead process. A local disk cannot. */
+export function isOnLocalDisk({ host }: AppContext, { uri, staging }: Root): boolean {
+  return (
+    uri.scheme === 'file' && staging.scheme === undefined && host?.isLocalDisk(`/${staging.key}`) === true
+  );
+}
 
 /** The calls of a job that may have a request in flight, or may still send one. */
-export function sendingCalls(ctx: AppContext, { uri, staging }: Root, job: QueuedJob): QueuedCall[] {
-  // A network can deliver the request of a dead process. A local disk cannot.
+export function sendingCalls(ctx: AppContext, root: Root, job: QueuedJob): QueuedCall[] {
   const writesLocally = (): boolean =>
-    uri.scheme === 'file' &&
-    staging.scheme === undefined &&
-    job.intents.every(({ area }) => area !== everywhere) &&
-    ctx.host?.isLocalDisk(`/${staging.key}`) === true;
+    job.intents.every(({ area }) => area !== everywhere) && isOnLocalDisk(ctx, root);
   return job.calls.filter(({ isQuiet, daemon }) => !isQuiet && !(hasEnded(ctx, daemon) && writesLocally()));
 }
 
@@ -41,10 +44,7 @@ const firstPollMs = 100;
  * `rollback`. It waits for `requestBoundMs` at most.
  */
 export async function outwaitRequests(ctx: AppContext, deciding: JobAttempt): Promise<void> {
-  if (ctx.onWait === undefined)
-    return reportingWaits(ctx, deciding, (reporting) => outwait(reporting, deciding));
-  await outwait(ctx, deciding);
-  ctx.onWait(undefined);
+  await reportingOneWait(ctx, deciding, (reporting) => outwait(reporting, deciding));
 }
 
 async function outwait(ctx: AppContext, deciding: JobAttempt): Promise<void> {

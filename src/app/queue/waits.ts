@@ -47,3 +47,14 @@ export async function reportingWaits<T>(
     hasReturned = true;
   }
 }
+
+/** Reports a wait as part of the enclosing call, or as a wait of `job` if that call reports none. */
+export async function reportingOneWait(
+  ctx: AppContext,
+  job: Waiter,
+  wait: (ctx: AppContext) => Promise<void>,
+): Promise<void> {
+  if (ctx.onWait === undefined) return reportingWaits(ctx, job, wait);
+  await wait(ctx);
+  ctx.onWait(undefined);
+}
