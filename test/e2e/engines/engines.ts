@@ -1,7 +1,7 @@
 import { delimiter, join } from 'node:path';
 import { expect } from 'vitest';
 import { defaultHadoop } from '../../support/hadoop/index.js';
-import { freePort, smallJvm, type ManagedChild } from '../../support/servers/index.js';
+import { freePort, type ManagedChild } from '../../support/servers/index.js';
 import { eventually } from '../../support/eventually.js';
 import { fileOutputCommitter, Stage, uri, type Conf } from '../mapreduce/stage.js';
 import { buildEngineJobs } from './engine-jars.js';
@@ -38,7 +38,6 @@ export class Engines {
       const port = await freePort();
       const jvm = await gateway.java([
         '-Xmx1g',
-        ...smallJvm,
         ...opens,
         `-Dlog4j.configuration=file:${join(gateway.confDir, 'log4j.properties')}`,
         '-cp',

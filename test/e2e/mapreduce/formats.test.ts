@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildFormatProgram, type FormatProgram } from '../../support/hadoop/format-programs.js';
 import { Program } from '../../support/hadoop/program.js';
 import { errorBody } from '../../support/observer/index.js';
-import { smallJvm } from '../../support/servers/index.js';
 import { Stage, uri } from './stage.js';
 import { versions } from './versions.js';
 
@@ -52,7 +51,6 @@ describe.each(versions())('Hadoop %s, output formats compared with stock', (vers
     await writeFile(join(home, 'warnings.properties'), log4j);
     const child = await stage.gateway.java([
       '-Xmx512m',
-      ...smallJvm,
       `-Dlog4j.configuration=file:${home}/warnings.properties`,
       ...['java.net', 'java.nio'].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`),
       '-cp',

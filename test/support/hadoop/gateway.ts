@@ -88,7 +88,7 @@ export class Gateway {
   }
 
   private async useOption(option: string): Promise<void> {
-    await writeFile(this.optionsFile, option);
+    await writeFile(this.optionsFile, [...smallJvm, option].join('\n'));
   }
 
   /** A cluster node's class path: stock Hadoop and the S3A settings, without Commitbridge or the job classes. */
@@ -116,9 +116,7 @@ export class Gateway {
     const classPath = [this.classPath, this.confDir, ...bundle].join(delimiter);
     // Name the file explicitly, because one of Hadoop's jars also contains a log4j.properties.
     const log4j = `-Dlog4j.configuration=file:${join(this.confDir, 'log4j.properties')}`;
-    return new Program(
-      await this.java(['-Xmx512m', ...smallJvm, log4j, '-cp', classPath, mainClass, ...args]),
-    );
+    return new Program(await this.java(['-Xmx512m', log4j, '-cp', classPath, mainClass, ...args]));
   }
 
   /** Starts the main class of a jar, as `hadoop jar JAR ARGS` does. */

@@ -2,7 +2,7 @@ import { copyFile, readdir, readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { repoRoot, smallJvm, type ManagedChild } from '../servers/index.js';
+import { repoRoot, type ManagedChild } from '../servers/index.js';
 import { runningContainers, type Container } from './containers.js';
 import type { Gateway } from './gateway.js';
 import { patienceMs } from '../patience.js';
@@ -23,13 +23,7 @@ export class HadoopCluster {
    * a node's class path and the files that the job ships, not the gateway's configuration or jars.
    */
   static async start(gateway: Gateway): Promise<HadoopCluster> {
-    const options = [
-      '-Xmx768m',
-      ...smallJvm,
-      `-Dlog4j.configuration=file:${log4j}`,
-      '-cp',
-      gateway.clusterClassPath,
-    ];
+    const options = ['-Xmx768m', `-Dlog4j.configuration=file:${log4j}`, '-cp', gateway.clusterClassPath];
     const main = ['io.commitbridge.it.mapreduce.HadoopCluster', gateway.nodeClassPath];
     const child = await gateway.java([...options, ...main]);
     for (const deadline = Date.now() + patienceMs; ;) {

@@ -113,7 +113,7 @@ public final class HadoopCluster {
     conf.setInt(MRJobConfig.IO_SORT_MB, 16);
     // What is installed on a node goes first: an archive of its classes asks for that.
     String classPath = " -cp '" + nodeClassPath + ":$CLASSPATH'";
-    String jvm = " -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @" + home + "/jvm-options" + classPath;
+    String jvm = " @" + home + "/jvm-options" + classPath;
     conf.set(MRJobConfig.MR_AM_COMMAND_OPTS, "-Xmx320m" + jvm);
     conf.set(MRJobConfig.MAP_JAVA_OPTS, "-Xmx200m" + jvm);
     conf.set(MRJobConfig.REDUCE_JAVA_OPTS, "-Xmx200m" + jvm);
