@@ -24,6 +24,8 @@ export const preparations = {
   // These two only require a tool on the PATH.
   python: fetching(['python']),
   cargo: fetching(['cargo']),
+  // The runner creates the network when the suite starts.
+  'private-network': fetching([]),
   daemon: { tools: [], make: buildDaemon },
   bundle: { tools: maven, make: buildBundle },
   'last-release': fetching([], 'last-release'),

@@ -123,9 +123,8 @@ function runTests(suite) {
   // Without a file, Vitest would run every test.
   if (files.length === 0) throw new Error(`no test file starts with ${suite.tests.join(' or ')}`);
   // By default Vitest leaves one core idle, which is half of a two-core machine.
-  return runVitest([
-    ...files,
-    '--project=!oss-protocol',
-    `--maxWorkers=${resourcesOf(suite).clusters ?? '100%'}`,
-  ]);
+  const workers = `--maxWorkers=${resourcesOf(suite).clusters ?? '100%'}`;
+  return runVitest([...files, '--project=!oss-protocol', workers], {
+    isPrivate: suite.needs.includes('private-network'),
+  });
 }

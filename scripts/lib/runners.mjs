@@ -8,6 +8,7 @@ import {
   vitestCounts,
   withRunFailure,
 } from './counts.mjs';
+import { inPrivateNetwork } from './private-network.mjs';
 import { proofProgram } from './proof.mjs';
 import { logFile, passThrough, passThroughKeepingTail } from './run.mjs';
 import { bin, mavenArgs, quietSdk, root } from './setup.mjs';
@@ -16,12 +17,14 @@ import { bin, mavenArgs, quietSdk, root } from './setup.mjs';
 
 const options = { cwd: root, env: quietSdk };
 
-/** @type {(args: string[]) => Promise<Counts>} */
-export async function runVitest(args) {
+/** @type {(args: string[], how?: { isPrivate?: boolean }) => Promise<Counts>} */
+export async function runVitest(args, { isPrivate = false } = {}) {
   const report = logFile().replace(/log$/, 'json');
   rmSync(report, { force: true });
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
-  const exitCode = await passThrough(bin('vitest'), ['run', ...args, ...reporters], options);
+  const command = [bin('vitest'), 'run', ...args, ...reporters];
+  const [program, ...rest] = isPrivate ? await inPrivateNetwork(command) : command;
+  const exitCode = await passThrough(program, rest, options);
   return withRunFailure(vitestCounts(report, root), exitCode);
 }
 
