@@ -6,6 +6,7 @@ import {
   smallParts,
   startMemoryDaemon,
   TestJob,
+  type MemoryDaemon,
   type StoreCall,
 } from '../support/memory-daemon/index.js';
 
@@ -14,16 +15,20 @@ afterEach(closeAllDaemons);
 const files = { a: 'a', b: 'b' };
 const isDelete = ({ op, key }: StoreCall) => op === 'delete' && key.endsWith('/a');
 
+async function publishHalf(job: TestJob, faults: MemoryDaemon['faults']) {
+  await job.setup();
+  await job.runTask(0, files);
+  faults.watch(({ op, key }) => (op === 'complete' && key.endsWith('/b') ? { fail: 'before' } : undefined));
+  await expect(job.commit()).rejects.toThrow(/unavailable/);
+}
+
 /** Publishes half of a job, and holds the DELETE of its rollback. */
 async function stallRollback() {
   const clock = { lateMs: 0, nowMs: () => Date.now() + clock.lateMs };
   const memory = new MemoryObjectStore({ buckets: [bucket], capabilities: smallParts, clock });
   const { client, faults } = await startMemoryDaemon({ memory, completeConcurrency: 1 });
   const job = new TestJob(client, memory);
-  await job.setup();
-  await job.runTask(0, files);
-  faults.watch(({ op, key }) => (op === 'complete' && key.endsWith('/b') ? { fail: 'before' } : undefined));
-  await expect(job.commit()).rejects.toThrow(/unavailable/);
+  await publishHalf(job, faults);
   let wake: () => void = () => undefined;
   const until = new Promise<void>((resolve) => (wake = resolve));
   faults.watch((call) => (isDelete(call) ? { hold: 'before', until } : undefined));
@@ -58,4 +63,20 @@ it('a rollback waits while a DELETE of another call is in flight, and no longer'
   expect(job.fact('outcome.json')).toMatchObject({ outcome: 'rollback' });
   await resume();
   expect(await waiting).toEqual({ published: false });
+});
+
+it.each([
+  ['announces its DELETEs on a network disk', false, 1],
+  ['announces nothing on a local disk', true, 0],
+])('a rollback %s', async (_, isLocal, announcements) => {
+  const memory = new MemoryObjectStore({ buckets: ['localhost'], capabilities: smallParts });
+  const roots = [{ uri: 'file:///lake' }];
+  const { app, client, faults } = await startMemoryDaemon({ memory, roots, completeConcurrency: 1 });
+  Object.assign(app.context, { host: { hasEnded: () => false, isLocalDisk: () => isLocal } });
+  const job = new TestJob(client, memory, { destination: 'file:///lake/table' });
+  await publishHalf(job, faults);
+  await job.abort();
+  expect(faults.calls.filter(isDelete)).toHaveLength(1);
+  const puts = faults.calls.filter(({ op, key }) => op === 'put' && key.includes('/opened/rollback'));
+  expect(puts).toHaveLength(announcements);
 });
