@@ -24,8 +24,6 @@ export const preparations = {
   // These two only require a tool on the PATH.
   python: fetching(['python']),
   cargo: fetching(['cargo']),
-  // The runner creates the network when the suite starts.
-  'private-network': fetching([]),
   daemon: { tools: [], make: buildDaemon },
   bundle: { tools: maven, make: buildBundle },
   'last-release': fetching([], 'last-release'),
@@ -52,6 +50,8 @@ export const preparations = {
   'other-jdks': withJar('other-jdks'),
   'table-formats': withJar('table-formats'),
   hadoop: { ...withJar('hadoop', 'mapreduce'), isPerVersion: true },
+  // Hadoop includes YARN. The runner gives such a suite more CPU and a private network.
+  yarn: fetching([]),
   formats: { ...fetching(maven, 'formats'), after: ['hadoop'], isPerVersion: true },
   engines: { ...fetching(maven, 'engines'), after: ['hadoop'] },
   release: {

@@ -90,17 +90,24 @@ function preparation(name, env, failed) {
   return { name: id, after, takes: tools.includes('maven') ? { maven: 1 } : {}, run };
 }
 
+/** @type {(suite: Pick<Suite, 'needs'>) => boolean} */
+function hasJvms({ needs }) {
+  return withPrerequisites(needs).includes('bundle');
+}
+
 /** @type {(suite: Suite) => Record<string, number>} */
 function resourcesOf({ tests, needs }) {
   if (tests === runJava) return { maven: 1 };
-  return withPrerequisites(needs).includes('bundle') ? { clusters: 1 } : { suites: 1 };
+  // YARN starts a dozen JVMs at once, so on two cores it would make every other suite miss its timeouts.
+  if (needs.includes('yarn')) return { clusters: 2, suites: 3 };
+  return hasJvms({ needs }) ? { clusters: 1 } : { suites: 1 };
 }
 
 /** @type {(suite: Suite, failedPreparations: string[]) => Promise<import('./report.mjs').Result>} */
 async function runSuite(suite, failedPreparations) {
   const log = new Log(suite.name, suite.env);
   // The suites with JVMs get the CPU first, because they take longest and have real timeouts.
-  if ('suites' in resourcesOf(suite)) log.niceness = 4;
+  if (!hasJvms(suite)) log.niceness = 4;
   const started = performance.now();
   let counts;
   try {
@@ -123,8 +130,8 @@ function runTests(suite) {
   // Without a file, Vitest would run every test.
   if (files.length === 0) throw new Error(`no test file starts with ${suite.tests.join(' or ')}`);
   // By default Vitest leaves one core idle, which is half of a two-core machine.
-  const workers = `--maxWorkers=${resourcesOf(suite).clusters ?? '100%'}`;
+  const workers = `--maxWorkers=${hasJvms(suite) ? 1 : '100%'}`;
   return runVitest([...files, '--project=!oss-protocol', workers], {
-    isPrivate: suite.needs.includes('private-network'),
+    isPrivate: suite.needs.includes('yarn'),
   });
 }

@@ -29,7 +29,7 @@ export const shards = [1, 2, 3, 4, 5, 6, 7, 8];
 const s3 = ['daemon', 's3proxy', 'versitygw'];
 const spark = ['daemon', 's3proxy', 'spark'];
 const hadoop = ['daemon', 's3proxy', 'hadoop'];
-const yarn = [...hadoop, 'private-network'];
+const yarn = [...hadoop, 'yarn'];
 const matrix = [...s3, 'matrix'];
 const python = [...s3, 'azurite', 'python-package'];
 
@@ -123,13 +123,16 @@ const table = [
   [2, 'mapreduce/settings',         ['e2e/mapreduce/settings.'],                 hadoop],
   [2, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
 
-  [3, 'mapreduce/yarn',             ['e2e/mapreduce/yarn.'],                     yarn],
-  [3, 'mapreduce/yarn-3.4.2',       ['e2e/mapreduce/yarn.'],                     yarn, olderHadoop],
+  [3, 'yarn/jobs/3.5.0',            ['e2e/mapreduce/yarn.'],                     yarn],
+  [3, 'yarn/kills/3.5.0',           ['e2e/mapreduce/yarn-kills.'],               yarn],
+  [3, 'yarn/jobs/3.4.2',            ['e2e/mapreduce/yarn.'],                     yarn, olderHadoop],
+  [3, 'yarn/kills/3.4.2',           ['e2e/mapreduce/yarn-kills.'],               yarn, olderHadoop],
   [3, 'azure/differential',         inMatrix('adls.'),                           ['daemon', 's3proxy', 'hive', 'azure-connector'], { COMMITBRIDGE_TEST_PROGRAMS: '1-100' }],
   [3, 'mapreduce/3.4.2',            ['e2e/mapreduce/', 'e2e/mapreduce/local.'],  [...s3, 'formats'], olderHadoop],
   [3, 'file/every-fault',           ['file/crash-points'],                       [], everyFault],
   [3, 'oss/adapter',                ['oss/', 'oss/crash-points'],                s3],
-  [3, 'engines',                    ['e2e/engines/'],                            [...yarn, 'engines']],
+  [3, 'engines',                    ['e2e/engines/'],                            [...hadoop, 'engines']],
+  [3, 'yarn/pig',                   ['e2e/engines/pig-on-yarn.'],                [...yarn, 'engines']],
 
   differential(4, spark43, '1-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),

@@ -1,73 +1,44 @@
 import { expect } from 'vitest';
-import { defaultHadoop, type Program, type ProgramResult } from '../../support/hadoop/index.js';
+import type { Program, ProgramResult } from '../../support/hadoop/index.js';
 import { Gate } from '../spark/gate.js';
-import { bothCommitters, confOf, outcomeOf, type Committer, type Outcome } from './outcome.js';
-import type { Api, Conf, Stage } from './stage.js';
+import { fileOutputCommitter, type Api, type Conf, type Stage } from './stage.js';
 import { maps, recordedAttempts, expectMapOutput, stateKey, type YarnJob } from './yarn-job.js';
 
 const apis: Api[] = ['mapreduce', 'mapred'];
 
-/** A job with an injected failure. It can run with either committer, but only Commitbridge's result is asserted. */
+/** A job with an injected failure. */
 interface Scene {
-  readonly what: string;
   readonly api: Api;
   readonly directory: string;
   readonly conf: Conf;
-  readonly rows: number;
   /** Injects the failure while the job runs. */
   happens?(run: Run): Promise<void>;
-  /** Asserts the result of a job that used Commitbridge. */
   expected(run: Run, result: ProgramResult): Promise<void>;
 }
 
 interface Run {
   readonly stage: Stage;
-  readonly committer: Committer;
   readonly directory: string;
   readonly program: Program;
   readonly job: string;
 }
 
-async function play(stage: Stage, scene: Scene, committer: Committer): Promise<Outcome> {
-  const { what, api, rows } = scene;
-  const directory = `${committer === 'ours' ? 'ours' : 'v1'}-${scene.directory}`;
-  const program = await stage.startWrite(api, directory, { ...scene.conf, ...confOf(committer) });
-  const run = { stage, committer, directory, program, job: await program.jobId() };
+async function play(stage: Stage, scene: Scene): Promise<void> {
+  const { api, directory, conf } = scene;
+  const program = await stage.startWrite(api, directory, conf);
+  const run = { stage, directory, program, job: await program.jobId() };
   await scene.happens?.(run);
   const result = await program.result;
   await stage.cluster.untilGone(run.job);
-  if (committer === 'ours') await scene.expected(run, result);
-  return outcomeOf(stage, { what, api, committer, directory, rows }, result.exitCode);
-}
-
-/** Runs all scenes concurrently, because a job spends most of its time waiting for JVMs to start. */
-async function playAll(stage: Stage, scenes: readonly Scene[], by: readonly Committer[]): Promise<Outcome[]> {
-  return Promise.all(scenes.flatMap((scene) => by.map(async (committer) => play(stage, scene, committer))));
-}
-
-async function playInTurn(
-  stage: Stage,
-  scenes: readonly Scene[],
-  by: readonly Committer[],
-): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
-  for (const scene of scenes) outcomes.push(...(await playAll(stage, [scene], by)));
-  return outcomes;
-}
-
-/** Any committer handles failed or slow attempts, so compare with Hadoop's for only one version and one API. */
-function comparedOnce(stage: Stage, api: Api): readonly Committer[] {
-  return stage.gateway.version === defaultHadoop && api === 'mapreduce' ? bothCommitters : ['ours'];
+  await scene.expected(run, result);
 }
 
 function failing(api: Api, how: 'throw' | 'halt'): Scene {
   const fail = { 'it.fail.task': 1, 'it.fail.attempts': 3, 'it.fail.how': how };
   return {
-    what: how === 'throw' ? 'three attempts throw' : 'three attempts’ JVMs die',
     api,
     directory: `${api}-fails-${how}`,
     conf: { ...maps(2), ...fail },
-    rows: 40,
     expected: async ({ stage, directory, program }) => {
       await stage.succeeds(program);
       expect(program.output.match(/Status : FAILED/g)).toHaveLength(3);
@@ -78,10 +49,8 @@ function failing(api: Api, how: 'throw' | 'halt'): Scene {
 
 function speculative(stage: Stage, api: Api, kind: 'map' | 'reduce'): Scene {
   return {
-    what: `a slow node, speculative ${kind}s`,
     api,
     directory: `${api}-speculative-${kind}`,
-    rows: 160,
     conf: {
       ...maps(4),
       'it.rows': 40,
@@ -106,25 +75,20 @@ function speculative(stage: Stage, api: Api, kind: 'map' | 'reduce'): Scene {
   };
 }
 
-/** Kills a task around its commit: the PUT of its record or, for Hadoop's committer, the rename of its directory. */
+/** Kills a task around the PUT of its record. */
 function killedInCommitTask(when: 'before' | 'after'): Scene {
   return {
-    what: `a task killed in commitTask, ${when} its effect`,
     api: 'mapreduce',
     directory: `killed-in-commit-${when}`,
     conf: maps(2),
-    rows: 40,
-    happens: async ({ stage, committer, directory, job }) => {
-      const effect =
-        committer === 'ours'
-          ? ({ kind: 'put', key: stateKey(job, 'tasks/m-000001/0') } as const)
-          : ({ kind: 'copy', key: new RegExp(`^${directory}/_temporary/1/task_.*/part-m-00001$`) } as const);
+    happens: async ({ stage, job }) => {
+      const effect = { kind: 'put', key: stateKey(job, 'tasks/m-000001/0') } as const;
       const hold = when === 'before' ? stage.observer.holdBefore(effect) : stage.observer.holdAfter(effect);
       await hold.held;
       await stage.cluster.killTask(`${job.replace('job', 'attempt')}_m_000001_0`);
       hold.release();
       // The application master does not abort an attempt whose container died, so the task has two committed attempts.
-      if (committer === 'ours') await expectRecord(stage, job, 'm-000001/0', 'pendingset');
+      await expectRecord(stage, job, 'm-000001/0', 'pendingset');
     },
     expected: async ({ stage, directory, program, job }) => {
       await stage.succeeds(program);
@@ -137,11 +101,9 @@ function killedInCommitTask(when: 'before' | 'after'): Scene {
 /** The application master fails the attempt, and then calls abortTask for it from its own JVM. */
 function failedInCommitTask(): Scene {
   return {
-    what: 'mapred job -fail-task in commitTask',
     api: 'mapreduce',
     directory: 'failed-in-commit',
     conf: maps(2),
-    rows: 40,
     happens: async ({ stage, job }) => {
       const hold = stage.observer.holdAfter({ kind: 'put', key: stateKey(job, 'tasks/m-000001/0') });
       await hold.held;
@@ -176,17 +138,15 @@ async function expectRecord(
   }
 }
 
-type KillMoment = 'its tasks' | 'commitJob' | 'commitJob, half published';
+type KillMoment = 'its tasks' | 'commitJob' | 'commitJob, half published' | 'its second rename';
 
 function killedByYarn(moment: KillMoment): Scene {
   return {
-    what: `yarn application -kill in ${moment}`,
     api: 'mapreduce',
     directory: `killed-in-${moment.replaceAll(/\W+/g, '-')}`,
     conf: maps(2),
-    rows: 40,
-    happens: async ({ stage, committer, directory, job }) => {
-      const gate = new Gate(stage.observer, ...momentOf(moment, committer, directory, job));
+    happens: async ({ stage, directory, job }) => {
+      const gate = new Gate(stage.observer, ...momentOf(moment, directory, job));
       await gate.reached;
       const kill = await stage.gateway.start('org.apache.hadoop.yarn.client.cli.ApplicationCLI', [
         'application',
@@ -214,13 +174,13 @@ type GateArguments = [
   NonNullable<ConstructorParameters<typeof Gate>[2]>,
 ];
 
-function momentOf(moment: KillMoment, committer: Committer, directory: string, job: string): GateArguments {
+function momentOf(moment: KillMoment, directory: string, job: string): GateArguments {
   if (moment === 'its tasks') {
     return [{ kind: ['part', 'put'], key: new RegExp(`^${directory}/.*part-m-00001$`) }, {}];
   }
   const second: GateArguments[1] = { from: 2 };
   const key = new RegExp(`^${directory}/part-`);
-  if (committer !== 'ours') return [{ kind: 'copy', key }, second];
+  if (moment === 'its second rename') return [{ kind: 'copy', key }, second];
   return moment === 'commitJob'
     ? [{ kind: 'put', key: planKey(job) }, {}]
     : [{ kind: 'complete', key }, second];
@@ -232,37 +192,53 @@ function planKey(job: string): RegExp {
 }
 
 export const incidents: YarnJob[] = [
-  ...apis.map((api): YarnJob => ({
-    name: `${api}: a task succeeds on its fourth attempt after three exceptions or three JVM crashes`,
-    run: async (stage) =>
-      playAll(stage, [failing(api, 'throw'), failing(api, 'halt')], comparedOnce(stage, api)),
-  })),
-  ...apis.map((api): YarnJob => ({
-    name: `${api}: speculative maps and reducers on a slow node publish each task’s output once`,
-    alone: true,
-    run: async (stage) =>
-      playInTurn(
-        stage,
-        [speculative(stage, api, 'map'), speculative(stage, api, 'reduce')],
-        comparedOnce(stage, api),
-      ),
-  })),
+  ...apis.flatMap((api): YarnJob[] => [
+    {
+      name: `${api}: a task succeeds on its fourth attempt after three exceptions`,
+      run: (stage) => play(stage, failing(api, 'throw')),
+    },
+    {
+      name: `${api}: a task succeeds on its fourth attempt after three JVM crashes`,
+      run: (stage) => play(stage, failing(api, 'halt')),
+    },
+    ...(['map', 'reduce'] as const).map((kind): YarnJob => ({
+      name: `${api}: speculative ${kind} tasks on a slow node publish each task’s output once`,
+      alone: true,
+      run: (stage) => play(stage, speculative(stage, api, kind)),
+    })),
+  ]),
   ...(['before', 'after'] as const).map((when): YarnJob => ({
     name: `a task killed in commitTask ${when} its record is stored is retried, and its output is published once`,
-    run: async (stage) => playAll(stage, [killedInCommitTask(when)], bothCommitters),
+    run: (stage) => play(stage, killedInCommitTask(when)),
   })),
   {
     name: 'a task that the application master fails during commitTask is retried, and its output is published once',
-    run: async (stage) => playAll(stage, [failedInCommitTask()], ['ours']),
+    run: (stage) => play(stage, failedInCommitTask()),
   },
   {
-    name: 'yarn application -kill during the tasks or before the commit decision leaves no files or uploads',
-    // Hadoop's committer writes no decision, so its commitJob is killed at its second copy request.
-    run: async (stage) =>
-      playAll(stage, [killedByYarn('its tasks'), killedByYarn('commitJob')], bothCommitters),
+    name: 'yarn application -kill during the tasks leaves no files or uploads',
+    run: (stage) => play(stage, killedByYarn('its tasks')),
+  },
+  {
+    name: 'yarn application -kill before the commit decision leaves no files or uploads',
+    run: (stage) => play(stage, killedByYarn('commitJob')),
   },
   {
     name: 'yarn application -kill during publication ends with all files or none, and no open uploads',
-    run: async (stage) => playAll(stage, [killedByYarn('commitJob, half published')], ['ours']),
+    run: (stage) => play(stage, killedByYarn('commitJob, half published')),
+  },
+  {
+    // docs/mapreduce.md makes this comparison.
+    name: 'yarn application -kill during the commit of FileOutputCommitter v1 leaves partial output',
+    run: (stage) =>
+      play(stage, {
+        ...killedByYarn('its second rename'),
+        conf: { ...maps(3), ...fileOutputCommitter },
+        expected: async ({ directory }, { exitCode }) => {
+          expect(exitCode).not.toBe(0);
+          // The second of the three renames was in flight.
+          expect([20, 40]).toContain((await stage.rows(directory)).length);
+        },
+      }),
   },
 ];

@@ -26,7 +26,6 @@ export interface Kill {
 }
 
 export interface KillOutcome extends Outcome {
-  readonly recovery: boolean;
   /** The number of recovered tasks, according to the logs of the application masters. */
   readonly recovered: number;
   readonly masters: number;
@@ -76,15 +75,9 @@ export async function killMaster(
   if (committer === 'ours' && exitCode !== 0) {
     expect.fail(`${output.slice(-4_000)}\n${await stage.cluster.logs(id)}\n${stage.daemon.log}`);
   }
-  const { api, moment: what, recovery } = kill;
-  const outcome = await outcomeOf(
-    stage,
-    { what, api, committer, directory, rows: tasks * rowsPerTask },
-    exitCode,
-  );
+  const outcome = await outcomeOf(stage, { committer, directory, rows: tasks * rowsPerTask }, exitCode);
   return {
     ...outcome,
-    recovery,
     masters: logs.length,
     decision: await firstDecision(stage, id),
     recovered: logs.reduce((sum, log) => sum + count(log, /Recovered output from task attempt/g), 0),
@@ -133,15 +126,8 @@ function afterHalf(stage: Stage, directory: string, job: string): Act {
   };
 }
 
-/**
- * With Commitbridge, holds the decision until the second application master has set the job up. With
- * FileOutputCommitter v1, holds the first rename.
- */
-function beforeDecision(stage: Stage, directory: string, job: string, committer: Committer): Act {
-  if (committer !== 'ours') {
-    const gate = new Gate(stage.observer, { kind: 'copy', key: publishedKey(directory) });
-    return { when: async () => gate.reached, afterwards: async () => gate.open() };
-  }
+/** Holds the decision until the second application master has set the job up. */
+function beforeDecision(stage: Stage, _directory: string, job: string): Act {
   // Hold only the first PUT, because the second application master writes `superseded` to the same key.
   const key = `.commitbridge/jobs/${job}/1/decision.json`;
   const hold = stage.observer.holdBefore({ kind: 'put', key });

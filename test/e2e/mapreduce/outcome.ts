@@ -1,16 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pollingMs } from '../../support/patience.js';
-import { fileOutputCommitter, type Api, type Conf, type Stage } from './stage.js';
+import { fileOutputCommitter, type Conf, type Stage } from './stage.js';
 
-export const committers = { ours: {}, 'FileOutputCommitter v1': fileOutputCommitter } as const;
+const committers = { ours: {}, 'FileOutputCommitter v1': fileOutputCommitter } as const;
 export type Committer = keyof typeof committers;
-export const bothCommitters = Object.keys(committers) as Committer[];
 
-/** The outcome of a job with an injected failure. It is one row of the table that compares the committers. */
+/** The outcome of a job with an injected failure. */
 export interface Outcome {
-  readonly what: string;
-  readonly api: Api;
-  readonly committer: Committer;
   readonly result: 'succeeded' | 'failed';
   /** `one copy`, `none`, or a count of the rows that were found. */
   readonly output: string;
@@ -19,8 +15,6 @@ export interface Outcome {
 }
 
 export interface Incident {
-  readonly what: string;
-  readonly api: Api;
   readonly committer: Committer;
   readonly directory: string;
   /** The number of rows that the job writes. */
@@ -30,13 +24,10 @@ export interface Incident {
 /** Returns what a reader finds after the job and its background cleanup have ended. */
 export async function outcomeOf(
   stage: Stage,
-  { what, api, committer, directory, rows }: Incident,
+  { committer, directory, rows }: Incident,
   exitCode: number | null,
 ): Promise<Outcome> {
   return {
-    what,
-    api,
-    committer,
     result: exitCode === 0 ? 'succeeded' : 'failed',
     output: describeRows(await stage.rows(directory), rows),
     success: (await stage.files(directory)).includes('_SUCCESS'),

@@ -1,4 +1,3 @@
-import type { Outcome } from './outcome.js';
 import type { Api, Conf, Stage } from './stage.js';
 
 /** A test case that runs one or more jobs on a YARN cluster and checks their results. */
@@ -6,8 +5,7 @@ export interface YarnJob {
   readonly name: string;
   /** The case depends on the relative speed of its tasks, so no other job may run at the same time. */
   readonly alone?: boolean;
-  /** Runs the case. A case that compares Commitbridge with Hadoop's committer returns the outcomes of its jobs. */
-  run(stage: Stage): Promise<Outcome[] | undefined>;
+  run(stage: Stage): Promise<unknown>;
 }
 
 /** Settings for a map-only job whose files are multipart uploads instead of inline files. */
