@@ -5,7 +5,7 @@ export interface YarnJob {
   readonly name: string;
   /** The case depends on the relative speed of its tasks, so no other job may run at the same time. */
   readonly alone?: boolean;
-  run(stage: Stage): Promise<unknown>;
+  run(stage: Stage): Promise<void>;
 }
 
 /** Settings for a map-only job whose files are multipart uploads instead of inline files. */
