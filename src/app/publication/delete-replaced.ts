@@ -24,7 +24,8 @@ const maxConflicts = 5;
  * A daemon may stall here while another daemon finishes the job and a later job writes the same keys, perhaps with
  * identical bytes, and so with the ETag in the plan. To protect those files, each DELETE is fenced (fenced-requests.ts):
  * it is signed first, and is sent only if the job is still `published` after that. The later job waits in the commit
- * queue until this job is done and all such signatures have expired (queue/presence.ts).
+ * queue until this job is done and all such signatures have expired (queue/presence.ts). If the store cannot presign,
+ * nothing expires, and only the ETag protects against a stall after that check.
  *
  * @returns false if another call has finished the job.
  */

@@ -188,7 +188,8 @@ function visitOutputs(
 /**
  * A daemon may stall here while another one finishes the rollback and a rerun writes the same bytes, which gives the same
  * ETag. So the DELETE is fenced (fenced-requests.ts) by a HEAD that still finds this job's object, and the other
- * daemon waits until it has arrived or expired ({@link outwaitDeletes}).
+ * daemon waits until it has arrived or expired ({@link outwaitDeletes}). No daemon waits for the DELETE of an object that
+ * a late Complete created after the rollback had ended.
  */
 async function deleteOwnObject(
   store: ObjectStore,

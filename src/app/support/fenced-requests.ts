@@ -3,7 +3,7 @@
  *
  * 1. Sign the request. The signature is valid for {@link fenceSeconds}.
  * 2. Check the fence, which says whether the write is still allowed.
- * 3. Send the request. A retry starts again at step 1.
+ * 3. Send the request. The store client may resend it with the same signature. Any other retry starts again at step 1.
  *
  * A daemon that stalls before step 2 finds the fence closed. If it stalls after step 2, the store rejects the expired
  * signature. So a write cannot take effect long after its fence has closed. This needs a store that can presign.
