@@ -87,7 +87,7 @@ function completer(
 function failureOf(file: OutputFile, rejection: Rejection): Failure {
   const uri = uriOf(file);
   const problems: Record<Rejection, string> = {
-    foreign: `another writer created ${uri} while the job was being published`,
+    foreign: `another writer created ${uri} while the job was being published. Run the job again with unique file names`,
     outranked: `another writer wrote or deleted ${uri} after this job had begun to upload it, and the store drops such an upload. Let that writer finish before you run the job again`,
     obstructed: `the store says that ${uri} exists, but has no such file. Check for a directory of that name, and delete it`,
   };

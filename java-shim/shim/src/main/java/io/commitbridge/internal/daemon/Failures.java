@@ -206,8 +206,6 @@ final class Failures {
       case "UNAUTHENTICATED":
         return ". Check " + ConfKeys.AUTH_TOKEN + ", " + ConfKeys.AUTH_TOKEN_FILE
             + " and commitbridge.tls.*";
-      case "DESTINATION_EXISTS":
-        return ". Empty the destination, or set " + ConfKeys.CONFLICT_MODE + " to append";
       case "STORE_UNAVAILABLE":
         return ". The daemon can't reach the store: see its log";
       case "UNIMPLEMENTED":
