@@ -1,4 +1,5 @@
 import type { Scenario } from '../stage.js';
+import { bucket } from '../world.js';
 
 /** Scenarios with a single job and no concurrency. */
 export const oneJobScenarios: readonly Scenario[] = [
@@ -156,8 +157,11 @@ export const oneJobScenarios: readonly Scenario[] = [
   {
     name: 'replace hidden files',
     about: 'hidden files and directory markers are deleted, and the work directory of another job is kept',
-    async prepare({ checks }) {
-      for (const key of ['out/_log/', 'out/_log/0']) await checks.addForeignObject(key, true);
+    async prepare({ checks, world }) {
+      await checks.addForeignObject('out/_log/0', true);
+      // A store with real directories has created this one, and cannot hold a marker for it.
+      const { objects } = await world.raw.list(bucket, 'out/', { directories: true });
+      if (!objects.some(({ key }) => key === 'out/_log/')) await checks.addForeignObject('out/_log/', true);
       await checks.addForeignObject('out/_temporary/0/part-0');
     },
     async run(stage) {
@@ -168,7 +172,7 @@ export const oneJobScenarios: readonly Scenario[] = [
     },
     check({ checks, drivers: [job] }) {
       if (job?.told !== 'committed') checks.violate('the job was not committed');
-      if (checks.isThere('out/_log/0') || checks.isThere('out/_log/'))
+      if (['out/_log/0', 'out/_log/', 'out/_log'].some((key) => checks.isThere(key)))
         checks.violate('out/_log was not replaced');
       if (!checks.isThere('out/_temporary/0/part-0')) checks.violate('the work of another job was deleted');
     },
