@@ -42,15 +42,32 @@ export function flinkTests(engines: () => Engines): void {
     expect(await engines().rows(directory)).toEqual(range(100, 199));
   });
 
-  it.each(apis)(
-    '%s API: two consecutive jobs on one directory write the same rows as Hadoop’s committer',
-    async (api) => {
-      const jobs = [job(api), job(api, { 'it.first': 100, 'it.last': 199 })];
-      const [rows] = await engines().matchesStock('flink', jobs, [`flink/${api}/twice`]);
-      // The old API reuses its file names. In the new API, Flink first renames the earlier job's files.
-      expect(rows).toEqual(range(api === 'mapred' ? 100 : 0, 199));
-    },
-  );
+  const laterRows = { 'it.first': 100, 'it.last': 199 };
+
+  it('mapred API: a second job on one directory replaces the rows, as with Hadoop’s committer', async () => {
+    const jobs = [job('mapred'), job('mapred', laterRows)];
+    expect(await engines().matchesStock('flink', jobs, ['flink/mapred/twice'])).toEqual([range(100, 199)]);
+  });
+
+  // With this API, each subtask renames the earlier job's file of its own name, after it has committed.
+  it('mapreduce API: a second job with inline files adds its rows, as with Hadoop’s committer', async () => {
+    const jobs = [job('mapreduce'), job('mapreduce', { ...laterRows, 'commitbridge.inline-limit': 16_384 })];
+    expect(await engines().matchesStock('flink', jobs, ['flink/mapreduce/inline'])).toEqual([range(0, 199)]);
+  });
+
+  it('mapreduce API: a second job fails if Flink’s renames outrank its uploads, and its rerun adds the rows', async () => {
+    const directory = 'flink/mapreduce/twice';
+    await engines().commits('flink', job('mapreduce'), [directory]);
+    const later = job('mapreduce', laterRows);
+
+    const failure = await engines().run('flink', later([uri(directory)]));
+    expect(failure).toMatch(/was rolled back: another writer wrote or deleted \S+\/tmp-r-0000[12] /);
+    expect(failure).not.toContain('Empty the destination');
+    expect(await engines().rows(directory)).toEqual(range(0, 99));
+
+    await engines().commits('flink', later, [directory]);
+    expect(await engines().rows(directory)).toEqual(range(0, 199));
+  });
 
   it.each(apis)(
     '%s API: a restarted DataStream job writes the same rows as Hadoop’s committer',
