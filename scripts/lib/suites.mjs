@@ -74,7 +74,8 @@ const differential = (shard, version, programs) => [
 ];
 
 /**
- * Suites start in this order, so the longest of a tier come first.
+ * Suites start in this order, so the longest of a tier come first. A suite of `yarn/jobs` or `yarn/kills` has the machine
+ * to itself for 14 minutes, so a shard holds at most one.
  * @type {Row[]}
  */
 // oxfmt-ignore
@@ -115,6 +116,10 @@ const table = [
   [1, 'e2e/table-kills',            ['e2e/tables/'],                             s3],
   [1, 'node/kills',                 below('node', 'reruns. publish-signals.'),   [...s3, 'python-package']],
   [1, 'oss/protocol',               () => runVitest(['--project=oss-protocol']), s3],
+  [1, 'azure/differential',         inMatrix('adls.'),                           ['daemon', 's3proxy', 'hive', 'azure-connector'], { COMMITBRIDGE_TEST_PROGRAMS: '1-100' }],
+  [1, 'e2e/quickstart',             ['e2e/quickstart/'],                         spark],
+  [1, 'gcs/every-fault',            ['gcs/crash-points'],                        [], everyFault],
+  [1, 'oss/adapter',                ['oss/', 'oss/crash-points'],                s3],
 
   [2, 'node/keyed-kills',           ['node/keyed-kills.'],                       ['daemon']],
   [2, 'pyspark/killed-stream',      inMatrix('pyspark/killed-stream.'),          [...s3, 'pip-spark'], onSpark(`${spark35},4.2.0-2.13`)],
@@ -123,47 +128,43 @@ const table = [
   [2, 'mapreduce/settings',         ['e2e/mapreduce/settings.'],                 hadoop],
   [2, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
 
-  [3, 'yarn/jobs/3.5.0',            ['e2e/mapreduce/yarn.'],                     yarn],
-  [3, 'yarn/kills/3.5.0',           ['e2e/mapreduce/yarn-kills.'],               yarn],
-  [3, 'yarn/jobs/3.4.2',            ['e2e/mapreduce/yarn.'],                     yarn, olderHadoop],
-  [3, 'yarn/kills/3.4.2',           ['e2e/mapreduce/yarn-kills.'],               yarn, olderHadoop],
-  [3, 'azure/differential',         inMatrix('adls.'),                           ['daemon', 's3proxy', 'hive', 'azure-connector'], { COMMITBRIDGE_TEST_PROGRAMS: '1-100' }],
+  sparkVersion(3, '4.2.0-2.13'),
+  [3, 'oss/every-fault',            ['oss/crash-points'],                        [], everyFault],
   [3, 'mapreduce/3.4.2',            ['e2e/mapreduce/', 'e2e/mapreduce/local.'],  [...s3, 'formats'], olderHadoop],
-  [3, 'file/every-fault',           ['file/crash-points'],                       [], everyFault],
-  [3, 'oss/adapter',                ['oss/', 'oss/crash-points'],                s3],
   [3, 'engines',                    ['e2e/engines/'],                            [...hadoop, 'engines']],
+  [3, 'yarn/jobs/3.5.0',            ['e2e/mapreduce/yarn.'],                     yarn],
   [3, 'yarn/pig',                   ['e2e/engines/pig-on-yarn.'],                [...yarn, 'engines']],
 
   differential(4, spark43, '1-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),
-  [4, 'gcs/every-fault',            ['gcs/crash-points'],                        [], everyFault],
   [4, 'scale',                      runScale,                                    s3],
   [4, 'rust',                       testRustClient,                              [...s3, 'cargo']],
-  [4, 'oss/clients',                ['oss/clients/'],                            ['oss-clients']],
+  [4, 'yarn/kills/3.5.0',           ['e2e/mapreduce/yarn-kills.'],               yarn],
 
   differential(5, spark35, '1-350'),
   sparkVersion(5, '4.1.2-2.13', inMatrix('hadoop-cloud.')),
-  [5, 'oss/every-fault',            ['oss/crash-points'],                        [], everyFault],
-  [5, 'e2e/quickstart',             ['e2e/quickstart/'],                         spark],
   [5, 'python/clusters',            () => testPythonPackage('full'),             python],
+  [5, 'oss/clients',                ['oss/clients/'],                            ['oss-clients']],
+  [5, 'yarn/jobs/3.4.2',            ['e2e/mapreduce/yarn.'],                     yarn, olderHadoop],
 
+  [6, 'file/every-fault',           ['file/crash-points'],                       [], everyFault],
   differential(6, spark43, '351-500'),
   sparkVersion(6, spark43, inMatrix('unknown-spark.')),
   [6, 'spark/read-loop',            inMatrix('read-loop.'),                      [...matrix, 'python-package'], onSpark(`${spark35},${spark43}`)],
-  [6, 'azure/every-fault',          ['azure/crash-points'],                      [], everyFault],
   [6, 'release',                    ['release/'],                                [...s3, 'spark', 'release']],
 
   differential(7, spark35, '351-500'),
   sparkVersion(7, spark35, inMatrix('hadoop-cloud.')),
   [7, 'spark/pip-and-connect',      inMatrix('servers.'),                        [...s3, 'pip-spark'], onSpark(`${spark35},4.2.0-2.13`)],
   [7, 'spark/other-jdks',           inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],
+  [7, 'azure/every-fault',          ['azure/crash-points'],                      [], everyFault],
   [7, 'conformance/more',           below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
 
   sparkVersion(8, '3.5.8-2.13'),
-  sparkVersion(8, '4.2.0-2.13'),
+  [8, 'servers',                    ['servers/'],                                [...spark, 's3-servers']],
   [8, 'e2e/spark-stress',           below('e2e/spark', 'memory. many-restarts.'), [...s3, 'spark']],
   [8, 'spark/delta-and-iceberg',    inMatrix('table-formats.'),                  [...s3, 'table-formats']],
-  [8, 'servers',                    ['servers/'],                                [...spark, 's3-servers']],
+  [8, 'yarn/kills/3.4.2',           ['e2e/mapreduce/yarn-kills.'],               yarn, olderHadoop],
 
   ...shards.flatMap((n) => {
     const part = `--part=${n}/${shards.length}`;
