@@ -65,8 +65,9 @@ export class ScratchStore extends InterceptedStore {
     const names = new Set<string>();
     for (const written of [...this.#written, ...internal])
       for (let key = written.replace(/\/$/, ''); isKeyWithin(top, key); key = parentKey(key)) names.add(key);
-    // On Azure, directories and uncommitted blocks are deleted like blobs, by their names.
-    if (scheme === 'abfss') await this.#delete([...names]);
+    // On Azure, directories and uncommitted blocks are deleted like blobs, by their names. The parent of `a//b` has
+    // the name `a/`. It needs a second slash, because the adapter takes the key `a/` for the directory `a`.
+    if (scheme === 'abfss') await this.#delete([...names].map((name) => name.replace(/\/$/, '//')));
     // An S3 gateway on a file system may keep empty directories, which show only as common prefixes.
     else if ((await this.inner.list(bucket, top, { delimiter: '/' })).prefixes.length > 0)
       await this.#delete([...names].map((name) => `${name}/`));
