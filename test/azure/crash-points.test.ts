@@ -45,7 +45,7 @@ const sites = {
                 state: 'open',
               })),
         });
-        return { raw, inFlight: time.inFlight, turn: time.turn };
+        return { raw, nextResponse: time.nextResponse, turn: time.turn };
       },
       async stop() {
         await raw?.close();

@@ -99,7 +99,7 @@ it('a listing can be continued with a continuation token from a different adapte
 });
 
 it('gc keeps a file’s stored metadata if it is recent or may belong to a job that still has records', async () => {
-  const makeStore = () => ({ raw: store as RawStore, inFlight: () => 0, turn: () => Promise.resolve() });
+  const makeStore = () => ({ raw: store as RawStore, turn: () => Promise.resolve() });
   const { context } = new World({ seed: 1, faults: [], retries: false, makeStore }).start();
   const afterGc = async (dryRun = false) => {
     await collectGarbage(context, { olderThanMs: Infinity, ttlMs: Infinity, dryRun });

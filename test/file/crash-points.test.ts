@@ -79,7 +79,7 @@ const sites: Sites = {
           peek: ({ key }) => disk.objects.get(key),
           uploads: () => disk.open,
         });
-        return { raw, inFlight: time.inFlight, turn: time.turn };
+        return { raw, nextResponse: time.nextResponse, turn: time.turn };
       },
       async stop() {
         await disk.last;

@@ -29,7 +29,7 @@ const sites: Sites = {
           peek: (object) => memory.peek(object),
           uploads: (name) => memory.uploads(name),
         });
-        return { raw, inFlight: time.inFlight, turn: time.turn };
+        return { raw, nextResponse: time.nextResponse, turn: time.turn };
       },
       async stop() {
         await adapter?.close();

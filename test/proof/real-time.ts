@@ -4,13 +4,15 @@ import type { RawStore } from './world-store.js';
 /** Counts an adapter's real requests to a fake server. Virtual time must not advance while any is in flight. */
 export class RealTime {
   private count = 0;
+  private readonly waiting: (() => void)[] = [];
 
-  readonly inFlight = (): number => this.count;
+  readonly nextResponse = (): Promise<void> | undefined =>
+    this.count > 0 ? new Promise((resolve) => this.waiting.push(resolve)) : undefined;
   readonly turn = (): Promise<void> => this.counted(new Promise((resolve) => setImmediate(resolve)));
 
   /** Excludes a request from the count while it waits for virtual time, which otherwise could never advance. */
   async held(pause: Promise<void>): Promise<void> {
-    this.count--;
+    this.release();
     await pause;
     this.count++;
   }
@@ -28,12 +30,17 @@ export class RealTime {
     }) as RawStore;
   }
 
+  private release(): void {
+    this.count--;
+    for (const wake of this.waiting.splice(0)) wake();
+  }
+
   private async counted<T>(work: Promise<T>): Promise<T> {
     this.count++;
     try {
       return await work;
     } finally {
-      this.count--;
+      this.release();
     }
   }
 }

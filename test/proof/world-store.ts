@@ -35,8 +35,8 @@ export interface WorldStore {
   readonly raw: RawStore;
   /** The client that daemons use, if it is not `raw`. It may have different credentials. */
   readonly ofDaemons?: ObjectStore;
-  /** Returns the number of real requests in flight. Virtual time does not advance until it is 0. */
-  inFlight(): number;
+  /** Waits until one real request ends. Returns undefined if none is in flight, so that virtual time may advance. */
+  nextResponse?(): Promise<void> | undefined;
   /** Yields, so that other simulated work can run. */
   turn(): Promise<void>;
   /**
@@ -83,5 +83,5 @@ function inMemory(
       for (let turns = schedule.below(4); turns >= 0; turns--) await Promise.resolve();
     },
   });
-  return { raw, inFlight: () => 0, turn: () => Promise.resolve() };
+  return { raw, turn: () => Promise.resolve() };
 }

@@ -228,8 +228,9 @@ export class World {
     for (;;) {
       await new Promise((resolve) => setImmediate(resolve));
       if (state.done) return work;
-      if (this.store.inFlight() > 0) continue;
-      if (!this.time.advance() || this.time.nowMs > this.limitMs)
+      const response = this.store.nextResponse?.();
+      if (response !== undefined) await response;
+      else if (!this.time.advance() || this.time.nowMs > this.limitMs)
         throw new Hung('the simulation is deadlocked or exceeded its time limit');
     }
   }

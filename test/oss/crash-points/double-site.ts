@@ -73,7 +73,7 @@ export class DoubleSite {
     return {
       raw: this.watched(adapter),
       ofDaemons: this.watched(ofDaemons),
-      inFlight: this.time.inFlight,
+      nextResponse: this.time.nextResponse,
       turn: this.time.turn,
       fail: (mode, kind, send) => this.failing(mode, kind, send),
     };
