@@ -3,7 +3,6 @@ package io.commitbridge.testing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.commitbridge.proto.v1.*;
-import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -12,8 +11,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -69,11 +70,15 @@ public final class FakeDaemon implements AutoCloseable {
   public FakeDaemon(FakeStore store) throws IOException {
     this.store = store;
     server = start(0);
+    while (!Ports.claim(server.getPort())) {
+      server.shutdownNow();
+      server = start(0);
+    }
     port = server.getPort();
   }
 
   private Server start(int wanted) throws IOException {
-    return Grpc.newServerBuilderForPort(wanted, credentials)
+    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", wanted), credentials)
         .addService(new Jobs()).addService(new Uploads()).addService(new Admin())
         .intercept(new ServerInterceptor() {
           @Override

@@ -9,10 +9,10 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.testing.Answers;
 import io.commitbridge.testing.Fixture;
+import io.commitbridge.testing.Ports;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.ServerSocket;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.CountDownLatch;
@@ -67,9 +67,7 @@ class InterruptsTest extends Fixture {
 
   @Test
   void commitJobThatNoDaemonHeardOfEndsAtOnce() throws Exception {
-    try (ServerSocket unused = new ServerSocket(0)) {
-      conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + unused.getLocalPort());
-    }
+    conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + Ports.unused());
     BridgeOutputCommitter committer = committer(task(0, 0));
     Timer timer = new Timer(true);
     timer.schedule(new TimerTask() {

@@ -14,6 +14,7 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.LoggedLines;
+import io.commitbridge.testing.Ports;
 import io.grpc.Status;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -36,12 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Daemons that are away, come back, or refuse. */
 @Timeout(180)
 class RetryTest extends Fixture {
-  private static int unusedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
-  }
-
   /** A call that waits for one of these limits hangs, which fails the test. */
   private void removeTimeLimits() {
     conf.set(ConfKeys.CONNECT_TIMEOUT, "1h");
@@ -58,7 +53,7 @@ class RetryTest extends Fixture {
   @Test
   void missingDaemonFailsSetupWithinSeconds() throws Exception {
     removeTimeLimits();
-    String nowhere = "127.0.0.1:" + unusedPort();
+    String nowhere = "127.0.0.1:" + Ports.unused();
     for (String endpoint : Arrays.asList(nowhere, "unix:///nowhere/commitbridge.sock")) {
       conf.set(ConfKeys.ENDPOINTS, endpoint);
       IOException e =
@@ -114,13 +109,23 @@ class RetryTest extends Fixture {
   @Test
   void silentDaemonFailsSetupWithinSeconds() throws Exception {
     removeTimeLimits();
-    try (ServerSocket silent = new ServerSocket(0)) {
+    try (ServerSocket silent = Ports.silent()) {
       conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + silent.getLocalPort());
       conf.set(ConfKeys.CONNECT_TIMEOUT, "2s");
       IOException e =
           assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
       assertTrue(e.getMessage().contains(ConfKeys.ENDPOINTS), e.getMessage());
     }
+  }
+
+  @Test
+  void setupOutlastsTheConnectTimeoutIfTheDaemonHasAnsweredBefore() throws Exception {
+    removeTimeLimits();
+    new DaemonClient(new Settings(conf), Progress.NONE).getServerInfo(DESTINATION.toString());
+    conf.set(ConfKeys.CONNECT_TIMEOUT, "1s");
+    daemon.onNext("GetServerInfo", request -> Thread.sleep(3_000));
+    committer(task(0, 0)).setupJob(job());
+    daemon.only(SetupJobRequest.class);
   }
 
   @Test
@@ -133,7 +138,7 @@ class RetryTest extends Fixture {
 
   @Test
   void nextEndpointIsTriedWhereTheFirstIsSilentForLong() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0)) {
+    try (ServerSocket silent = Ports.silent()) {
       conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + silent.getLocalPort() + "," + daemon.endpoint());
       conf.set(ConfKeys.CONNECT_TIMEOUT, "14s");
       committer(task(0, 0)).setupJob(job());
@@ -144,7 +149,7 @@ class RetryTest extends Fixture {
   @Test
   void nextEndpointTakesOver() throws Exception {
     removeTimeLimits();
-    conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + unusedPort() + "," + daemon.endpoint());
+    conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + Ports.unused() + "," + daemon.endpoint());
     committer(task(0, 0)).setupJob(job());
     daemon.only(SetupJobRequest.class);
   }
