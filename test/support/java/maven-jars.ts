@@ -24,7 +24,9 @@ export async function installMavenJars({ name, pom, properties, purpose }: Maven
     const list = join(workDir, 'class-path.txt');
     const goal = ['dependency:build-classpath', '-DincludeScope=runtime', `-Dmdep.outputFile=${list}`];
     const given = Object.entries(properties).map(([key, value]) => `-D${key}=${value}`);
-    await runTool('mvn', ['-B', '-q', '-f', pom, ...goal, ...given], { purpose });
+    // Only the optimizing compiler uses the CPU's instructions for TLS and checksums, which large downloads need.
+    const env = { MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} -XX:TieredStopAtLevel=4` };
+    await runTool('mvn', ['-B', '-q', '-f', pom, ...goal, ...given], { purpose, env });
     for (const jar of (await readFile(list, 'utf8')).trim().split(delimiter)) {
       await place(jar, join(jars, basename(jar)));
     }
