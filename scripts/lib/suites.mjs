@@ -75,7 +75,8 @@ const differential = (shard, version, programs) => [
 
 /**
  * Suites start in this order, so the longest of a tier come first. A suite of `yarn/jobs` or `yarn/kills` has the machine
- * to itself for 14 minutes, so a shard holds at most one.
+ * to itself for 14 minutes, so a shard holds at most one. Shard 2 starts no Spark or Hadoop, so that one shard fits CI's
+ * time on a slow machine.
  * @type {Row[]}
  */
 // oxfmt-ignore
@@ -92,12 +93,8 @@ const table = [
   ['ci', 'e2e/upgrade',             ['e2e/spark/rolling-restart.'],              [...spark, 'last-release']],
   ['ci', 'e2e/upgrade-keys',        ['e2e/daemon/last-release-keys.'],           ['last-release']],
   ['ci', 'install',                 ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
-  ['ci', 'python/package',          () => testPythonPackage('not full'),         python],
-  ['ci', 'e2e/daemon',              ['e2e/'],                                    [...s3, 'python', 'promtool']],
-  ['ci', 'node/library',            ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/sample',            proof('--sample')],
   ['ci', 'mutations/sample',        proof('--sample', '--mutate')],
-  ['ci', 'go',                      testGoClient,                                s3],
   ['ci', 'conformance/adapters',    ['conformance/'],                            s3],
   ['ci', 'gcs/adapter',             ['gcs/', 'gcs/crash-points'],                ['daemon']],
   ['ci', 'azure/adapter',           ['azure/', 'azure/crash-points'],            ['daemon', 'azurite']],
@@ -122,13 +119,13 @@ const table = [
   [1, 'oss/adapter',                ['oss/', 'oss/crash-points'],                s3],
 
   [2, 'node/keyed-kills',           ['node/keyed-kills.'],                       ['daemon']],
-  [2, 'pyspark/killed-stream',      inMatrix('pyspark/killed-stream.'),          [...s3, 'pip-spark'], onSpark(`${spark35},4.2.0-2.13`)],
-  [2, 'pyspark/programs',           inMatrix('pyspark/programs.'),               [...s3, 'pip-spark', 'last-release'], onSpark(`${spark35},4.2.0-2.13`)],
-  [2, 'spark/settings',             inMatrix('settings/'),                       ['daemon', 'pip-spark', 'last-release'], onSpark(`${spark35},4.2.0-2.13`)],
-  [2, 'mapreduce/settings',         ['e2e/mapreduce/settings.'],                 hadoop],
-  [2, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
+  [2, 'python/package',             () => testPythonPackage('not full'),         python],
+  [2, 'e2e/daemon',                 ['e2e/'],                                    [...s3, 'python', 'promtool']],
+  [2, 'node/library',               ['node/'],                                   [...s3, 'python-package']],
+  [2, 'go',                         testGoClient,                                s3],
 
   sparkVersion(3, '4.2.0-2.13'),
+  [3, 'pyspark/killed-stream',      inMatrix('pyspark/killed-stream.'),          [...s3, 'pip-spark'], onSpark(`${spark35},4.2.0-2.13`)],
   [3, 'oss/every-fault',            ['oss/crash-points'],                        [], everyFault],
   [3, 'mapreduce/3.4.2',            ['e2e/mapreduce/', 'e2e/mapreduce/local.'],  [...s3, 'formats'], olderHadoop],
   [3, 'engines',                    ['e2e/engines/'],                            [...hadoop, 'engines']],
@@ -137,12 +134,14 @@ const table = [
 
   differential(4, spark43, '1-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),
+  [4, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
   [4, 'scale',                      runScale,                                    s3],
   [4, 'rust',                       testRustClient,                              [...s3, 'cargo']],
   [4, 'yarn/kills/3.5.0',           ['e2e/mapreduce/yarn-kills.'],               yarn],
 
   differential(5, spark35, '1-350'),
   sparkVersion(5, '4.1.2-2.13', inMatrix('hadoop-cloud.')),
+  [5, 'mapreduce/settings',         ['e2e/mapreduce/settings.'],                 hadoop],
   [5, 'python/clusters',            () => testPythonPackage('full'),             python],
   [5, 'oss/clients',                ['oss/clients/'],                            ['oss-clients']],
   [5, 'yarn/jobs/3.4.2',            ['e2e/mapreduce/yarn.'],                     yarn, olderHadoop],
@@ -151,6 +150,7 @@ const table = [
   differential(6, spark43, '351-500'),
   sparkVersion(6, spark43, inMatrix('unknown-spark.')),
   [6, 'spark/read-loop',            inMatrix('read-loop.'),                      [...matrix, 'python-package'], onSpark(`${spark35},${spark43}`)],
+  [6, 'spark/settings',             inMatrix('settings/'),                       ['daemon', 'pip-spark', 'last-release'], onSpark(`${spark35},4.2.0-2.13`)],
   [6, 'release',                    ['release/'],                                [...s3, 'spark', 'release']],
 
   differential(7, spark35, '351-500'),
@@ -161,6 +161,7 @@ const table = [
   [7, 'conformance/more',           below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
 
   sparkVersion(8, '3.5.8-2.13'),
+  [8, 'pyspark/programs',           inMatrix('pyspark/programs.'),               [...s3, 'pip-spark', 'last-release'], onSpark(`${spark35},4.2.0-2.13`)],
   [8, 'servers',                    ['servers/'],                                [...spark, 's3-servers']],
   [8, 'e2e/spark-stress',           below('e2e/spark', 'memory. many-restarts.'), [...s3, 'spark']],
   [8, 'spark/delta-and-iceberg',    inMatrix('table-formats.'),                  [...s3, 'table-formats']],
