@@ -1,5 +1,7 @@
 import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
+import { diff } from './diff.js';
+import { takesCurrentFiles, wholeTable } from './mixed-listings.js';
 import { isWrite, type Program, type Statement } from './program.js';
 
 export interface Verdict {
@@ -105,12 +107,11 @@ export function judge(
         );
         if (frame.error !== undefined) continue;
         const { facts = [], error } = ours.frames?.[number] ?? { error: 'no result' };
-        const isByName = program.statements.flatMap(({ holds = [] }) => holds)[number] === 'name';
-        const isConsistent = program.conf[consistentReadsKey] === 'true';
-        const rest = isByName && isConsistent ? restOfJob(frame.facts, facts, changes) : [];
-        if (rest.length > 0) outcomes.push('DataFrame has a whole job, where stock has a part');
+        const isCurrent = takesCurrentFiles({ program, bridged, index, number }, frame.facts, changes);
+        if (isCurrent) outcomes.push('DataFrame has the current table, where stock mixes two listings');
+        const expected = isCurrent ? wholeTable(state) : frame.facts;
         const details =
-          error === undefined ? diff([...frame.facts, ...rest], facts, 'stock', 'bridged') : [error];
+          error === undefined ? diff(expected, facts, isCurrent ? 'table' : 'stock', 'bridged') : [error];
         if (details.length > 0) return differs('a DataFrame differs', [`DataFrame ${number}`, ...details]);
       }
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
@@ -154,21 +155,6 @@ function keepsDefaultDirectory({ sql = '', save }: Statement, state: string[], f
   });
   const files = fromStock.filter(isFile);
   return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
-}
-
-/**
- * Stock's DataFrame of a table can combine a cached partition with a new one, and so show part of the last write. A
- * consistent read must show all of it. Returns the rows and files that stock lacks in that case.
- */
-function restOfJob(stock: string[], bridged: string[], changes: string[]): string[] {
-  const rows = changes.flatMap((fact) => /^after: t (row .*)$/.exec(fact)?.[1] ?? []);
-  const missing = rows.filter((row) => !stock.includes(row));
-  if (missing.length === 0 || missing.length === rows.length) return [];
-  // The test does not know which file holds which row, so any file of that write may be among the further inputs.
-  const further = diff(stock, bridged, 'stock', 'bridged');
-  const written = changes.flatMap((fact) => /^after: file (.*)$/.exec(fact)?.[1] ?? []);
-  const inputs = written.map((file) => `input ${encodeURI(file)}`);
-  return [...missing, ...inputs.filter((input) => further.includes(`bridged: ${input}`))];
 }
 
 /** Hive 4 records no size when it loads an existing dynamic partition. Commitbridge has Hive record it. */
@@ -217,17 +203,6 @@ function isWarning(line: string): boolean {
 
 function isFile(change: string): boolean {
   return /^\w+: file /.test(change);
-}
-
-/** Returns the lines that only one side has. A duplicated line appears once for each extra copy. */
-function diff(left: string[], right: string[], leftName: string, rightName: string): string[] {
-  const rest = [...right];
-  const onlyLeft = left.filter((fact) => {
-    const index = rest.indexOf(fact);
-    if (index >= 0) rest.splice(index, 1);
-    return index < 0;
-  });
-  return [...onlyLeft.map((fact) => `${leftName}: ${fact}`), ...rest.map((fact) => `${rightName}: ${fact}`)];
 }
 
 /** The first sentence of a message without names and paths, so that equal reasons are counted together. */

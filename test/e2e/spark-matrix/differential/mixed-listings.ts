@@ -1,0 +1,55 @@
+// Stock's DataFrame of a table can combine cached partitions with newly listed ones, and so show part of a job. A
+// consistent read takes the table's current files instead. See docs/decisions/0052.
+import type { StatementResult } from '../../../support/spark/index.js';
+import { consistentReadsKey } from '../bindings.js';
+import { diff } from './diff.js';
+import type { Program } from './program.js';
+
+/** A read of the held DataFrame `number` after the statement `index`. */
+interface Read {
+  program: Program;
+  bridged: StatementResult[];
+  index: number;
+  number: number;
+}
+
+/**
+ * Whether the read is compared with the current table instead of with stock's DataFrame. That is required if stock shows
+ * part of the last write. It is allowed if the table has gained a directory since the DataFrame was last used.
+ */
+export function takesCurrentFiles(
+  { program: { conf, statements }, bridged, index, number }: Read,
+  stock: string[],
+  changes: string[],
+): boolean {
+  const hold = statements.flatMap(({ holds = [] }, at) => holds.map((source) => ({ source, at })))[number];
+  if (hold?.source !== 'name' || conf[consistentReadsKey] !== 'true') return false;
+  const written = captured(changes, /^after: t (row .*)$/);
+  const shown = written.filter((row) => stock.includes(row));
+  if (shown.length > 0 && shown.length < written.length) return true;
+
+  const lastRead = statements.slice(0, index).findLastIndex(({ reuses }) => reuses === true);
+  const known = directoriesOf(bridged[Math.max(hold.at, lastRead)]?.state ?? []);
+  const { state = [], frames = [] } = bridged[index] ?? {};
+  return (
+    directoriesOf(state).some((directory) => !known.includes(directory)) &&
+    diff(stock, frames[number]?.facts ?? [], 'stock', 'bridged').length > 0
+  );
+}
+
+/** Returns the rows and input files of a new DataFrame of the partitioned table. */
+export function wholeTable(state: string[]): string[] {
+  const directories = directoriesOf(state);
+  const inputs = captured(state, /^file (.*\/[^._/][^/]*)$/)
+    .map((file) => encodeURI(file))
+    .filter((file) => directories.some((directory) => file.startsWith(`${directory}/`)));
+  return [...captured(state, /^t (row .*)$/), ...inputs.map((file) => `input ${file}`)];
+}
+
+function directoriesOf(state: string[]): string[] {
+  return captured(state, /^t partition .* location Some\((.*)\)$/);
+}
+
+function captured(facts: string[], pattern: RegExp): string[] {
+  return facts.flatMap((fact) => pattern.exec(fact)?.[1] ?? []);
+}
