@@ -6,6 +6,7 @@ import { bundleDaemon } from './python-bundle.mjs';
 import { countedChecks } from './checks.mjs';
 import { withRunFailure, junitCounts, sumOf } from './counts.mjs';
 import { requireUpToDate } from './generated.mjs';
+import { inPrivateNetwork } from './private-network.mjs';
 import { logFile, passThrough, run } from './run.mjs';
 import { root } from './setup.mjs';
 
@@ -92,7 +93,10 @@ export async function testPythonPackage(marks) {
   const report = logFile().replace(/log$/, 'xml');
   rmSync(report, { force: true });
   const options = ['-m', marks, '-o', `cache_dir=${join(caches, 'pytest')}`, `--junitxml=${report}`];
-  const exitCode = await passThrough(tool('python'), ['-m', 'pytest', ...options], {
+  const pytest = [tool('python'), '-m', 'pytest', ...options];
+  // Ray can query the metadata services of clouds to find out where it runs.
+  const [program, ...args] = isFull ? await inPrivateNetwork(pytest) : pytest;
+  const exitCode = await passThrough(program, args, {
     cwd: home,
     env: { ...env, PYTHONPATH: installed },
   });

@@ -17,6 +17,7 @@ from servers import DaemonProcess, Store
 
 # With this setting, Ray's servers listen only on the loopback interface.
 os.environ["RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"] = "0"
+os.environ["RAY_USAGE_STATS_ENABLED"] = "0"
 
 
 class Lake:
