@@ -18,6 +18,8 @@ export function startRemoteStore(buckets: readonly string[]): {
   store: ObjectStore;
   /** The number of calls sent so far. */
   sent(): number;
+  /** Resolves when this many further Completes have succeeded. */
+  completes(count: number): Promise<void>;
   stop(): Promise<void>;
 } {
   const child = fork(fileURLToPath(new URL('./store-process.ts', import.meta.url)), buckets, {
@@ -39,16 +41,30 @@ export function startRemoteStore(buckets: readonly string[]): {
       child.send({ id, name, args: args.map(withoutFunctions) });
     });
   const capabilities = { ...MEMORY_CAPABILITIES, minPartBytes: 1 };
+  let onComplete: (() => void) | undefined;
   const store = new Proxy({} as ObjectStore, {
-    get: (_, name) =>
-      name === 'capabilities' ? capabilities : (...args: unknown[]) => send(String(name), args),
+    get: (_, name) => {
+      if (name === 'capabilities') return capabilities;
+      return async (...args: unknown[]) => {
+        const value = await send(String(name), args);
+        if (name === 'complete') onComplete?.();
+        return value;
+      };
+    },
   });
+  const completes = (count: number): Promise<void> =>
+    new Promise((resolve) => {
+      let left = count;
+      onComplete = () => {
+        if (--left === 0) resolve();
+      };
+    });
   const stop = async (): Promise<void> => {
     const gone = once(child, 'exit');
     child.kill();
     await gone;
   };
-  return { store, sent: () => nextId, stop };
+  return { store, sent: () => nextId, completes, stop };
 }
 
 /**

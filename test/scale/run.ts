@@ -35,7 +35,7 @@ const quiet: Logger = {
 
 const bucket = 'data';
 const staging = '.commitbridge/jobs';
-const { store, sent, stop } = startRemoteStore([bucket]);
+const { store, sent, completes, stop } = startRemoteStore([bucket]);
 
 function startApp(): CommitterApp {
   return new CommitterApp({
@@ -114,7 +114,6 @@ async function runTasks(job: Awaited<ReturnType<typeof setUp>>, tasks: number, f
 }
 
 interface Counts {
-  readonly objects: number;
   readonly uploads: number;
 }
 const counts = (): Promise<Counts> => (store as ObjectStore & { counts(): Promise<Counts> }).counts();
@@ -162,16 +161,13 @@ await scenario(`${files} files in ${tasks} tasks aborted`, async () => {
 await scenario(`${files} files in ${tasks} tasks rolled back when half of them were published`, async () => {
   const job = await setUp('rollback');
   await runTasks(job, tasks, filesPerTask);
-  const before = await counts();
+  const halfPublished = completes(files / 2);
   const committing = commitJob(ctx, { job, exactWinners: undefined }, 'local').then(
     () => 'committed',
     () => 'failed',
   );
-  for (;;) {
-    const now = await counts();
-    if (before.uploads - now.uploads > files / 2) break;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  const tooEarly = await Promise.race([halfPublished, committing]);
+  if (tooEarly !== undefined) return `the job ${tooEarly} before half of its files were published`;
   const { published } = await abortJob(ctx, { job, scope: 'this-and-earlier', reason: 'scale' }, 'local');
   const end = await committing;
   await ctx.background.idle();

@@ -13,7 +13,7 @@ interface Call {
 const store = new MemoryObjectStore({ buckets: process.argv.slice(2), capabilities: { minPartBytes: 1 } });
 
 async function answer({ name, args }: Call): Promise<unknown> {
-  if (name === 'counts') return { objects: store.objects().length, uploads: store.uploads().length };
+  if (name === 'counts') return { uploads: store.uploads().length };
   const method = (store as unknown as Record<string, (...args: unknown[]) => Promise<unknown>>)[name];
   return method?.apply(store, [...args]);
 }
