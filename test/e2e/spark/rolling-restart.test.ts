@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Daemon } from '../../support/daemon/daemon.js';
 import { buildLastRelease, lastRelease } from '../../support/daemon/last-release.js';
+import { patienceMs } from '../../support/patience.js';
 import { root, Stage } from './stage.js';
 
 const tables = ['a', 'b', 'c'];
@@ -35,7 +36,8 @@ it(`three concurrent series of Spark jobs succeed during a rolling upgrade of tw
   const jobs = async (): Promise<void> => {
     const before = new Map(written);
     const areThere = (): boolean => tables.every((table) => writesOf(table) >= (before.get(table) ?? 0) + 2);
-    await Promise.race([filled, expect.poll(areThere).toBe(true)]);
+    // The first wait includes the start of Spark, so it has the limit of a job step.
+    await Promise.race([filled, expect.poll(areThere, { timeout: patienceMs }).toBe(true)]);
   };
   try {
     await jobs();
