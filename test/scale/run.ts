@@ -202,6 +202,8 @@ await scenario('1,000 jobs in a row leave the heap flat', async () => {
   return last - first < 16 ? undefined : `heap grew from ${first.toFixed(0)} to ${last.toFixed(0)} MiB`;
 });
 await scenario(`${tasks * 2} ended jobs in the staging root add no requests to a new job`, async () => {
+  // Every five minutes, one commit lists the change records. That must not fall on only one of the two measured jobs.
+  for (const name of ctx.nextExpiryMs.keys()) ctx.nextExpiryMs.set(name, Infinity);
   const requestsOf = async (token: string): Promise<number> => {
     const before = sent();
     const job = await setUp(token);
