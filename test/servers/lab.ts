@@ -33,7 +33,9 @@ export class Lab {
     };
     const { region, accessKey, secretKey } = server;
     const store = { endpoint: observer.endpoint, region, accessKey, secretKey };
-    const daemon = await Daemon.startOnTables({ store, bucket, config: { roots: [root] } });
+    // The daemon's automatic gc writes a lease, which would look like a leftover of a slow `check`.
+    const config = { roots: [root], cleanup: { interval: '0s' } };
+    const daemon = await Daemon.startOnTables({ store, bucket, config });
     return new Lab(daemon, observer, reader, directory);
   }
 
