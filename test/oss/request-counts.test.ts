@@ -1,8 +1,13 @@
 import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { countTable, Stack, withoutUpkeep, type StackStore } from '../support/stack.js';
+import { loadConfig } from '../../src/config/load.js';
+import { buildApp } from '../../src/wiring/build-app.js';
+import { directChannel } from '../support/memory-daemon/direct-channel.js';
 import { DaemonClient, type wire } from '../support/memory-daemon/index.js';
 import type { RequestCounts } from '../support/observer/index.js';
+import { RecordingLogger } from '../support/recording-logger.js';
+import { unmeasured } from '../support/silent.js';
+import { countTable, Stack, type StackStore } from '../support/stack.js';
 
 const bucket = 'counts';
 const stores = ['s3proxy', 'oss'] as const satisfies readonly StackStore[];
@@ -23,23 +28,36 @@ interface ExtraRequests {
   readonly get: number;
 }
 
-// Retry, because on a slow machine the daemon's periodic check for the end of the job adds a request to the counts.
-describe('request counts of the same job on S3 (s3proxy) and on the fake OSS server', { retry: 2 }, () => {
-  const stacks = new Map<StackStore, { stack: Stack; client: DaemonClient }>();
+/**
+ * Replaces a stack's daemon with an engine whose time stands still. The timers of the ledger and the commit queue would
+ * otherwise add requests whose number depends on the machine's speed.
+ */
+async function startWithoutTimers(store: StackStore) {
+  const stack = await Stack.start(bucket, store);
+  await stack.daemon.end();
+  const { config } = loadConfig({ file: stack.daemon.configFile, env: {} });
+  const app = await buildApp({ config, logger: new RecordingLogger(), metrics: unmeasured });
+  const after = app.clock.after.bind(app.clock);
+  const { ledgerIntervalMs } = app.engine.options;
+  app.clock.after = (ms, run) => (ms < ledgerIntervalMs ? after(ms, run) : () => undefined);
+  app.clock.monotonicMs = () => 0;
+  return { stack, app, client: new DaemonClient('', { channel: directChannel(app.services) }) };
+}
+
+describe('request counts of the same job on S3 (s3proxy) and on the fake OSS server', () => {
+  const stacks = new Map<StackStore, Awaited<ReturnType<typeof startWithoutTimers>>>();
   beforeAll(async () => {
-    for (const store of stores) {
-      const stack = await Stack.start(bucket, store, withoutUpkeep);
-      const client = new DaemonClient(stack.daemon.endpoint);
-      stacks.set(store, { stack, client });
-      // A server's first job is slow enough to get those checks, so it is not compared.
+    for (const store of stores) stacks.set(store, await startWithoutTimers(store));
+    for (const { stack, client } of stacks.values()) {
+      // An engine's first job also probes the store, so it is not compared.
       const destination = `${stack.uri}/warm-up`;
       await runJob(client, { token: 'warm-up', destination, keys: 'a', options: {}, inline: false });
       await stack.cleanedUp();
     }
   });
   afterAll(async () => {
-    for (const { stack, client } of stacks.values()) {
-      client.close();
+    for (const { stack, app } of stacks.values()) {
+      await app.close();
       await stack.stop();
     }
   });
@@ -64,9 +82,6 @@ describe('request counts of the same job on S3 (s3proxy) and on the fake OSS ser
       await runJob(client, { ...job, token: destination, keys, options, inline });
       await stack.cleanedUp();
       const { data = {}, staging = {} } = stack.observer.countsByWho(since);
-      // Ignore ledger writes. A timer records uploads that stay open for long, so their number depends on timing.
-      const ledger = stack.observer.select({ key: /\/opened\// }, since);
-      for (const { kind } of ledger) staging[kind] = (staging[kind] ?? 0) - 1;
       counts[store] = { data, staging };
     }
     const { s3proxy, oss } = counts as Record<'s3proxy' | 'oss', Counts>;
