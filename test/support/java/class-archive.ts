@@ -20,7 +20,7 @@ export async function archiveClasses(
   train: (option: string) => Promise<unknown>,
 ): Promise<string> {
   const java = await runTool('java', ['-XshowSettings:properties', '--version'], { purpose: name });
-  const key = JSON.stringify([java, jars, (await readdir(jars)).sort()]);
+  const key = JSON.stringify([java, classPathOf(jars), (await readdir(jars)).sort()]);
   const directory = await installOnce(join(cacheDir, name), key, async (workDir) => {
     const lists = join(workDir, 'lists');
     await mkdir(lists);
