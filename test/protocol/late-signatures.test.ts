@@ -1,6 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { SystemClock } from '../../src/adapters/system/clock.js';
-import { closeAllDaemons, expectError, startMemoryDaemon, TestJob } from '../support/memory-daemon/index.js';
+import {
+  closeAllDaemons,
+  expectError,
+  startMemoryDaemon,
+  TestJob,
+  type MemoryDaemon,
+} from '../support/memory-daemon/index.js';
 import { replace, SharedTable } from '../support/memory-daemon/shared-table.js';
 
 afterEach(closeAllDaemons);
@@ -8,16 +14,22 @@ afterEach(closeAllDaemons);
 const late = 'access-denied';
 const conflicts = ['conflict', 'conflict', 'conflict', 'conflict'] as const;
 
+/** Sets up a job that replaces the file `old`. */
+async function setUpOverwrite({ client, memory }: MemoryDaemon): Promise<TestJob> {
+  const job = new TestJob(client, memory);
+  const { host: bucket, pathname } = new URL(`${job.destination}/old`);
+  await memory.put({ bucket, key: pathname.slice(1) }, Buffer.from('old'), {});
+  await job.setup(replace);
+  return job;
+}
+
 describe.each([
   ['the success marker', 'sendPut', '/_SUCCESS'],
   ['the delete of a replaced object', 'delete', '/old'],
 ])('%s', (_, request, name) => {
   async function overwriteThatMeets(kinds: (typeof late | 'conflict')[]) {
     const daemon = await startMemoryDaemon();
-    const job = new TestJob(daemon.client, daemon.memory);
-    const { host: bucket, pathname } = new URL(`${job.destination}/old`);
-    await daemon.memory.put({ bucket, key: pathname.slice(1) }, Buffer.from('old'), {});
-    await job.setup({ conflictMode: 'CONFLICT_MODE_REPLACE' });
+    const job = await setUpOverwrite(daemon);
     await job.runTask(0, { a: 'a' });
     daemon.faults.watch(({ op, key }) => {
       const kind = op === request && key.endsWith(name) ? kinds.shift() : undefined;
@@ -74,10 +86,7 @@ it.each([
     monotonicMs: () => performance.now() + expiries * 31_000,
   });
   const daemon = await startMemoryDaemon({ clock });
-  const job = new TestJob(daemon.client, daemon.memory);
-  const { host: bucket, pathname } = new URL(`${job.destination}/old`);
-  await daemon.memory.put({ bucket, key: pathname.slice(1) }, Buffer.from('old'), {});
-  await job.setup(replace);
+  const job = await setUpOverwrite(daemon);
   const attempt = job.attempt(0);
   attempt.files.push({ inline: { uri: `${job.destination}/new`, content: Buffer.from('new') } });
   await attempt.commit();

@@ -119,7 +119,7 @@ const calls: Readonly<Record<string, Prepare>> = {
         await job.abort();
         // If the initiate response is lost, no ledger lists the upload. Only `gc` and lifecycle rules can find it.
         // The upload of the retry is still open too, because this daemon has not written its ledger yet.
-        expect(job.openUploads().length).toBeLessThanOrEqual(2);
+        expect([[], ['x'], ['x', 'x']]).toContainEqual(job.openUploads());
       },
     };
   },
