@@ -37,3 +37,14 @@ it('`check` does not recommend the SDK if the store rejects both clients', async
   expect(stdout).toContain('Access Denied');
   expect(stdout).not.toContain('SDK');
 });
+
+it('`check` does not recommend the SDK if the store has recovered for both clients', async () => {
+  let hasRecovered = false;
+  const check = await serverThatAccepts(
+    (userAgent) => (hasRecovered ||= userAgent.startsWith('aws-sdk-js/')),
+  );
+  const { code, stdout } = await check();
+  expect(hasRecovered).toBe(true);
+  expect(code).not.toBe(0);
+  expect(stdout).not.toContain('SDK');
+});

@@ -67,8 +67,9 @@ async function checkAll(parsed: ParsedCommand, deps: CommandDeps): Promise<Findi
     exitCodeOf(found.filter(({ subject }) => subject === subjectOf(root))) === exitCodes.ok;
   for (const root of config.roots.filter((each) => !passes(findings, each))) {
     const trial = sdkTrial(config, root);
-    if (trial !== undefined && passes(await checkRoots(trial.config, [root], deps), root))
-      findings.push(trial.advice);
+    if (trial === undefined || !passes(await checkRoots(trial.config, [root], deps), root)) continue;
+    // The store may have recovered before the SDK's turn, so the built-in client must fail again.
+    if (!passes(await checkRoots(config, [root], deps), root)) findings.push(trial.advice);
   }
   return findings;
 }
