@@ -54,7 +54,12 @@ describe('the choice of faults', async () => {
   it.each(Object.entries(tellingFaults))('the core of "%s" has its telling faults', async (name, faults) => {
     const all = [...(await trialsIn(name)), ...(await trialsIn(name, 2)), ...(await trialsIn(name, 3))];
     const core = chooseTrials(name, all, { extent: 'core', seed: 0 });
-    expect(core.map((trial) => faultName(trial, trial.target))).toEqual(expect.arrayContaining([...faults]));
+    for (const fault of faults) {
+      const count = (some: readonly Trial[]) =>
+        some.filter((trial) => faultName(trial, trial.target) === fault).length;
+      expect(count(all), fault).toBeGreaterThan(0);
+      expect(count(core), fault).toBe(count(all));
+    }
   });
 
   it.each([
