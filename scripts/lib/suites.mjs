@@ -136,7 +136,6 @@ const table = [
   differential(4, spark43, '176-350'),
   sparkVersion(4, '4.0.2-2.13', inMatrix('hadoop-cloud.')),
   [4, 'mapreduce/formats',          ['e2e/mapreduce/'],                          [...s3, 'formats']],
-  [4, 'scale',                      runScale,                                    s3],
   [4, 'rust',                       testRustClient,                              [...s3, 'cargo']],
   [4, 'yarn/kills/3.5.0',           ['e2e/mapreduce/yarn-kills.'],               yarn],
 
@@ -157,6 +156,7 @@ const table = [
 
   differential(7, spark35, '351-500'),
   sparkVersion(7, spark35, inMatrix('hadoop-cloud.')),
+  [7, 'scale',                      runScale,                                    s3],
   [7, 'spark/pip-and-connect',      inMatrix('servers.'),                        [...s3, 'pip-spark'], onSpark(`${spark35},4.2.0-2.13`)],
   [7, 'spark/other-jdks',           inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],
   [7, 'azure/every-fault',          ['azure/crash-points'],                      [], everyFault],
