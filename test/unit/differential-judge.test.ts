@@ -3,6 +3,7 @@ import { consistentReads } from '../e2e/spark-matrix/bindings.js';
 import { judge } from '../e2e/spark-matrix/differential/judge.js';
 
 const save = { query: 'select 2', format: 'parquet', mode: 'overwrite', path: '$here/t' } as const;
+const log = ['INFO Job committed'];
 const stale = ['t cannot be read until a refresh', 't cannot be read until a refresh, then row [2]'];
 
 it.each([
@@ -15,7 +16,7 @@ it.each([
   'if stock cannot read a table, the differential test judges a consistent read with %s',
   (_, stock, bridged, kind) => {
     const program = { store: 'disk' as const, conf: consistentReads, statements: [{ save }] };
-    const verdict = judge(program, [{ log: [], state: stock }], [{ log: [], state: bridged }], true);
+    const verdict = judge(program, [{ log: [], state: stock }], [{ log, state: bridged }], true);
     expect(verdict.difference?.kind).toBe(kind);
   },
 );
@@ -28,7 +29,7 @@ it.each([
 ])('the differential test judges a reused DataFrame with %s', (_, frame, kind) => {
   const program = { store: 'disk' as const, conf: consistentReads, statements: [{ save }] };
   const stock = { log: [], frames: [{ facts: ['row [1]', 'input a'] }] };
-  expect(judge(program, [stock], [{ log: [], frames: [frame] }], true).difference?.kind).toBe(kind);
+  expect(judge(program, [stock], [{ log, frames: [frame] }], true).difference?.kind).toBe(kind);
 });
 
 const partition = (name: string) => `t partition p -> ${name} location Some(t/${name})`;
@@ -53,7 +54,6 @@ it.each([
       { save, holds: [source] },
       { save, reuses: true },
     ];
-    const log = ['INFO Job committed'];
     const run = (frame: string[]) => [
       { log, state: [...known.map(partition), ...tableWith([1])] },
       { log, state: [partition('a'), partition('b'), ...tableWith([1, 2, 3])], frames: [{ facts: frame }] },

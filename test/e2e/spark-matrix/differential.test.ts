@@ -1,28 +1,32 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { consistentReads } from './bindings.js';
 import { withFrames } from './differential/frames.js';
 import { generate } from './differential/generate.js';
+import { generatedPrograms, programNumbers } from './differential/generated-programs.js';
 import { knownFaults } from './differential/known-faults.js';
 import { Lab } from './differential/lab.js';
-import { formatProgram } from './differential/program.js';
-import { setups } from './differential/setups.js';
+import { chosenMetastore } from './differential/metastore.js';
+import type { Program } from './differential/program.js';
 import { edgeCases } from './edge-cases.js';
+import { hiveVersions } from './versions.js';
 
-describe.each(setups())(
-  'Spark $name with the $metastore metastore, with and without Commitbridge',
-  ({ version, metastore, seeds }) => {
+const metastore = chosenMetastore();
+const fresh = programNumbers(byDepth(10, 250)).map((seed): [number, Program] => {
+  const program = generate(seed);
+  // Not for all programs by default, because consistent reads would hide deleted files in Spark's cache.
+  if (seed % 2 !== 0 && process.env['COMMITBRIDGE_TEST_READS'] !== 'consistent') return [seed, program];
+  return [seed, { ...withFrames(program, seed), conf: { ...program.conf, ...consistentReads } }];
+});
+
+describe.each(hiveVersions())(
+  `Spark %s with the ${metastore} metastore, with and without Commitbridge`,
+  (_name, version) => {
     let lab: Lab;
-    const outcomes = new Map<string, number>();
     beforeAll(async () => {
-      lab = await Lab.start(version, metastore, seeds.length > 100);
+      lab = await Lab.start(version, metastore, fresh.length > 100);
     });
-    afterAll(async () => {
-      await lab.stop();
-      const counts = [...outcomes]
-        .sort()
-        .map(([outcome, count]) => `${String(count).padStart(6)}  ${outcome}`);
-      console.info(['How the compared writes ended:', ...counts].join('\n'));
-    });
+    afterAll(() => lab.stop());
 
     knownFaults(() => lab, metastore);
     edgeCases(() => lab);
@@ -70,26 +74,7 @@ describe.each(setups())(
       expect(results.at(-1)?.state?.filter((fact) => fact.startsWith('t row'))).toEqual(['t row [1,7]']);
     });
 
-    it.each(seeds)(
-      'randomly generated Spark program %i gives the same result with and without Commitbridge',
-      async (seed) => {
-        let program = generate(seed);
-        // Not for all programs by default, because consistent reads would hide deleted files in Spark's cache.
-        if (seed % 2 === 0 || process.env['COMMITBRIDGE_TEST_READS'] === 'consistent')
-          program = { ...withFrames(program, seed), conf: { ...program.conf, ...consistentReads } };
-        const verdict = await lab.compare(program);
-        for (const outcome of verdict.outcomes) outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
-        if (verdict.difference === undefined) return;
-        const [smallest, { difference }] = await lab.shrink(program, verdict);
-        expect.fail(
-          [
-            `After the last statement, ${difference?.kind}:`,
-            formatProgram(smallest),
-            ...(difference?.details ?? []),
-          ].join('\n'),
-        );
-      },
-    );
+    generatedPrograms(() => lab, ['s3', 'disk'], fresh);
 
     it('no multipart upload remains open after all Spark programs have run', async () => {
       await expect.poll(() => lab.openUploads(), { interval: 500 }).toEqual([]);

@@ -1,8 +1,10 @@
 import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
 import { diff } from './diff.js';
+import { reasonOf, refusals, warnings } from './documented-reasons.js';
+import { movedPartitions } from './facts.js';
 import { takesCurrentFiles, wholeTable } from './mixed-listings.js';
-import { isWrite, type Program, type Statement } from './program.js';
+import { dropsTable, isWrite, type Program, type Statement } from './program.js';
 
 export interface Verdict {
   /** The first unexpected difference between the Commitbridge run and the stock run, if there is one. */
@@ -16,7 +18,6 @@ export interface Verdict {
  * compared.
  */
 const beyondStock = /Wrong FS|Failed to rename .* absolute locations/;
-const refusal = /CommitbridgeException.* was not committed: /;
 
 /**
  * Whether a statement is left out of the stock run. If a task fails, stock Spark may have deleted the old data, and it
@@ -28,8 +29,8 @@ export function leavesNoTrace({ isFaulty }: Statement, bridged: StatementResult 
 }
 
 /**
- * Checks the rule: a bridged statement gives the same state as stock, or it fails before anything is lost. A write that
- * the daemon does not commit logs one warning.
+ * Checks the rule: a bridged statement gives the same state as stock, and the daemon commits it. Only for a documented
+ * reason may it be refused before anything is lost, or be left to Spark with one warning.
  *
  * @param stock the results of the statements for which `leavesNoTrace` is false
  * @param keepsTables whether this Spark lets a failed `saveAsTable` keep the old table
@@ -60,7 +61,12 @@ export function judge(
     });
     const state = ours.state ?? [];
     const changes = diff(before, state, 'before', 'after');
+    const write = { store: program.store, statement, before, keepsTables };
     before = afterRefresh(state);
+
+    const warned = ours.log.filter(isWarning);
+    const reasons = warned.map((line) => reasonOf(line, warnings, write));
+    if (reasons.includes(undefined)) return differs('a warning has no documented reason', warned);
 
     if (leavesNoTrace(statement, ours)) {
       const lost = dropsTable(statement) && !keepsTables ? [] : changes;
@@ -83,15 +89,15 @@ export function judge(
     const fromStock = withoutExtraSizes(
       diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'),
     );
-    const warnings = ours.log.filter(isWarning);
     if (ours.error === undefined && theirs.error !== undefined) {
       if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
       return ended('succeeds on another filesystem, where stock fails');
     }
     if (ours.error !== undefined && theirs.error === undefined) {
-      if (!refusal.test(ours.error)) return differs('only the bridged run fails', [ours.error]);
+      const reason = reasonOf(ours.error, refusals, write);
+      if (reason === undefined) return differs('only the bridged run fails', [ours.error]);
       if (changes.length > 0) return differs('a refused write changes the state', changes);
-      return ended(`refused: ${general(ours.error.split(refusal)[1] ?? '')}`);
+      return ended(`refused: ${reason.name}`);
     }
     if (ours.error === undefined) {
       if (keepsDefaultDirectory(statement, state, fromStock)) {
@@ -116,11 +122,14 @@ export function judge(
       }
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
       if (isWrite(statement)) {
-        const isCommitted = ours.log.some((line) => line.startsWith('INFO Job committed'));
-        const isSilent = warnings.length === 0 && !isCommitted;
-        if (isSilent && changes.some(isFile)) return differs('a write bypasses the daemon silently', changes);
-        if (new Set(warnings).size < warnings.length) return differs('a warning is repeated', warnings);
-        outcomes.push(warnings[0] === undefined ? 'committed' : `warned: ${general(warnings[0])}`);
+        const commits = ours.log.filter((line) => line.startsWith('INFO Job committed')).length;
+        const leftToHive = reasons.filter((reason) => reason?.isLeftToHive === true).length;
+        const isSkipped = commits === 0 && maySkip(statement) && !changes.some(isFile);
+        if (!isSkipped && commits + leftToHive < jobsOf(statement))
+          return differs('a write bypasses the daemon', [...ours.log, ...changes]);
+        if (new Set(warned).size < warned.length) return differs('a warning is repeated', warned);
+        if (reasons[0] === undefined) outcomes.push(isSkipped ? 'skipped' : 'committed');
+        else outcomes.push(`warned: ${reasons[0].name}`);
       }
     } else if (fromStock.length > 0 && statement.isFaulty !== true) {
       const kept =
@@ -142,17 +151,7 @@ function keepsDefaultDirectory({ sql = '', save }: Statement, state: string[], f
   const isOverwrite =
     save?.mode === 'overwrite' || /insert overwrite \$db\.t (?!partition \([^)]*['1]\))/.test(sql);
   if (!isOverwrite || !state.includes('t type EXTERNAL Some(hive)')) return false;
-  const table = state.map((fact) => /^t location Some\((.*)\)$/.exec(fact)?.[1]).find(Boolean) ?? '';
-  const unused = state.flatMap((fact) => {
-    const [, spec, location = ''] = /^t partition (.*) location Some\((.*)\)$/.exec(fact) ?? [];
-    if (spec === undefined) return [];
-    const name = spec
-      .toLowerCase()
-      .replace('x/y=%', 'x%2Fy%3D%25')
-      .replace(/__\w+__/, (text) => text.toUpperCase());
-    const directory = `${table}/${name.replaceAll(' -> ', '=')}`;
-    return decodeURI(location) === directory ? [] : [`bridged: file ${directory}/`];
-  });
+  const unused = movedPartitions(state).map(({ defaultDirectory }) => `bridged: file ${defaultDirectory}/`);
   const files = fromStock.filter(isFile);
   return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
 }
@@ -192,8 +191,13 @@ function isStale(fact: string): boolean {
   return fact.endsWith(' cannot be read until a refresh');
 }
 
-function dropsTable({ save }: Statement): boolean {
-  return save?.table !== undefined && save.mode === 'overwrite' && save.insert_into !== true;
+function maySkip({ sql = '', save }: Statement): boolean {
+  return save?.mode === 'ignore' || sql.includes(' if not exists ');
+}
+
+/** A multi-table insert has one job per table. */
+function jobsOf({ sql = '' }: Statement): number {
+  return sql.match(/\binsert (into|overwrite)\b/g)?.length ?? 1;
 }
 
 function isWarning(line: string): boolean {
@@ -203,10 +207,4 @@ function isWarning(line: string): boolean {
 
 function isFile(change: string): boolean {
   return /^\w+: file /.test(change);
-}
-
-/** The first sentence of a message without names and paths, so that equal reasons are counted together. */
-function general(message: string): string {
-  const [sentence = ''] = message.replace(/^WARN /, '').split(/\. |\n/);
-  return sentence.replace(/\S*[$=]\S*( d\S*)?|\d+/g, '…');
 }

@@ -9,6 +9,13 @@ import { installSparkJars, s3aConf, type SparkVersion } from '../../../support/s
 
 export type MetastoreKind = 'built-in' | 'Hive 4';
 
+export function chosenMetastore(): MetastoreKind {
+  const name = process.env['COMMITBRIDGE_TEST_METASTORE'];
+  if (name === undefined) return 'built-in';
+  if (name === 'hive4') return 'Hive 4';
+  throw new Error(`COMMITBRIDGE_TEST_METASTORE is '${name}'. Set it to hive4, or unset it.`);
+}
+
 /** What a Spark application needs in order to use a metastore. */
 export interface Metastore {
   conf: Record<string, string>;

@@ -3,6 +3,7 @@
 import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
 import { diff } from './diff.js';
+import { captured } from './facts.js';
 import type { Program } from './program.js';
 
 /** A read of the held DataFrame `number` after the statement `index`. */
@@ -48,8 +49,4 @@ export function wholeTable(state: string[]): string[] {
 
 function directoriesOf(state: string[]): string[] {
   return captured(state, /^t partition .* location Some\((.*)\)$/);
-}
-
-function captured(facts: string[], pattern: RegExp): string[] {
-  return facts.flatMap((fact) => pattern.exec(fact)?.[1] ?? []);
 }

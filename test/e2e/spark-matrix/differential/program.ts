@@ -25,6 +25,10 @@ export function isWrite({ sql }: Statement): boolean {
   return sql === undefined || /\binsert (into|overwrite)\b|^create table .* as select/.test(sql);
 }
 
+export function dropsTable({ save }: Statement): boolean {
+  return save?.table !== undefined && save.mode === 'overwrite' && save.insert_into !== true;
+}
+
 /** Formats a program so that a person can type it into a Spark shell. */
 export function formatProgram({ store, conf, statements }: Program): string {
   return [

@@ -1,0 +1,115 @@
+// The reasons for which docs/spark.md lets the jar refuse a write or leave it to Spark. The jar's message proves nothing,
+// so each reason is checked against the statement and the state before it. Reasons that no compared program can meet are
+// left out, so the judge rejects them.
+import { movedPartitions, tableLocation } from './facts.js';
+import { dropsTable, type Program, type Statement } from './program.js';
+
+export interface Write {
+  store: Program['store'];
+  statement: Statement;
+  before: string[];
+  /** Whether this Spark lets a failed `saveAsTable` keep the old table. */
+  keepsTables: boolean;
+}
+
+interface Reason {
+  name: string;
+  /** Its group, if it has one, is passed to `applies`. */
+  message: RegExp;
+  applies: (write: Write, directory: string) => boolean;
+  /** Whether Hive may publish the files instead of the daemon. */
+  isLeftToHive?: true;
+}
+
+export const refusals: Reason[] = [
+  {
+    name: 'a directory with files is not in the catalog',
+    message: /was not committed: partition .* is not in the catalog, but (.*) has files\./,
+    applies: (write, directory) => !isStatic(write) && appendsOverForeignFiles(write, directory),
+  },
+  {
+    name: 'two partitions share a directory',
+    message: /was not committed: two of its partitions have the directory (.*)\. Give one/,
+    applies: (write, directory) => !isStatic(write) && writesMovedPartition(write, directory),
+  },
+];
+
+export const warnings: Reason[] = [
+  {
+    name: 'a Hive partition is on another filesystem',
+    message:
+      /(?:left to Hive|Hive moves the files .*), because partition .* at (\$away.*) is not on the filesystem/,
+    applies: (write, directory) =>
+      write.store !== 'adls' && isHive(write) && writesMovedPartition(write, directory),
+    isLeftToHive: true,
+  },
+  {
+    name: 'a new Hive partition already has files',
+    message: /left to Hive, because the new partition's directory (.*) already has files/,
+    applies: (write, directory) => isStatic(write) && appendsOverForeignFiles(write, directory),
+    isLeftToHive: true,
+  },
+  {
+    name: 'saveAsTable drops the managed table before Spark 4.1',
+    message: /saveAsTable drops the managed table/,
+    applies: (write) => dropsTable(write.statement) && !write.keepsTables && ownsFiles(write),
+  },
+  {
+    name: 'saveAsTable moves the table',
+    message: /saveAsTable drops the table .* because the new table has another location/,
+    applies: ({ statement, before }) =>
+      dropsTable(statement) &&
+      (statement.save?.path === '' ? '$here/db/t' : statement.save?.path) !== tableLocation(before),
+  },
+  {
+    name: 'saveAsTable makes an external table managed',
+    message: /saveAsTable drops the table .* because a managed table replaces an external one/,
+    applies: (write) => dropsTable(write.statement) && write.statement.save?.path === '' && !ownsFiles(write),
+  },
+  {
+    name: 'saveAsTable redefines a managed table on Azure',
+    message: /saveAsTable drops the table .* deleting its directory would discard the uploads/,
+    applies: (write) => dropsTable(write.statement) && write.store === 'adls' && ownsFiles(write),
+  },
+];
+
+/** Returns the reason that a message gives, if that reason is documented and true of this write. */
+export function reasonOf(text: string, reasons: Reason[], write: Write): Reason | undefined {
+  return reasons.find(({ message, applies }) => {
+    const match = message.exec(text);
+    return match !== null && applies(write, match[1] ?? '');
+  });
+}
+
+function isHive({ before }: Write): boolean {
+  return before.some((fact) => /^t type \w+ Some\(hive\)$/.test(fact));
+}
+
+function ownsFiles({ before }: Write): boolean {
+  return before.some((fact) => /^\w+ (type MANAGED |property external\.table\.purge=true$)/i.test(fact));
+}
+
+/** Whether the statement gives a value for each partition column. */
+function isStatic({ statement: { sql = '' } }: Write): boolean {
+  return /\$db\.t partition \([^)]*['\d]\)/.test(sql);
+}
+
+function writesMovedPartition({ statement: { sql, save }, before }: Write, directory: string): boolean {
+  const values = [...(sql ?? save?.query ?? '').matchAll(/'([^']*)'/g)].map(([, value]) => value);
+  return movedPartitions(before).some(
+    ({ spec, location }) =>
+      location === directory && values.some((value) => `${spec}/`.includes(` -> ${value}/`)),
+  );
+}
+
+/** Whether a Hive append finds files in a directory whose own partition is not in the catalog. */
+function appendsOverForeignFiles(write: Write, directory: string): boolean {
+  const { statement, before } = write;
+  const isUsed = before.some((fact) => fact.endsWith(` location Some(${encodeURI(directory)})`));
+  return (
+    isHive(write) &&
+    (statement.save?.mode === 'append' || statement.sql?.includes('insert into $db.t') === true) &&
+    before.some((fact) => fact.startsWith(`file ${directory}/`)) &&
+    (!isUsed || movedPartitions(before).some(({ location }) => location === directory))
+  );
+}

@@ -1,0 +1,85 @@
+// The differential test gets made-up results of products that are useless. It must fail each of them.
+import { expect, it } from 'vitest';
+import { generate } from '../e2e/spark-matrix/differential/generate.js';
+import { judge } from '../e2e/spark-matrix/differential/judge.js';
+import { isWrite, type Program } from '../e2e/spark-matrix/differential/program.js';
+import { Tally } from '../e2e/spark-matrix/differential/tally.js';
+import type { StatementResult } from '../support/spark/index.js';
+
+const programs = Array.from({ length: 500 }, (_, index) => generate(index + 1)).map((program) => ({
+  ...program,
+  statements: program.statements.filter(({ isFaulty }) => isFaulty !== true),
+}));
+
+/** Each write gets this result, and adds a row and a file unless the product is idle. */
+type Product = StatementResult & { isIdle?: boolean };
+
+function run({ statements }: Program, { isIdle = false, ...result }: Product): StatementResult[] {
+  let state: string[] = [];
+  return statements.map((statement, index) => {
+    if (!isWrite(statement)) return { log: [], state };
+    if (!isIdle) state = [...state, `t row [${index}]`, `file $here/t/part-${index}`];
+    return { ...result, state };
+  });
+}
+
+function trial(product: Product, stock: Product = { log: [] }) {
+  const tally = new Tally();
+  let passed = 0;
+  for (const program of programs) {
+    const verdict = judge(program, run(program, stock), run(program, product), true);
+    tally.add(program, verdict);
+    if (verdict.difference === undefined) passed++;
+  }
+  return { passed, hasEnoughCommits: tally.hasEnoughCommits };
+}
+
+const committed = ['INFO Job committed', 'INFO Job committed'];
+const refusing = (why: string): Product => ({
+  log: [],
+  error: `CommitbridgeException: The insert was not committed: ${why}`,
+  isIdle: true,
+});
+const leaving = (why: string): Product => ({ log: [`WARN This insert is left to Hive, because ${why}`] });
+const unregistered = refusing('partition p=a is not in the catalog, but $here/t/p=a has files.');
+const elsewhere = leaving('partition p=a at $away/a is not on the filesystem of the table');
+
+it('the differential test passes a product that commits every write', () => {
+  expect(trial({ log: committed })).toEqual({ passed: 500, hasEnoughCommits: true });
+});
+
+it.each([
+  ['refuses every write', refusing('no')],
+  ['refuses every write with a documented message', unregistered],
+  ['skips the daemon with some warning', { log: ['WARN no'] }],
+  ['skips the daemon with a documented warning', elsewhere],
+  ['skips the daemon silently', { log: [] }],
+  ['reports commits but does nothing', { log: committed, isIdle: true }],
+])('every differential program fails a product that %s', (_name, product) => {
+  expect(trial(product)).toEqual({ passed: 0, hasEnoughCommits: false });
+});
+
+it('the floor fails a product that also breaks the writes of the stock run', () => {
+  expect(trial(refusing('no'), refusing('no'))).toEqual({ passed: 500, hasEnoughCommits: false });
+});
+
+const hive = ['t type EXTERNAL Some(hive)', 't location Some($here/t)', 'file $here/t/p=a/old'];
+const at = (location: string) => [...hive, `t partition p -> a location Some(${location})`];
+
+it.each([
+  ['accepts a refused append over unregistered files', hive, "into $db.t select 'a'", unregistered, true],
+  ['rejects that refusal for an overwrite', hive, "overwrite $db.t select 'a'", unregistered, false],
+  ['rejects it for a known partition', at('$here/t/p=a'), "into $db.t select 'a'", unregistered, false],
+  ['rejects it for a file source table', hive.slice(1), "into $db.t select 'a'", unregistered, false],
+  ['accepts a warning of a remote partition', at('$away/a'), "into $db.t select 'a'", elsewhere, true],
+  ['rejects that warning for another partition', at('$away/a'), "into $db.t select 'b'", elsewhere, false],
+])('the differential test %s', (_name, state, insert, result, passes) => {
+  const program: Program = {
+    store: 'disk',
+    conf: {},
+    statements: [{ sql: 'create' }, { sql: `insert ${insert}` }],
+  };
+  const same = { log: [], state };
+  const { difference } = judge(program, [same, same], [same, { ...result, state }], true);
+  expect(difference === undefined).toBe(passes);
+});
