@@ -2,7 +2,7 @@
 import { printSummary } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
-import { named } from './lib/selection.mjs';
+import { select } from './lib/selection.mjs';
 
 stopOnSignals();
-printSummary(await runSuites(named('check', 'unit'), 'npm run check'));
+printSummary(await runSuites(select({ only: ['check', 'unit'] }), 'npm run check'));

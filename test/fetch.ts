@@ -20,8 +20,7 @@ import { installGarage } from './support/servers/garage.js';
 import { installOzone } from './support/servers/ozone.js';
 import { installSeaweedFs } from './support/servers/seaweedfs.js';
 import { installSwift } from './support/servers/swift.js';
-import { installHive4 } from './e2e/spark-matrix/differential/metastore.js';
-import { setups } from './e2e/spark-matrix/differential/setups.js';
+import { chosenMetastore, installHive4 } from './e2e/spark-matrix/differential/metastore.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
@@ -43,7 +42,7 @@ import {
   installTableFormatJars,
   tableFormatSpark,
 } from './support/spark/index.js';
-import { buildLastRelease } from './support/daemon/last-release.js';
+import { buildRelease, lastRelease, olderRelease } from './support/daemon/releases.js';
 import { bundleJar } from './support/java/bundle-jar.js';
 import { installCheckstyle } from './support/java/checkstyle.js';
 
@@ -96,8 +95,10 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     for (const [, version] of hadoopCloudVersions()) await installHadoopCloudJar(version);
   },
   hive: async () => {
-    for (const [, version] of hiveVersions()) await buildSparkJobs(version, bundleJar);
-    for (const { version, metastore } of setups()) if (metastore === 'Hive 4') await installHive4(version);
+    for (const [, version] of hiveVersions()) {
+      await buildSparkJobs(version, bundleJar);
+      if (chosenMetastore() === 'Hive 4') await installHive4(version);
+    }
   },
   'pip-spark': async () => {
     for (const [, version] of pipVersions()) await installPipSpark(version);
@@ -112,7 +113,9 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     await buildSparkJobs(tableFormatSpark, bundleJar);
     await installTableFormatJars();
   },
-  'last-release': buildLastRelease,
+  releases: async () => {
+    for (const commit of [lastRelease, olderRelease]) await buildRelease(commit);
+  },
 };
 
 for (const name of process.argv.slice(2)) {

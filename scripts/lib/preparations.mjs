@@ -26,7 +26,7 @@ export const preparations = {
   cargo: fetching(['cargo']),
   daemon: { tools: [], make: buildDaemon },
   bundle: { tools: maven, make: buildBundle },
-  'last-release': fetching([], 'last-release'),
+  releases: fetching([], 'releases'),
   s3proxy: fetching(maven, 's3proxy'),
   versitygw: fetching(['go'], 'versitygw'),
   minio: fetching(['go'], 'minio'),

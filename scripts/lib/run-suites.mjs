@@ -1,6 +1,7 @@
 // Prepares and runs test suites, several at a time.
 import { availableParallelism, totalmem } from 'node:os';
 import { noCounts, withFailure } from './counts.mjs';
+import { byDepth } from './depth.mjs';
 import { Log } from './log.mjs';
 import { preparations, withPrerequisites } from './preparations.mjs';
 import { printHeader, printResult } from './report.mjs';
@@ -22,34 +23,38 @@ const capacity = {
 };
 
 /** Tests have their own timeouts. This one ends a runner or a download that hangs outside of a test. */
-const limitMinutes = 60;
+const limitMinutes = () => byDepth(60, 300);
 
 /**
  * Prints a line for each suite when it ends.
- * @param {Suite[]} suites
+ * @param {Suite[]} chosen
  * @param {string} command the name of this run in messages
+ * @param {import('./passes.mjs').Passes} [passes] if given, a suite that has passed does not run again
  * @returns {Promise<import('./report.mjs').Result[]>}
  */
-export async function runSuites(suites, command) {
+export async function runSuites(chosen, command, passes) {
+  const results = chosen.flatMap(({ name }) => passes?.find(name) ?? []);
+  const suites = chosen.filter(({ name }) => !results.some((result) => result.name === name));
   requireTools(toolsOf(suites), command);
   console.log(
     'A first run downloads and builds for some minutes. The output of each step is in test-results/.',
   );
   printHeader();
+  results.forEach(printResult);
   const failed = new Set();
-  const results = [];
   const preparing = suites.flatMap(({ needs, env }) =>
     withPrerequisites(needs).map((name) => preparation(name, env, failed)),
   );
   const running = suites.map((suite) => {
     const after = withPrerequisites(suite.needs).map((name) => idOf(name, suite.env));
     const run = async () => {
-      results.push(
-        await runSuite(
-          suite,
-          after.filter((id) => failed.has(id)),
-        ),
+      const ended = await runSuite(
+        suite,
+        after.filter((id) => failed.has(id)),
       );
+      const result = passes?.record(ended) ?? ended;
+      printResult(result);
+      results.push(result);
     };
     return { name: suite.name, after, takes: resourcesOf(suite), run };
   });
@@ -81,7 +86,7 @@ function preparation(name, env, failed) {
   const run = async () => {
     if (after.some((other) => failed.has(other))) return;
     try {
-      await new Log(id, env).record(make, limitMinutes);
+      await new Log(id, env).record(make, limitMinutes());
     } catch (error) {
       failed.add(id);
       console.log(`${id} failed: ${error.message}`);
@@ -112,15 +117,13 @@ async function runSuite(suite, failedPreparations) {
   let counts;
   try {
     if (failedPreparations.length > 0) throw new Error(`${failedPreparations.join(', ')} failed (see above)`);
-    counts = await log.record(() => runTests(suite), limitMinutes);
+    counts = await log.record(() => runTests(suite), limitMinutes());
   } catch (error) {
     counts = withFailure(noCounts(), error.message);
   }
   const seconds = (performance.now() - started) / 1000;
-  const result = { name: suite.name, counts, seconds, cpuSeconds: log.cpuSeconds };
   if (counts.failed > 0) log.printEnd();
-  printResult(result);
-  return result;
+  return { name: suite.name, counts, seconds, cpuSeconds: log.cpuSeconds };
 }
 
 /** @type {(suite: Suite) => Promise<import('./counts.mjs').Counts>} */

@@ -28,9 +28,9 @@ export async function runVitest(args, { isPrivate = false } = {}) {
   return withRunFailure(vitestCounts(report, root), exitCode);
 }
 
-/** @type {(args: string[]) => Promise<Counts>} */
-export async function runProof(args) {
-  return runProgram(await proofProgram(args));
+/** @type {(...args: string[]) => () => Promise<Counts>} */
+export function proof(...args) {
+  return async () => runProgram(await proofProgram(args));
 }
 
 /** @returns {Promise<Counts>} */

@@ -12,23 +12,9 @@ export function testSeed() {
   return Number(text);
 }
 
-/**
- * A fix changes the commit's hash, so CI would usually not repeat the shard that failed. The fix can name that shard.
- * @returns {string | undefined} the value of the commit's trailer `Test-Shard`
- */
-export function shardNamedByCommit() {
-  return ofCommit('%(trailers:key=Test-Shard,valueonly)') || undefined;
-}
-
 /** @returns {number} 0 outside a git checkout */
 function seedOfCommit() {
-  return Number.parseInt(ofCommit('%H').slice(0, 7) || '0', 16);
-}
-
-/** @type {(format: string) => string} */
-function ofCommit(format) {
   const cwd = new URL('.', import.meta.url);
-  const args = ['log', '-1', '--no-show-signature', `--format=${format}`];
-  const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' });
-  return status === 0 ? stdout.trim() : '';
+  const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd, encoding: 'utf8' });
+  return status === 0 ? Number.parseInt(stdout.slice(0, 7), 16) : 0;
 }

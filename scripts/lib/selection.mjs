@@ -1,20 +1,24 @@
 // Looks up suites and their test files in the table of suites.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { byDepth } from './depth.mjs';
 import { root } from './setup.mjs';
-import { longRuns, manualTests, shards, suites } from './suites.mjs';
+import { manualTests, suites, tiers } from './suites.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
 
-/** @type {(...tiers: import('./suites.mjs').Tier[]) => Suite[]} */
-export const inTiers = (...tiers) => suites.filter(({ tier }) => tiers.includes(tier));
-
-/** @type {(...names: string[]) => Suite[]} */
-export const named = (...names) =>
-  suites.filter(({ name }) => names.some((start) => `${name}/`.startsWith(`${start}/`)));
-
-/** @type {(seed: number) => number} */
-export const shardOf = (seed) => shards[seed % shards.length];
+/** @type {(options: { ci?: boolean, all?: boolean, only?: string[] }) => Suite[]} */
+export function select({ ci, all, only }) {
+  if (ci && all) throw new Error('Use either --ci or --all.');
+  const order = Object.keys(tiers);
+  const last = ci ? 'ci' : all || only ? byDepth('release', 'deep') : 'quick';
+  const inTiers = suites.filter(({ tier }) => order.indexOf(tier) <= order.indexOf(last));
+  const starts = only?.flatMap((list) => list.split(','));
+  const matches = ({ name }, start) => `${name}/`.startsWith(`${start}/`);
+  const unknown = starts?.find((start) => !inTiers.some((suite) => matches(suite, start)));
+  if (unknown !== undefined) throw new Error(`${tiers[last]} has no suite '${unknown}'. --help lists them.`);
+  return inTiers.filter((suite) => starts?.some((start) => matches(suite, start)) ?? true);
+}
 
 /** @returns {string[]} every test file, relative to test/ */
 export function allTestFiles() {
@@ -32,23 +36,16 @@ export function filesOf(paths) {
   return allTestFiles().filter((file) => paths.includes(longestFirst.find((path) => file.startsWith(path))));
 }
 
-/**
- * @param {string[]} ran names of suites
- * @returns {string[]} a line for each tier with suites that did not run
- */
+/** @type {(ran: Suite[]) => string[]} a line for each command that tests more */
 export function notRun(ran) {
-  const lines = ['quick', 'ci', ...shards].flatMap((tier) => {
-    const names = inTiers(tier)
-      .map(({ name }) => name)
-      .filter((name) => !ran.includes(name));
-    return names.length === 0 ? [] : [`${tierName(tier)}: ${names.join(' ')}`];
+  const lines = Object.entries(tiers).flatMap(([tier, command]) => {
+    const left = suites.filter((suite) => suite.tier === tier && !ran.includes(suite));
+    return left.length === 0 ? [] : [`${command}: ${left.map(({ name }) => name).join(' ')}`];
   });
   return [
     ...lines,
-    `only sampled, because they take hours: ${longRuns.join(', ')}`,
+    ...byDepth(['--deep: the full numbers of programs, faults and kills in each suite'], []),
+    'the full proof: npm run proof, also with --store oss',
     `with a cloud account: ${Object.values(manualTests).join(', ')}`,
   ];
 }
-
-/** @type {(tier: import('./suites.mjs').Tier) => string} */
-export const tierName = (tier) => (typeof tier === 'number' ? `shard ${tier}` : tier);

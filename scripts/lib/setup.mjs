@@ -105,7 +105,7 @@ const fetched = {
   'oss-clients': 'Getting clients of Aliyun OSS (pip, go build, Maven)',
   'python-package': 'Getting what the Python package is built and tested with (pip)',
   'python-build': 'Getting the tools that build the Python package (pip)',
-  'platform-tools': 'Getting grpcurl, Helm, etcd and kube-apiserver (micromamba)',
+  'platform-tools': 'Getting actionlint, grpcurl, Helm, etcd and kube-apiserver (micromamba)',
   pyspark: 'Getting PySpark (pip; about 450 MB)',
   aliyun: 'Getting hadoop-aliyun (Maven)',
   'azure-connector': 'Getting hadoop-azure (Maven)',
@@ -124,7 +124,7 @@ const fetched = {
   'pip-spark': 'Getting PySpark with its servers (pip)',
   'other-jdks': 'Getting JDK 8, 11 and 21, and a Spark for each (micromamba, Maven)',
   'table-formats': 'Getting Delta Lake and Iceberg (Maven)',
-  'last-release': 'Building the daemon of the last release (git, npm)',
+  releases: 'Building the daemons of earlier releases (git, npm)',
 };
 
 /**

@@ -1,4 +1,5 @@
 import { it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import fc, { seed } from '../support/fast-check.js';
 import { Host, type Run, type Victim } from './keyed-kills/host.js';
 import { lakeOnDisk, lakeOnS3, type WatchedLake } from './keyed-kills/watched-lakes.js';
@@ -10,7 +11,7 @@ import { Disk } from './lakes.js';
  */
 
 const disk = new Disk();
-const [waveCount, tablesPerWave, filesPerRun, maxRuns] = [20, 5, 4, 50];
+const [waveCount, tablesPerWave, filesPerRun, maxRuns] = [byDepth(10, 20), 5, 4, 50];
 const keys = ['monday', 'tuesday'];
 const victims = ['both', 'client', 'both', 'daemon'] as const;
 const appendsPerWave = tablesPerWave * keys.length;
@@ -83,7 +84,7 @@ class Scheduler {
 }
 
 it.concurrent.for(['S3', 'disk'])(
-  `200 keyed appends on %s have each row once, despite kills and simultaneous runs (seed ${seed})`,
+  `${waveCount * appendsPerWave} keyed appends on %s have each row once, despite kills and simultaneous runs (seed ${seed})`,
   { timeout: 1_800_000 },
   async (store, { expect, onTestFinished }) => {
     let onFile = (_table: string): unknown => undefined;

@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import { testSeed } from '../../scripts/lib/seed.mjs';
 import type { RequestKind } from '../../src/adapters/decorators/intercepted-store.js';
 import { oneOfEach } from '../support/sampling.js';
@@ -9,7 +10,7 @@ import { onStore } from './scenarios/stores.js';
 import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from './stage.js';
 import type { MakeWorldStore } from './world-store.js';
 
-const isAll = process.env['COMMITBRIDGE_TEST_FAULTS'] === 'all';
+const isAll = byDepth(false, true);
 
 /** Starts a real adapter for each run, on a disk or against a fake HTTP server of its store. */
 export interface Sites {
@@ -32,7 +33,7 @@ const sampledModes: readonly Fault['mode'][] = ['before', 'after', 'lost', 'fail
 
 /**
  * Returns the faults to inject at the nth request of a scenario. Each run starts a store, so there are few of them.
- * - With `COMMITBRIDGE_TEST_FAULTS=all`, a chosen scenario gets every mode, and two recoveries per death.
+ * - With `--deep`, a chosen scenario gets every mode, and two recoveries per death.
  * - Otherwise it gets one of those faults, which the seed chooses.
  * - Any other scenario gets one fault. It is fixed, because no larger run has shown that every choice passes.
  */
@@ -71,7 +72,7 @@ export function crashPoints(
     beforeAll(() => {
       const extent = isAll
         ? `every fault in ${chosenNames.length} of them, and one fault per request in the others`
-        : `one fault per request, chosen by the seed ${testSeed()}; COMMITBRIDGE_TEST_FAULTS=all runs the rest`;
+        : `one fault per request, chosen by the seed ${testSeed()}; --deep runs the rest`;
       writeSync(
         2,
         `${sites.store}, ${name}: ${tested.length} of ${scenarios.length} scenarios, with ${extent}\n`,

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import { serviceDefinition, serviceNames } from '../../src/rpc/proto.js';
 import {
   closeAllDaemons,
@@ -10,7 +11,7 @@ import {
 } from '../support/memory-daemon/index.js';
 import fc, { seed } from '../support/fast-check.js';
 
-const messages = 10_000;
+const messages = byDepth(3_000, 10_000);
 /** The status codes that are acceptable for a bad request or for a job in the wrong state. */
 const proper = new Set([
   'OK',

@@ -1,5 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import {
   bucket,
   closeAllDaemons,
@@ -43,7 +44,8 @@ function expectNamed(...names: string[]) {
   expect(views()).toEqual([names, names]);
 }
 
-it('a polling reader never sees files of two jobs in a manifest during 200 overwrites', async () => {
+it('a polling reader never sees files of two jobs in a manifest during many overwrites', async () => {
+  const overwrites = byDepth(20, 200);
   const filesOf = (job: number) => [`p=0/${job}`, `p=1/${job}`];
   await commit(filesOf(0), replace);
   const seen = new Set<string>();
@@ -59,12 +61,12 @@ it('a polling reader never sees files of two jobs in a manifest during 200 overw
     while (!over.signal.aborted) await turn().then(read);
   })();
   try {
-    for (let job = 1; job <= 200; job++) await commit(filesOf(job), replace);
+    for (let job = 1; job <= overwrites; job++) await commit(filesOf(job), replace);
   } finally {
     over.abort();
     await reader;
   }
-  expect([...seen]).toEqual(Array.from({ length: 201 }, (_, job) => filesOf(job).join()));
+  expect([...seen]).toEqual(Array.from({ length: overwrites + 1 }, (_, job) => filesOf(job).join()));
 });
 
 it('the first manifest lists existing data, and a partition overwrite keeps the other partitions', async () => {

@@ -1,4 +1,7 @@
 import { expect } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
+import { testSeed } from '../../../scripts/lib/seed.mjs';
+import { everyNth } from '../../support/sampling.js';
 import type { Program, ProgramResult } from '../../support/hadoop/index.js';
 import { Gate } from '../spark/gate.js';
 import { fileOutputCommitter, type Api, type Conf, type Stage } from './stage.js';
@@ -192,7 +195,7 @@ function planKey(job: string): RegExp {
 }
 
 export const incidents: YarnJob[] = [
-  ...apis.flatMap((api): YarnJob[] => [
+  ...byDepth(everyNth(apis, apis.length, testSeed()), apis).flatMap((api): YarnJob[] => [
     {
       name: `${api}: a task succeeds on its fourth attempt after three exceptions`,
       run: (stage) => play(stage, failing(api, 'throw')),

@@ -1,12 +1,23 @@
 import { expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
+import { testSeed } from '../../../scripts/lib/seed.mjs';
+import { oneOfEach } from '../../support/sampling.js';
 import { killMaster, moments, type Kill, type Moment } from './master-kills.js';
 import { onYarn } from './yarn-stage.js';
 
-const rows: Kill[] = (['mapreduce', 'mapred'] as const).flatMap((api) =>
+const everyKill: Kill[] = (['mapreduce', 'mapred'] as const).flatMap((api) =>
   (Object.keys(moments) as Moment[]).flatMap((moment) =>
     [true, false].map((recovery) => ({ api, moment, recovery })),
   ),
 );
+
+/** Each moment runs with one API. Recovery is on, and also off at the moment when that changes the most. */
+const sample = oneOfEach(
+  everyKill.filter(({ moment, recovery }) => recovery || moment === 'after half of the tasks'),
+  ({ moment, recovery }) => `${moment} ${recovery}`,
+  testSeed(),
+);
+const rows = byDepth(sample, everyKill);
 
 /** Returns how many of the four tasks the second application master recovers: with recovery on, all that succeeded. */
 function recoverable({ moment, recovery }: Kill): number {

@@ -2,11 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import type { StepConf } from '../../support/spark/index.js';
 import { recommended, stock } from './bindings.js';
 import { uri, type Stage } from './stage.js';
 
-const [total, overwritten] = [2_000, 200];
+const [total, overwritten] = [byDepth(200, 2_000), byDepth(101, 200)];
 
 /** Counts the calls that the metastore's audit log records for a dynamic overwrite. */
 export function metastoreLoad(stage: () => Stage): void {

@@ -1,64 +1,13 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { uploaded } from './bindings.js';
-import { replacedTables } from './replaced-tables.js';
-import { Stage, uri } from './stage.js';
-import { tableOptions } from './table-options.js';
+import { describe, expect, it } from 'vitest';
+import { tour } from './tour.js';
 import { otherJdks } from './versions.js';
 
 describe.each(otherJdks)('stock Spark $spark on JDK $jdk', (version) => {
-  const hasAllRules = !version.spark.startsWith('3.3.');
-  let stage: Stage;
-  beforeAll(async () => {
-    stage = await Stage.start(version, {
-      conf: {
-        'spark.sql.catalogImplementation': 'hive',
-        'spark.hadoop.hive.exec.dynamic.partition.mode': 'nonstrict',
-      },
-      driverOptions: ['-Dderby.system.durability=test'],
+  tour(version, (stage) => {
+    it('tasks run on that JDK', async () => {
+      const property = "java_method('java.lang.System', 'getProperty', 'java.specification.version')";
+      const rows = await stage().sql(`select ${property} from range(1)`);
+      expect(rows).toEqual([version.jdk === 8 ? '[1.8]' : `[${version.jdk}]`]);
     });
   });
-  afterAll(() => stage.stop());
-
-  it('tasks run on that JDK', async () => {
-    const property = "java_method('java.lang.System', 'getProperty', 'java.specification.version')";
-    const rows = await stage.sql(`select ${property} from range(1)`);
-    expect(rows).toEqual([version.jdk === 8 ? '[1.8]' : `[${version.jdk}]`]);
-  });
-
-  it.each(['using parquet', 'stored as textfile'])('appends to and overwrites a table %s', async (format) => {
-    const isHive = format.startsWith('stored');
-    const table = isHive ? 'hive' : 'source';
-    const since = stage.observer.lastSeq;
-    const { texts } = await stage.run({
-      do: 'sql',
-      statements: [
-        `create table ${table} (id bigint, p bigint) ${format} partitioned by (p) location '${uri(table)}'`,
-        `insert into ${table} select id, id from range(0, 3, 1, 2)`,
-        `insert overwrite ${table} partition (p = 1) select 10`,
-        'set spark.sql.sources.partitionOverwriteMode=dynamic',
-        `insert overwrite ${table} select 20, 2`,
-        `select * from ${table}`,
-      ],
-      conf: uploaded,
-    });
-    expect(texts).toEqual(['[0,0]', '[10,1]', '[20,2]']);
-    const copies = stage.observer.select({ kind: 'copy', key: /part-/ }, since);
-    expect(copies).toHaveLength(isHive && !hasAllRules ? 5 : 0);
-  });
-
-  it('the driver names the rules that do not support this Spark', () => {
-    const rules = new Set(stage.spark.log.match(/(?<=the rule commitbridge\.spark\.)\S+/g));
-    expect([...rules].sort()).toEqual(hasAllRules ? [] : ['hive-writes', 'save-modes']);
-  });
-
-  it('commits an RDD write', async () => {
-    await stage.run({ do: 'rdd', call: 'saveAsTextFile', lines: 20, tasks: 2, path: uri('rdd') });
-    expect(await stage.files('rdd')).toEqual(['_SUCCESS', 'part-00000', 'part-00001']);
-    expect(await stage.success('rdd')).toContain('commitbridge');
-  });
-
-  replacedTables(() => stage, version);
-  tableOptions(() => stage);
-
-  it('no open uploads or task records remain', () => stage.expectNothingLeft());
 });

@@ -2,11 +2,15 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { installVenv, repoRoot, startVersityGw, type S3Access } from '../../support/servers/index.js';
 import { BusyTable, sparkReader, Tally, type Reader } from './reads/loop.js';
 import { bucket, daemonFor, Stage } from './stage.js';
 import { versions } from './versions.js';
+
+/** Plain reads go wrong only by chance, and they stop at the first wrong answer. */
+const maxControlReads = 500;
 
 type Readers = (isConsistent: boolean) => Reader;
 
@@ -63,7 +67,7 @@ async function compare(observer: Observer, store: S3Access, readers: Readers, re
   }
 
   const [control, consistent] = [new Tally(), new Tally()];
-  while (control.wrong.length === 0 && control.reads < reads) await round(false, control);
+  while (control.wrong.length === 0 && control.reads < maxControlReads) await round(false, control);
   while (consistent.reads < reads) await round(true, consistent);
   expect(control.wrong).not.toEqual([]);
   consistent.expectConsistent();
@@ -74,7 +78,12 @@ describe('reads next to three writers and killed daemons', { timeout: 1_800_000 
   it.each(versions())('Spark %s gives wrong answers only with plain reads', async (_name, version) => {
     const stage = await Stage.start(version, { master: 'local[2]' });
     onTestFinished(() => stage.stop());
-    await compare(stage.observer, stage.access, (isConsistent) => sparkReader(stage, isConsistent), 250);
+    await compare(
+      stage.observer,
+      stage.access,
+      (isConsistent) => sparkReader(stage, isConsistent),
+      byDepth(50, 250),
+    );
   });
 
   it('DuckDB gives wrong answers only with plain reads', async () => {
@@ -87,6 +96,6 @@ describe('reads next to three writers and killed daemons', { timeout: 1_800_000 
     onTestFinished(() => observer.stop());
     const { region, accessKey, secretKey } = server;
     const store = { endpoint: observer.endpoint, region, accessKey, secretKey };
-    await compare(observer, store, await startDuckDb(store), 500);
+    await compare(observer, store, await startDuckDb(store), byDepth(100, 500));
   });
 });

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { testSeed } from '../../../scripts/lib/seed.mjs';
 import type { StreamStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
@@ -16,8 +17,8 @@ describe.each(versions())(
   'a streaming query in stock Spark %s is killed',
   { timeout: 1_800_000 },
   (_name, version) => {
-    // Each kill costs a start of Spark, so older versions get one kill per trigger.
-    const kills = version === newest ? 20 : triggers.length;
+    // Each kill costs a start of Spark, so most runs have one kill per trigger.
+    const kills = version === newest ? byDepth(triggers.length, 20) : triggers.length;
     let stage: Stage;
     beforeAll(async () => {
       const conf = { 'spark.hadoop.commitbridge.inline-limit': '0' };

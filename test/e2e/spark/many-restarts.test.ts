@@ -2,14 +2,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { testSeed } from '../../../scripts/lib/seed.mjs';
 import { SeededRandom } from '../../proof/seeded-random.js';
 import { startVersityGw } from '../../support/servers/index.js';
 import { Daemon } from '../../support/daemon/daemon.js';
 import { root, Stage } from './stage.js';
 
-const jobs = 50;
-const restartsOfEach = 100;
+const jobs = byDepth(5, 50);
+const restartsOfEach = byDepth(10, 100);
 const rowsPerJob = 400;
 /** The maximum number of store requests between the restart of one daemon and the stop of the other. */
 const requestsBetween = 60;

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Daemon } from '../../support/daemon/daemon.js';
-import { buildLastRelease, lastRelease } from '../../support/daemon/last-release.js';
+import { buildRelease, lastRelease, olderRelease } from '../../support/daemon/releases.js';
 import { patienceMs } from '../../support/patience.js';
+import { recommended } from '../spark-matrix/bindings.js';
 import { root, Stage } from './stage.js';
 
 const tables = ['a', 'b', 'c'];
@@ -10,8 +11,8 @@ const rowsPerWrite = 300;
 let stage: Stage;
 let daemons: readonly Daemon[] = [];
 beforeAll(async () => {
-  const main = await buildLastRelease();
-  stage = await Stage.start({ main });
+  stage = await Stage.start({ binding: recommended, main: await buildRelease(olderRelease) });
+  const main = await buildRelease(lastRelease);
   daemons = [stage.daemon, await Daemon.startOnRoots({ store: stage.access, root, main })];
 });
 afterAll(async () => {
@@ -19,7 +20,7 @@ afterAll(async () => {
   await stage.stop();
 });
 
-it(`three concurrent series of Spark jobs succeed during a rolling upgrade of two daemons from ${lastRelease}`, async () => {
+it(`three concurrent series of Spark jobs succeed during a rolling upgrade of two daemons from ${olderRelease} and ${lastRelease}`, async () => {
   const conf = { 'commitbridge.endpoints': daemons.map(({ endpoint }) => endpoint).join(',') };
   const written = new Map(tables.map((table) => [table, 0]));
   const writesOf = (table: string): number => written.get(table) ?? 0;
@@ -42,11 +43,11 @@ it(`three concurrent series of Spark jobs succeed during a rolling upgrade of tw
   try {
     await jobs();
     for (const daemon of daemons) {
-      expect(daemon.commandLine).toContain(`release-${lastRelease}`);
+      expect(daemon.commandLine).toContain('.cache/release-');
       await daemon.end();
       await jobs();
       await daemon.restart();
-      expect(daemon.commandLine).not.toContain(`release-${lastRelease}`);
+      expect(daemon.commandLine).not.toContain('.cache/release-');
       await jobs();
     }
   } finally {

@@ -37,6 +37,8 @@ export type TableWrite = Partial<WriteStep> & {
 };
 
 export interface StageOptions {
+  /** The settings by which Spark calls the jar. The default is the committer classes. */
+  binding?: Record<string, string>;
   /** Additional Spark settings. */
   conf?: Record<string, string>;
   driverOptions?: string[];
@@ -59,7 +61,13 @@ export class Stage {
   ) {}
 
   static async start(options: StageOptions = {}): Promise<Stage> {
-    const { conf, driverOptions = [], main, startServer = startS3Proxy } = options;
+    const {
+      binding = outputCommitters,
+      conf,
+      driverOptions = [],
+      main,
+      startServer = startS3Proxy,
+    } = options;
     const undo: (() => Promise<void>)[] = [];
     try {
       const server = await startServer();
@@ -79,7 +87,7 @@ export class Stage {
         bundleJar,
         driverOptions,
         conf: {
-          ...outputCommitters,
+          ...binding,
           'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
           // These tests check uploads, and by default their small files would be sent inline.
           'spark.hadoop.commitbridge.inline-limit': '0',

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/servers/index.js';
 import type { WriteStep } from '../../support/spark/index.js';
+import { recommended } from '../spark-matrix/bindings.js';
 import { Gate } from './gate.js';
 import { Daemon } from '../../support/daemon/daemon.js';
 import { bucket, root, Stage } from './stage.js';
@@ -31,7 +32,7 @@ function byWrite(paths: string[]): Map<string, string[]> {
 describe('stock Spark in three JVMs writes through the daemon', () => {
   let stage: Stage;
   beforeAll(async () => {
-    stage = await Stage.start();
+    stage = await Stage.start({ binding: recommended });
   });
   afterAll(async () => {
     await stage.stop();
@@ -72,12 +73,12 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
 
       // the old marker is already deleted
       expect(await writeAndList({ first: 600, rows: 300, mode: 'append' })).toEqual(files);
-      const both = byWrite((await stage.visible(table)).filter((path) => path !== '_SUCCESS'));
+      const old = (await stage.visible(table)).filter((path) => path !== '_SUCCESS');
+      const both = byWrite(old);
       expect([...both.values()]).toEqual([names, names]);
       await stage.expectRows(table, { format }, { first: 0, rows: 900 });
 
-      // Spark deletes the old files before it sets the job up.
-      expect(await writeAndList({ first: 5_000, rows: 100, mode: 'overwrite' })).toEqual([]);
+      expect(await writeAndList({ first: 5_000, rows: 100, mode: 'overwrite' })).toEqual(old);
       const replaced = byWrite((await stage.visible(table)).filter((path) => path !== '_SUCCESS'));
       expect([...replaced.values()]).toEqual([names]);
       for (const id of replaced.keys()) expect(both.has(id)).toBe(false);

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { SeededRandom } from '../../proof/seeded-random.js';
 import { RpcError } from '../../support/memory-daemon/rpc-error.js';
 import type * as wire from '../../support/memory-daemon/wire.js';
@@ -13,7 +14,7 @@ import { diskLake, s3Lake, staging, type Lake } from './lakes.js';
  */
 
 /** After a kill a table may wait 45 s for signed requests to expire, so several tables are written at once. */
-const [tables, roundsPerTable] = [25, 8];
+const [tables, roundsPerTable] = byDepth<[number, number]>([8, 3], [25, 8]);
 const filesPerJob = 6;
 
 interface PreparedJob extends ModelledCommit {

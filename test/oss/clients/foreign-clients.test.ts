@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { join } from 'node:path';
+import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { OssDouble, ossErrorBody } from '../../support/oss-double/index.js';
 import { ManagedChild, repoRoot, smallJvm } from '../../support/servers/index.js';
 import {
@@ -40,8 +41,11 @@ const both = (client: Omit<Client, 'signature'>): Client[] => [
   { ...client, signature: 'v4' },
 ];
 
-const clients: Client[] = [
+const usualClients: Client[] = [
   ...both({ name: 'oss2 2.19.1 (Python)', command: pythonScript('oss2_calls.py'), calls: 27 }),
+  ...both({ name: `hadoop-aliyun ${defaultHadoop.hadoop}`, command: java('FileSystemCalls'), calls: 13 }),
+];
+const moreClients: Client[] = [
   ...both({
     name: 'alibabacloud-oss-v2 1.4.1 (Python)',
     command: pythonScript('oss_v2_calls.py'),
@@ -53,7 +57,6 @@ const clients: Client[] = [
     calls: 18,
   }),
   ...both({ name: `aliyun-sdk-oss ${defaultHadoop.sdk} (Java)`, command: java('SdkCalls'), calls: 19 }),
-  ...both({ name: `hadoop-aliyun ${defaultHadoop.hadoop}`, command: java('FileSystemCalls'), calls: 13 }),
   {
     name: `hadoop-aliyun ${olderHadoop.hadoop} with aliyun-sdk-oss ${olderHadoop.sdk}`,
     signature: 'v1',
@@ -61,6 +64,7 @@ const clients: Client[] = [
     calls: 13,
   },
 ];
+const clients = [...usualClients, ...byDepth([], moreClients)];
 
 describe('third-party OSS clients work against the fake OSS server', () => {
   const results: string[] = [];

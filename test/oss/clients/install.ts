@@ -58,7 +58,6 @@ export async function installJavaClients(version: HadoopVersion = defaultHadoop)
 /** Installs the clients that the default test run uses. */
 export async function installOssClients(): Promise<void> {
   await installPythonClients();
-  await installGoClient();
   await installJavaClients(defaultHadoop);
 }
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Daemon } from '../../../support/daemon/daemon.js';
-import { buildLastRelease } from '../../../support/daemon/last-release.js';
+import { buildRelease, olderRelease } from '../../../support/daemon/releases.js';
 import type { SparkVersion } from '../../../support/spark/index.js';
 import { bindings } from '../bindings.js';
 import { range, type Notebook } from './notebook.js';
@@ -103,11 +103,11 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
     expect(await notebook.ids(`warehouse/${t}`)).toEqual(version.spark.startsWith('3.') ? [] : [0, 1]);
   });
 
-  it('the daemon of the last release serves writes without a key, and refuses a key', async () => {
+  it('the daemon of an older release serves writes without a key, and refuses a key', async () => {
     const old = await Daemon.startOnRoots({
       store: notebook.server,
       root: 's3a://lake/',
-      main: await buildLastRelease(),
+      main: await buildRelease(olderRelease),
     });
     onTestFinished(() => old.stop());
     await notebook.run(`

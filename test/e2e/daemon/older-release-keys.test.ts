@@ -2,20 +2,20 @@ import { expect, it, onTestFinished } from 'vitest';
 import { replace, S3Scene, startDouble, written } from '../../protocol/s3-scene.js';
 import { DaemonProcess } from '../../support/daemon/daemon-process.js';
 import { Daemon } from '../../support/daemon/daemon.js';
-import { buildLastRelease, lastRelease } from '../../support/daemon/last-release.js';
+import { buildRelease, olderRelease } from '../../support/daemon/releases.js';
 import { bucket, DaemonClient, expectError, type TestJob } from '../../support/memory-daemon/index.js';
 
 const keyed = { idempotencyKey: 'monday' };
 const destination = `s3a://${bucket}/t`;
 
-it(`a daemon of ${lastRelease} rejects a keyed job, and serves other jobs next to its records`, async () => {
+it(`a daemon of ${olderRelease} rejects a keyed job, and serves other jobs next to its records`, async () => {
   let isHolding = false;
   let release: (() => void) | undefined;
   const double = await startDouble({
     before: ({ kind }) =>
       kind === 'complete' && isHolding ? new Promise<void>((resolve) => (release = resolve)) : undefined,
   });
-  const main = await buildLastRelease();
+  const main = await buildRelease(olderRelease);
   const daemon = await Daemon.start({ store: double, bucket, main });
   const client = new DaemonClient(daemon.endpoint);
   onTestFinished(() => {

@@ -1,0 +1,58 @@
+import { describe, expect, it } from 'vitest';
+import { consistentReads } from './bindings.js';
+import { uri } from './stage.js';
+import { tour } from './tour.js';
+import { hiveVersions } from './versions.js';
+
+describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
+  tour(version, (stage) => {
+    it('the daemon commits each batch of a stream', async () => {
+      const [source, path, checkpoint] = [uri('stream/in'), uri('stream/out'), uri('stream/checkpoint')];
+      const sink = { path, format: 'json', schema: 'id long' } as const;
+      await stage().run({
+        do: 'save',
+        query: 'select id from range(0, 2, 1, 2)',
+        format: 'json',
+        path: source,
+      });
+      const since = stage().observer.lastSeq;
+      await stage().run({ do: 'stream', ...sink, source, checkpoint, trigger: 'available-now' });
+      const decisions = stage().observer.select({ kind: 'put', key: /\/decision\.json$/ }, since);
+      expect(new Set(decisions.map(({ key }) => key)).size).toBe(2);
+      expect((await stage().run({ do: 'load', ...sink })).texts).toEqual(['[0]', '[1]']);
+    });
+
+    it('a repeated write with an idempotency key publishes nothing', async () => {
+      const options = { 'commitbridge.job.idempotency-key': 'monday' };
+      for (const query of ['select 1L id', 'select 2L id'])
+        await stage().run({
+          do: 'save',
+          query,
+          format: 'parquet',
+          mode: 'append',
+          path: uri('keyed'),
+          options,
+        });
+      expect(await stage().parquetIds('keyed')).toEqual(['1']);
+    });
+
+    it('a consistent read sees a whole job, where a plain read mixes it with a cached partition', async () => {
+      for (const name of ['reader', 'writer']) {
+        await stage().sql(
+          `create table ${name} (id int, p int) using csv partitioned by (p) location '${uri('shared')}'`,
+          `insert into ${name} values (0, 0), (0, 1)`,
+        );
+      }
+      const partitionsWith = async (id: number, conf = {}) => {
+        const statements = [
+          'explain select * from reader where p = 0',
+          `insert into writer values (${id}, 0), (${id}, 1)`,
+          `select p from reader where id = ${id}`,
+        ];
+        return (await stage().run({ do: 'sql', statements, conf })).texts;
+      };
+      expect(await partitionsWith(1)).toEqual(['[1]']);
+      expect(await partitionsWith(2, consistentReads)).toEqual(['[0]', '[1]']);
+    });
+  });
+});
