@@ -2,6 +2,7 @@ import { delimiter } from 'node:path';
 import { installCondaPackage } from '../support/servers/system-packages.js';
 
 const versions = {
+  actionlint: '1.7.12',
   grpcurl: '1.9.3',
   'kubernetes-helm': '4.2.0',
   'kubernetes-server': '1.34.3',
