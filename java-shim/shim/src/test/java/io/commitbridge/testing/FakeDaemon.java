@@ -3,6 +3,7 @@ package io.commitbridge.testing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.commitbridge.proto.v1.*;
+import io.grpc.Context;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -33,6 +34,9 @@ public final class FakeDaemon implements AutoCloseable {
   public interface Hook {
     void run(Message request) throws Exception;
   }
+
+  /** Does not respond until the call is cancelled or times out. */
+  public static final Hook HANG = request -> Await.until(Context.current()::isCancelled);
 
   public final List<Message> calls = new CopyOnWriteArrayList<>();
   public final List<String> authorizations = new CopyOnWriteArrayList<>();

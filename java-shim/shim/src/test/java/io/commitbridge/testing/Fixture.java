@@ -6,6 +6,7 @@ import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.JobTokens;
 import io.commitbridge.internal.daemon.Channels;
+import io.commitbridge.internal.daemon.FakeClock;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.upload.AttemptRegistry;
 import java.io.IOException;
@@ -49,6 +50,7 @@ public abstract class Fixture {
 
   @AfterEach
   public void stop() throws Exception {
+    FakeClock.uninstall();
     daemon.close();
     store.close();
     assertEquals(0, AttemptRegistry.size(), "attempts left in the registry");

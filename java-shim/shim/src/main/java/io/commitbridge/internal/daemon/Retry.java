@@ -12,7 +12,7 @@ public final class Retry {
   private Retry() {}
 
   public static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    return Clock.current.nowMs();
   }
 
   /** Doubles from 100 ms to 5 s, half of it random, so that tasks don't come back in step. */

@@ -191,7 +191,7 @@ final class Rpc {
     long until = Retry.nowMs() + ms;
     for (long left = ms; left > 0; left = until - Retry.nowMs()) {
       try {
-        TimeUnit.MILLISECONDS.sleep(Math.min(left, POLL_MS));
+        Clock.current.sleep(Math.min(left, POLL_MS));
       } catch (InterruptedException e) {
         interrupts.caught();
         interrupts.beforeTry();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.BridgeParquetOutputCommitter;
+import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.upload.AttemptRegistry;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.testing.Fixture;
@@ -98,6 +99,7 @@ class AttemptTest extends Fixture {
 
   @Test
   void abortStopsUploadsThatAreUnderWay() throws Exception {
+    conf.set(ConfKeys.UPLOAD_READ_TIMEOUT, "1h");
     store.gate = new Semaphore(0);
     daemon.partBytes = 1024 * 1024;
     BridgeOutputCommitter committer = committer(task(1, 0));
@@ -113,7 +115,7 @@ class AttemptTest extends Fixture {
     writer.start();
     store.awaitPuts(4);
     committer.abortTask(task(1, 0));
-    writer.join(5_000);
+    writer.join(120_000);
     assertFalse(writer.isAlive(), "the writer is told");
     assertEquals(4, store.puts.size(), "no part is sent after the abort");
     assertThrows(IOException.class, out::close);

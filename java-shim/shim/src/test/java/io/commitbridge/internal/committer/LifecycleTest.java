@@ -11,7 +11,9 @@ import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.BridgeParquetOutputCommitter;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.daemon.FakeClock;
 import io.commitbridge.proto.v1.*;
+import io.commitbridge.testing.Await;
 import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.LoggedLines;
 import io.grpc.Status;
@@ -278,12 +280,18 @@ class LifecycleTest extends Fixture {
         progress.incrementAndGet();
       }
     };
-    daemon.onNext("CommitTask", request -> Thread.sleep(5_000));
+    FakeClock clock = FakeClock.install();
+    daemon.onNext("CommitTask", request -> {
+      Await.until(() -> progress.get() >= 1);
+      clock.advance(4_000);
+      Await.until(() -> progress.get() >= 2);
+    });
     committer(task).commitTask(task);
-    assertTrue(progress.get() >= 2, progress + " calls in 5 s");
+    daemon.only(CommitTaskRequest.class);
+    assertTrue(progress.get() >= 2, progress + " calls in 4 s");
     progress.set(0);
-    daemon.onNext("CommitJob", request -> Thread.sleep(1_500));
+    daemon.onNext("CommitJob", request -> Await.until(() -> progress.get() >= 1));
     committer(task).commitJob(task);
-    assertTrue(progress.get() >= 1, progress + " calls in 1.5 s");
+    assertTrue(progress.get() >= 1, progress + " calls");
   }
 }

@@ -2,7 +2,6 @@ package io.commitbridge.internal.daemon;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.proto.v1.*;
-import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.SilentAddress;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -19,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** A daemon's host name with several addresses. */
-class AddressesTest extends Fixture {
+class AddressesTest extends OutageFixture {
   /** Answers every look-up with the same addresses. */
   private static final class Names extends NameResolverProvider {
     private final List<EquivalentAddressGroup> addresses;
@@ -90,18 +89,11 @@ class AddressesTest extends Fixture {
   void hostThatStartsIsWaitedForLongerThanItsDaemon() throws Exception {
     daemon.kill();
     SilentAddress host = new SilentAddress(port());
-    Thread starter = new Thread(() -> {
-      try {
-        Thread.sleep(9_000);
-        host.close();
-        daemon.restart();
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
-      }
+    FakeClock.install().after(9_000, () -> {
+      host.close();
+      restartAndAwaitConnection();
     });
-    starter.start();
     committer(task(0, 0)).setupJob(job());
-    starter.join();
     daemon.only(SetupJobRequest.class);
   }
 }

@@ -8,13 +8,12 @@ import io.commitbridge.BridgeOutputCommitter;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.testing.Answers;
+import io.commitbridge.testing.Await;
 import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.Ports;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.Timer;
-import java.util.TimerTask;
 import java.util.concurrent.CountDownLatch;
 import org.apache.hadoop.mapreduce.JobStatus;
 import org.junit.jupiter.api.AfterEach;
@@ -29,11 +28,11 @@ class InterruptsTest extends Fixture {
     Thread.interrupted();
   }
 
-  /** The daemon gets the call, its caller is interrupted, and the answer comes a second later. */
+  /** Interrupts the caller during the call, and responds once it has caught the interrupt. */
   private void interruptDuring(String call) {
     daemon.onNext(call, request -> {
       caller.interrupt();
-      Thread.sleep(1_000);
+      Await.until(() -> !caller.isInterrupted());
     });
   }
 
@@ -69,15 +68,8 @@ class InterruptsTest extends Fixture {
   void commitJobThatNoDaemonHeardOfEndsAtOnce() throws Exception {
     conf.set(ConfKeys.ENDPOINTS, "127.0.0.1:" + Ports.unused());
     BridgeOutputCommitter committer = committer(task(0, 0));
-    Timer timer = new Timer(true);
-    timer.schedule(new TimerTask() {
-      @Override
-      public void run() {
-        caller.interrupt();
-      }
-    }, 500);
+    FakeClock.install().after(500, caller::interrupt);
     assertThrows(InterruptedIOException.class, () -> committer.commitJob(job()));
-    timer.cancel();
     conf.set(ConfKeys.ENDPOINTS, daemon.endpoint());
   }
 

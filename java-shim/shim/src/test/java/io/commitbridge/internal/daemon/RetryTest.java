@@ -12,9 +12,10 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.*;
-import io.commitbridge.testing.Fixture;
+import io.commitbridge.testing.FakeDaemon;
 import io.commitbridge.testing.LoggedLines;
 import io.commitbridge.testing.Ports;
+import io.grpc.Context;
 import io.grpc.Status;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -29,14 +30,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons that are away, come back, or refuse. */
 @Timeout(180)
-class RetryTest extends Fixture {
+class RetryTest extends OutageFixture {
   /** A call that waits for one of these limits hangs, which fails the test. */
   private void removeTimeLimits() {
     conf.set(ConfKeys.CONNECT_TIMEOUT, "1h");
@@ -79,6 +83,7 @@ class RetryTest extends Fixture {
   /** A try may begin when there is next to no time left for it. */
   @Test
   void causeIsKeptWhenTheLastTriesAreCutShort() throws Exception {
+    FakeClock.install();
     Status missing = Status.UNAVAILABLE.withCause(new FileNotFoundException());
     Status late = Status.DEADLINE_EXCEEDED.withDescription("ClientCall started after its deadline");
     AtomicInteger tries = new AtomicInteger();
@@ -123,7 +128,7 @@ class RetryTest extends Fixture {
     removeTimeLimits();
     new DaemonClient(new Settings(conf), Progress.NONE).getServerInfo(DESTINATION.toString());
     conf.set(ConfKeys.CONNECT_TIMEOUT, "1s");
-    daemon.onNext("GetServerInfo", request -> Thread.sleep(3_000));
+    daemon.onNext("GetServerInfo", FakeDaemon.HANG);
     committer(task(0, 0)).setupJob(job());
     daemon.only(SetupJobRequest.class);
   }
@@ -131,8 +136,14 @@ class RetryTest extends Fixture {
   @Test
   void daemonThatAnswersLateIsWaitedFor() throws Exception {
     // As on a node with far more processes than cores.
-    daemon.onNext("GetServerInfo", request -> Thread.sleep(7_000));
+    FakeClock clock = FakeClock.install();
+    AtomicLong allowedMs = new AtomicLong();
+    daemon.onNext("GetServerInfo", request -> {
+      allowedMs.set(Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS));
+      clock.advance(7_000);
+    });
     committer(task(0, 0)).setupJob(job());
+    assertTrue(allowedMs.get() > 7_000, "the deadline left only " + allowedMs + " ms");
     daemon.only(SetupJobRequest.class);
   }
 
@@ -158,18 +169,14 @@ class RetryTest extends Fixture {
   void daemonThatDiesInACallIsWaitedFor() throws Exception {
     TaskAttemptRef ref = Attempts.attempt(attemptId(0, 0));
     write(committer(task(0, 0)).getWorkPath(), "x", bytes(10));
+    CountDownLatch dead = new CountDownLatch(1);
     daemon.onNext("CommitTask", request -> {
-      Thread killer = new Thread(() -> {
-        try {
-          daemon.kill();
-          Thread.sleep(1_500);
-          daemon.restart();
-        } catch (Exception e) {
-          throw new IllegalStateException(e);
-        }
-      });
-      killer.start();
-      Thread.sleep(60_000);
+      daemon.kill();
+      dead.countDown();
+    });
+    FakeClock.install().after(1_500, () -> {
+      dead.await();
+      restartAndAwaitConnection();
     });
     committer(task(0, 0)).commitTask(task(0, 0));
     List<CommitTaskRequest> sent = daemon.calls(CommitTaskRequest.class);
@@ -181,17 +188,8 @@ class RetryTest extends Fixture {
   @Test
   void longOutageIsLoggedOnceAndItsEndToo() throws Exception {
     daemon.kill();
-    Thread starter = new Thread(() -> {
-      try {
-        Thread.sleep(11_000);
-        daemon.restart();
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
-      }
-    });
-    starter.start();
+    FakeClock.install().after(11_000, this::restartAndAwaitConnection);
     List<String> lines = LoggedLines.of(() -> committer(task(0, 0)).commitJob(job()));
-    starter.join();
     assertEquals(2, lines.size(), lines.toString());
     assertTrue(lines.get(0).matches("WARN .*No Commitbridge daemon answers CommitJob at "
         + daemon.endpoint() + " for [5-9] s .*Connection refused.* up to 1[0-5] s more"),
@@ -202,6 +200,7 @@ class RetryTest extends Fixture {
 
   @Test
   void unavailableStoreIsWaitedForAsLongAsTheServerSays() throws Exception {
+    FakeClock.install();
     daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 200);
     committer(task(0, 0)).commitJob(job());
     assertEquals(2, daemon.calls(CommitJobRequest.class).size());
@@ -217,6 +216,7 @@ class RetryTest extends Fixture {
 
   @Test
   void unavailableStoreIsGivenUpAfterTheWindow() throws Exception {
+    FakeClock.install();
     conf.set(ConfKeys.RPC_RETRY_TIMEOUT, "1s");
     for (int i = 0; i < 50; i++) {
       daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 200);
@@ -259,7 +259,7 @@ class RetryTest extends Fixture {
   @Test
   void callWithoutAnswerIsRepeated() throws Exception {
     conf.set(ConfKeys.RPC_TIMEOUT, "1s");
-    daemon.onNext("NeedsTaskCommit", request -> Thread.sleep(4_000));
+    daemon.onNext("NeedsTaskCommit", FakeDaemon.HANG);
     assertTrue(committer(task(0, 0)).needsTaskCommit(task(0, 0)));
     assertEquals(2, daemon.calls(NeedsTaskCommitRequest.class).size());
   }

@@ -50,19 +50,12 @@ class TlsTest extends Fixture {
     daemon.kill();
     daemon.credentials = mutual(renewed);
     daemon.restart();
-    Thread replacer = new Thread(() -> {
-      try {
-        Thread.sleep(1_000);
-        replace(ca, renewed.cert);
-        replace(cert, renewed.cert);
-        replace(key, renewed.key);
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
-      }
+    FakeClock.install().after(1_000, () -> {
+      replace(ca, renewed.cert);
+      replace(cert, renewed.cert);
+      replace(key, renewed.key);
     });
-    replacer.start();
     committer(task(0, 0)).commitJob(job());
-    replacer.join();
     assertEquals(2, daemon.calls(CommitJobRequest.class).size());
   }
 
@@ -79,9 +72,10 @@ class TlsTest extends Fixture {
     daemon.restart();
     committer(task(0, 0)).commitJob(job());
     Files.write(ca, Arrays.copyOf(Files.readAllBytes(ca), 100));
+    FakeClock clock = FakeClock.install();
     // Two looks, and a few seconds more.
     for (int second = 0; second < 13; second++) {
-      Thread.sleep(1_000);
+      clock.advance(1_000);
       committer(task(0, 0)).commitJob(job());
     }
     conf.set(ConfKeys.TLS_CA_FILE, Files.copy(ca, folder.resolve("damaged")).toString());

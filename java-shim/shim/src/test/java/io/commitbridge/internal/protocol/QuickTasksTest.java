@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.commitbridge.internal.committer.TaskSetups;
-import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.internal.daemon.FakeClock;
 import io.commitbridge.proto.v1.CommitTaskRequest;
 import io.commitbridge.proto.v1.NeedsTaskCommitRequest;
 import io.commitbridge.proto.v1.SetupTaskRequest;
@@ -19,21 +19,14 @@ import org.junit.jupiter.api.Test;
 
 /** The calls that the commit protocol spares where the daemon has just answered. */
 class QuickTasksTest extends ProtocolFixture {
+  private final FakeClock clock = FakeClock.install();
+
   @Test
   void tasksInQuickSuccessionShareOneSetupAndDoNotAskWhetherToCommit() throws Exception {
-    long tookMs;
-    int tries = 0;
-    // The first ones load classes, which may take longer.
-    do {
-      BridgeCommitProtocol driver = setUpJob("write-" + tries++);
-      daemon.calls.clear();
-      SparkHadoopMapRedUtil.ASKED.clear();
-      long startMs = Retry.nowMs();
-      for (int number = 0; number < 3; number++) {
-        setUpTask(driver, task(number, 0)).commitTask(task(number, 0));
-      }
-      tookMs = Retry.nowMs() - startMs;
-    } while (tookMs >= TaskSetups.JUST_ANSWERED_MS && tries < 20);
+    BridgeCommitProtocol driver = setUpJob();
+    for (int number = 0; number < 3; number++) {
+      setUpTask(driver, task(number, 0)).commitTask(task(number, 0));
+    }
     assertEquals(1, daemon.calls(SetupTaskRequest.class).size());
     assertEquals(0, daemon.calls(NeedsTaskCommitRequest.class).size());
     assertEquals(3, daemon.calls(CommitTaskRequest.class).size());
@@ -57,7 +50,7 @@ class QuickTasksTest extends ProtocolFixture {
   void neitherAnOldAnswerNorARefusalSetsATaskUp() throws Exception {
     BridgeCommitProtocol driver = setUpJob();
     setUpTask(driver, task(0, 0)).commitTask(task(0, 0));
-    Thread.sleep(TaskSetups.JUST_ANSWERED_MS + 10);
+    clock.advance(TaskSetups.JUST_ANSWERED_MS);
     for (int attempt = 0; attempt < 2; attempt++) {
       daemon.failNext("SetupTask", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
       int number = attempt;
@@ -70,11 +63,11 @@ class QuickTasksTest extends ProtocolFixture {
     BridgeCommitProtocol driver = setUpJob();
     setUpTask(driver, task(0, 0)).abortTask(task(0, 0));
     long halfMs = TaskSetups.JUST_ANSWERED_MS / 2;
-    Thread.sleep(halfMs);
+    clock.advance(halfMs);
     BridgeCommitProtocol task = setUpTask(driver, task(1, 0));
     // A shared answer is as old as it is, however young the task.
-    boolean isShared = daemon.calls(SetupTaskRequest.class).size() == 1;
-    Thread.sleep(10 + (isShared ? halfMs : TaskSetups.JUST_ANSWERED_MS));
+    daemon.only(SetupTaskRequest.class);
+    clock.advance(halfMs);
     daemon.failNext("NeedsTaskCommit", Status.Code.NOT_FOUND, "JOB_NOT_FOUND", 0);
     assertThrows(IOException.class, () -> task.commitTask(task(1, 0)));
     assertEquals(Collections.emptyList(), SparkHadoopMapRedUtil.ASKED);

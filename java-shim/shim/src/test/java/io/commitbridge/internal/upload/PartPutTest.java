@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.commitbridge.internal.daemon.FakeClock;
 import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocket;
@@ -48,6 +50,7 @@ class PartPutTest {
 
   @AfterEach
   void restore() {
+    FakeClock.uninstall();
     buffer.release();
     HttpsURLConnection.setDefaultSSLSocketFactory(usual);
   }
@@ -79,7 +82,7 @@ class PartPutTest {
       Thread server = new Thread(() -> {
         try (SSLSocket socket = (SSLSocket) silent.accept()) {
           socket.startHandshake();
-          Thread.sleep(60_000);
+          new CountDownLatch(1).await();
         } catch (Exception e) {
           // The test is over.
           return;
@@ -97,6 +100,7 @@ class PartPutTest {
     TestCertificate certificate = new TestCertificate(folder, "store");
     HttpsURLConnection.setDefaultSSLSocketFactory(certificate.context().getSocketFactory());
     Set<SocketAddress> clients = ConcurrentHashMap.newKeySet();
+    FakeClock clock = FakeClock.install();
     AtomicInteger pauses = new AtomicInteger();
     HttpsServer server = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()));
@@ -106,8 +110,11 @@ class PartPutTest {
       byte[] chunk = new byte[64 * 1024];
       long read = 0;
       for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-        if (read / (2 * 1024 * 1024) < (read += count) / (2 * 1024 * 1024)) {
+        // The second half has no pauses, because they would count towards the read timeout.
+        if (read / (1024 * 1024) < (read += count) / (1024 * 1024) && read <= COUNT / 2) {
+          // The watchdog wakes in real time, but measures a stall on the fake clock.
           Retry.sleep(100, "Reading");
+          clock.advance(100);
           pauses.incrementAndGet();
         }
       }

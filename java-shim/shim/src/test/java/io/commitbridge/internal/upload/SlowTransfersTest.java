@@ -9,9 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.internal.daemon.FakeClock;
 import io.commitbridge.proto.v1.GetServerInfoRequest;
 import io.commitbridge.proto.v1.UploadPartRequest;
+import io.commitbridge.testing.Await;
 import io.commitbridge.testing.FakeDaemon;
 import io.grpc.Context;
 import java.io.ByteArrayOutputStream;
@@ -29,21 +30,13 @@ import org.junit.jupiter.api.Timeout;
 /** A slow transfer succeeds, and a stalled one times out. */
 @Timeout(120)
 class SlowTransfersTest extends UploadFixture {
-  private static final FakeDaemon.Hook HANG = request -> {
-    while (!Context.current().isCancelled()) {
-      Thread.sleep(10);
-    }
-  };
-
   @Test
   void streamedPartHasNoDeadlineWhileTheDaemonResponds() throws IOException {
     conf.set(ConfKeys.UPLOAD_MEMORY, "100k");
     streamWithoutRetries();
     daemon.onNext("UploadPart", request -> {
       assertNull(Context.current().getDeadline());
-      while (daemon.calls(GetServerInfoRequest.class).size() < 2) {
-        Thread.sleep(10);
-      }
+      Await.until(() -> daemon.calls(GetServerInfoRequest.class).size() >= 2);
     });
     write(work, "x", bytes(MIB));
     committed();
@@ -56,7 +49,7 @@ class SlowTransfersTest extends UploadFixture {
   void streamedPartTimesOutIfTheDaemonHangs() throws IOException {
     conf.set(ConfKeys.RPC_TIMEOUT, "1s");
     streamWithoutRetries();
-    daemon.onNext("UploadPart", HANG).onNext("GetServerInfo", HANG);
+    daemon.onNext("UploadPart", FakeDaemon.HANG).onNext("GetServerInfo", FakeDaemon.HANG);
     assertFailsWith("made no progress");
   }
 
@@ -79,11 +72,12 @@ class SlowTransfersTest extends UploadFixture {
 
   @Test
   void slowConnectionGetsSmallWritesSoThatItsProgressShows() throws IOException {
+    FakeClock clock = FakeClock.install();
     List<Integer> sizes = new ArrayList<>();
     OutputStream slow = new FilterOutputStream(new ByteArrayOutputStream()) {
       @Override
       public void write(byte[] bytes, int offset, int count) throws IOException {
-        Retry.sleep(sizes.isEmpty() ? 400 : 0, "Writing");
+        clock.advance(sizes.isEmpty() ? 400 : 0);
         sizes.add(count);
       }
     };
