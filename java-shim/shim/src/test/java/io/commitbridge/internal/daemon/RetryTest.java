@@ -188,14 +188,15 @@ class RetryTest extends OutageFixture {
   @Test
   void longOutageIsLoggedOnceAndItsEndToo() throws Exception {
     daemon.kill();
-    FakeClock.install().after(11_000, this::restartAndAwaitConnection);
+    // Long enough for another failure after the warning, whatever the random delays are.
+    FakeClock.install().after(15_000, this::restartAndAwaitConnection);
     List<String> lines = LoggedLines.of(() -> committer(task(0, 0)).commitJob(job()));
     assertEquals(2, lines.size(), lines.toString());
     assertTrue(lines.get(0).matches("WARN .*No Commitbridge daemon answers CommitJob at "
         + daemon.endpoint() + " for [5-9] s .*Connection refused.* up to 1[0-5] s more"),
         lines.get(0));
     assertTrue(lines.get(1).matches("INFO .*CommitJob succeeded at " + daemon.endpoint()
-        + ", 1[0-9] s after the first attempt"), lines.get(1));
+        + ", (1[5-9]|20) s after the first attempt"), lines.get(1));
   }
 
   @Test
