@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { eventually } from '../support/eventually.js';
 import {
   closeAllDaemons,
   expectError,
@@ -222,14 +223,13 @@ describe('a daemon that shuts down', () => {
     await daemon.faults.reached(({ op }) => op === 'complete');
     stream.cancel();
     await expect.poll(() => daemon.logs.some(({ fields }) => fields['code'] === 'CANCELLED')).toBe(true);
-    let isOver = false;
-    const drained = daemon.drain().then(() => (isOver = true));
-    await expect.poll(() => daemon.logs.some(({ message }) => message === 'drain begun')).toBe(true);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    expect(isOver).toBe(false);
+    const visibleAtShutdown = daemon.drain().then(() => job.visible());
+    expect(daemon.logs.at(-1)).toMatchObject({ message: 'drain begun', fields: { running_calls: 1 } });
+    // The daemon rejects calls from the moment that it starts to wait for the running ones.
+    await eventually(() => expectError(job.attempt(1).setup(), 'DRAINING'));
+    expect(daemon.logs.filter(({ message }) => message.startsWith('drain ended'))).toEqual([]);
     release();
-    await drained;
-    expect(job.visible()).toEqual({ a: 'a' });
+    expect(await visibleAtShutdown).toEqual({ a: 'a' });
   });
 
   it('during shutdown, the daemon finishes running calls and rejects new ones with DRAINING', async () => {

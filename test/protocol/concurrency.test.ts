@@ -1,19 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
-import { SystemClock } from '../../src/adapters/system/clock.js';
-import type { Clock } from '../../src/ports/clock.js';
 import { commitReply } from '../support/commit-reply.js';
 import {
   closeAllDaemons,
   expectError,
   newMemoryStore,
-  requestBoundMs,
   RpcError,
   startMemoryDaemon,
   TestJob,
   type MemoryDaemon,
   type When,
 } from '../support/memory-daemon/index.js';
+import { clockWaitingFor, gate } from './gates.js';
 
 afterEach(closeAllDaemons);
 
@@ -42,22 +40,6 @@ function answerOf(call: Promise<unknown>): Promise<Answer> {
       return { reason: error.reason };
     },
   );
-}
-
-function gate(): { readonly opened: Promise<void>; open(): void } {
-  let open: () => void = () => undefined;
-  const opened = new Promise<void>((resolve) => (open = resolve));
-  return { opened, open };
-}
-
-/** A clock that delays a daemon's second cleanup pass until `event`, so that the test does not depend on timing. */
-function clockWaitingFor(event: Promise<void>): Clock {
-  const clock = new SystemClock();
-  const sleep = clock.sleep.bind(clock);
-  clock.sleep = async (ms, signal) => {
-    await (ms === requestBoundMs ? event : sleep(ms, signal));
-  };
-  return clock;
 }
 
 /** Asserts that all files are visible or none, that both responses agree with that, and that no upload is open. */
@@ -106,7 +88,7 @@ describe('AbortJob overlapping CommitJob', () => {
           committer.faults.reached(({ index }) => index === n).then(() => true),
           committing.then(() => false),
         ]);
-        await new Promise((resolve) => setTimeout(resolve, 1));
+        await committer.faults.quiet();
         if (!isHeld) committer.faults.watch();
         const abort = await answerOf(job.through(aborter.client).abort());
         held.open();
@@ -136,7 +118,7 @@ describe('AbortJob overlapping CommitJob', () => {
           aborter.faults.reached(({ index }) => index === n).then(() => true),
           aborting.then(() => false),
         ]);
-        await new Promise((resolve) => setTimeout(resolve, 1));
+        await aborter.faults.quiet();
         const commit = await answerOf(job.commit());
         held.open();
         const abort = await aborting;
@@ -253,7 +235,7 @@ describe('CommitTask overlapping the end of the job', () => {
           );
           const committing = answerOf(attempt.commit());
           await executor.faults.reached(({ index }) => index === n);
-          await new Promise((resolve) => setTimeout(resolve, 1));
+          await executor.faults.quiet();
           await job.through(driver.client)[end]();
           await driver.idle();
           held.open();

@@ -8,6 +8,7 @@ import {
   type MemoryDaemon,
   type TestAttempt,
 } from '../support/memory-daemon/index.js';
+import { clockWaitingFor, gate } from './gates.js';
 
 const options = { taskRecords: 'TASK_RECORDS_DRIVER' } as const;
 
@@ -20,6 +21,19 @@ beforeEach(async () => {
   await job.setup(options);
 });
 afterEach(closeAllDaemons);
+
+/** Starts the job on a daemon whose uploads no other daemon can find in the ledger until the gate opens. */
+async function startWithHeldLedger(): Promise<{ open(): void }> {
+  const flushes = gate();
+  const ledgerIntervalMs = 11;
+  daemon = await startMemoryDaemon({
+    ledgerIntervalMs,
+    clock: clockWaitingFor(flushes.opened, ledgerIntervalMs),
+  });
+  job = new TestJob(daemon.client, daemon.memory);
+  await job.setup(options);
+  return flushes;
+}
 
 async function driverHeld(attempt: TestAttempt): Promise<Buffer> {
   return (await attempt.commit()).pendingset;
@@ -287,14 +301,13 @@ describe('CommitJobWithPendingsets', () => {
   });
 
   it('if an attempt called CommitTask twice, the job commit aborts the uploads that the driver did not submit', async () => {
-    daemon = await startMemoryDaemon({ ledgerIntervalMs: 200 });
-    job = new TestJob(daemon.client, daemon.memory);
-    await job.setup(options);
+    const flushes = await startWithHeldLedger();
     const attempt = job.attempt(0);
     const [first, second] = [await attempt.write('a', 'a'), await attempt.write('b', 'b')];
     await attempt.commit([first]);
     // The ledger has not been flushed yet, so only this daemon knows about the upload of `a`.
     await job.submit((await attempt.commit([second])).pendingset);
+    flushes.open();
     await expectEnd({ b: 'b' });
   });
 
@@ -341,27 +354,22 @@ describe('a claim that is stored after the job has ended', () => {
   }
 
   it('pendingsets that are stored after AbortJob has listed the job’s state are still cleaned up', async () => {
-    await startSlowLedger();
+    const flushes = await startWithHeldLedger();
     const set = await driverHeldTask(0, { a: 'a' });
     const commit = whileClaiming(set, (other) => job.through(other.client).abort());
     await expectError(rethrow(commit), 'JOB_ABORTED');
+    flushes.open();
     await expectEnd({});
   });
 
   it('pendingsets that are stored after another call has committed different attempts are cleaned up', async () => {
-    await startSlowLedger();
+    const flushes = await startWithHeldLedger();
     const [first, second] = [await driverHeldTask(0, { a: 'a' }, 0), await driverHeldTask(0, { b: 'b' }, 1)];
     const commit = whileClaiming(second, (other) => job.through(other.client).submit(first));
     await expectError(rethrow(commit), 'JOB_COMMITTED');
+    flushes.open();
     await expectEnd({ a: 'a' });
   });
-
-  /** Delays ledger flushes, so that another daemon that ends the job cannot find the uploads in the ledger. */
-  async function startSlowLedger(): Promise<void> {
-    daemon = await startMemoryDaemon({ ledgerIntervalMs: 300 });
-    job = new TestJob(daemon.client, daemon.memory);
-    await job.setup(options);
-  }
 
   async function rethrow(call: Promise<unknown>): Promise<unknown> {
     const answer = await call;

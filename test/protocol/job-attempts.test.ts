@@ -468,7 +468,7 @@ describe('a daemon killed', () => {
           call,
           doomed.faults.reached(({ index }) => index === n).then(() => 'killed' as const),
         ]);
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        await doomed.faults.quiet();
         doomed.kill();
         if (end === 'answered') break;
         await job.commit();

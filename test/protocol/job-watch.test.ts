@@ -1,4 +1,4 @@
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { JobWatch, type WatchedJob } from '../../src/app/operator/job-watch.js';
 import {
   closeAllDaemons,
@@ -10,6 +10,7 @@ import {
 } from '../support/memory-daemon/index.js';
 
 afterEach(closeAllDaemons);
+afterEach(() => vi.useRealTimers());
 
 async function setUp(daemon: MemoryDaemon, token: string): Promise<TestJob> {
   const job = new TestJob(daemon.client, daemon.memory, { token });
@@ -118,7 +119,7 @@ it('an RPC updates the job’s last activity even if it writes no record', async
   await watch.look();
   const lastSign = (): number => watch.seen()[0]?.jobs[0]?.lastSignMs ?? 0;
   const before = lastSign();
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  vi.setSystemTime(Date.now() + 20);
   await job.attempt(0).setup();
   expect(lastSign()).toBeGreaterThan(before + 10);
 });

@@ -1,10 +1,11 @@
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { JobAdmin } from '../../src/app/operator/job-admin.js';
 import type { JobsQuery } from '../../src/cli/app.js';
 import { listedRoots } from '../../src/cli/lists/listed-roots.js';
 import { closeAllDaemons, startMemoryDaemon, TestJob } from '../support/memory-daemon/index.js';
 
 afterEach(closeAllDaemons);
+afterEach(() => vi.useRealTimers());
 
 it('`jobs list` sorts newest first, can filter for open jobs, and reads no object twice', async () => {
   const daemon = await startMemoryDaemon();
@@ -15,7 +16,7 @@ it('`jobs list` sorts newest first, can filter for open jobs, and reads no objec
   for (const job of [oldest, middle, newest]) {
     await job.setup();
     // Timestamps have millisecond resolution.
-    await new Promise((resolve) => setTimeout(resolve, 3));
+    vi.setSystemTime(Date.now() + 3);
   }
   await middle.commit();
   await newest.abort();

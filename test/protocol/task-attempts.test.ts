@@ -1,6 +1,6 @@
 import { connect } from 'node:http2';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { TaskCommit } from '../../src/app/task/commit-task.js';
 import { serviceDefinition } from '../../src/rpc/proto.js';
 import { commitReply } from '../support/commit-reply.js';
 import {
@@ -178,6 +178,8 @@ describe('CommitTask', () => {
       head.writeUInt32BE(body.length, 1);
       return Buffer.concat([head, body]);
     };
+    const addFiles = vi.spyOn(TaskCommit.prototype, 'add');
+    onTestFinished(() => addFiles.mockRestore());
     const session = connect(`http://${daemon.address}`);
     session.on('error', () => undefined);
     const stream = session.request({
@@ -189,9 +191,10 @@ describe('CommitTask', () => {
     stream.on('error', () => undefined);
     stream.write(frame({ header: attempt.header }));
     stream.write(frame({ files: { files: [attempt.files[0]!] } }));
-    await sleep(50);
+    await expect.poll(() => addFiles).toHaveBeenCalled();
     session.destroy();
-    await sleep(100);
+    await expect.poll(() => daemon.logs.some(({ fields }) => fields['rpc'] === 'CommitTask')).toBe(true);
+    await daemon.faults.quiet();
     expect(job.recordsLeft()).toEqual([]);
     expect(daemon.logs.filter(({ level }) => level === 'error')).toEqual([]);
     expect(await attempt.commit()).toMatchObject({ files: '2' });

@@ -102,6 +102,8 @@ it('aborting a job on one store keeps the uploads of a job with the same token o
   await open(second);
   await abortJob(app.context, { job: first, scope: 'this-and-earlier', reason: '' }, 'local');
   await expect.poll(() => stores.a.uploads(bucket)).toEqual([]);
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  // Only the delayed cleanup and the ledger's flush could still abort an upload, so let both finish.
+  await app.context.background.idle();
+  await app.close();
   expect(stores.z.uploads(bucket)).toHaveLength(1);
 });

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { decodeLedgerSegment } from '../../src/core/records/ledger-segment.js';
 import {
@@ -6,9 +5,11 @@ import {
   expectError,
   startMemoryDaemon,
   TestJob,
+  type MemoryDaemon,
   type StoreCall,
 } from '../support/memory-daemon/index.js';
 import { eventually } from '../support/eventually.js';
+import { clockWaitingFor, gate } from './gates.js';
 
 afterEach(closeAllDaemons);
 
@@ -21,14 +22,14 @@ async function start(options = {}) {
   return { daemon, job };
 }
 
-/** Waits until the ledger has flushed the uploads that are open now. */
-const flushed = () => sleep(ledgerIntervalMs * 4);
+/** Flushes the ledger, and waits for all flushes and their cleanup. This also stops the periodic flush. */
+const flushLedger = ({ app }: MemoryDaemon) => app.context.ledger.close();
 
 describe('a task attempt whose job has ended', () => {
   it.each(['abort', 'commit'] as const)(
     'a zombie task cannot open a file once its daemon has seen the job’s %s',
     async (end) => {
-      const { job } = await start();
+      const { daemon, job } = await start();
       const zombie = job.attempt(0);
       await zombie.open('before');
       await job[end]();
@@ -41,7 +42,7 @@ describe('a task attempt whose job has ended', () => {
       await eventually(() => {
         expect(job.openUploads()).toEqual([]);
       });
-      await flushed();
+      await flushLedger(daemon);
       await expectError(zombie.open('later'), reason);
     },
   );
@@ -54,7 +55,7 @@ describe('a task attempt whose job has ended', () => {
     await expectError(zombie.commit(), 'JOB_ABORTED');
     expect(job.openUploads()).toEqual([]);
     await expectError(zombie.commit(), 'JOB_ABORTED');
-    await flushed();
+    await flushLedger(daemon);
     await daemon.idle();
     expect(job.recordsLeft()).toEqual([]);
     expect(job.visible()).toEqual({});
@@ -68,7 +69,7 @@ describe('a task attempt whose job has ended', () => {
     await job.commit();
     await expectError(zombie.commit(), 'JOB_COMMITTED');
     expect(job.openUploads()).toEqual([]);
-    await flushed();
+    await flushLedger(daemon);
     await daemon.idle();
     expect(job.recordsLeft()).toEqual([]);
     expect(job.visible()).toEqual({ a: 'a' });
@@ -83,7 +84,7 @@ describe('a task attempt whose job has ended', () => {
     await next.runTask(0, { a: 'a' });
     await next.commit();
     await expectError(zombie.commit(), 'JOB_SUPERSEDED');
-    await flushed();
+    await flushLedger(daemon);
     await daemon.idle();
     expect(job.openUploads()).toEqual([]);
     expect(job.recordsLeft()).toEqual([]);
@@ -99,7 +100,7 @@ describe('a task attempt whose job has ended', () => {
     const rerun = next.attempt(0);
     await rerun.write('z', 'z');
     await rerun.commit();
-    await flushed();
+    await flushLedger(daemon);
     await daemon.idle();
     expect(next.openUploads()).toEqual([]);
     expect(next.visible()).toEqual({ a: 'a' });
@@ -117,13 +118,15 @@ it('a file that appears after the rollback is deleted, even after a second Abort
   await daemon.faults.reached(({ op, key }) => op === 'complete' && key.endsWith('/b'));
   daemon.kill();
   // Delay the second cleanup pass until the steps below have run.
-  const other = await startMemoryDaemon({ memory: daemon.memory, requestBoundMs: 3_000 });
+  const secondPass = gate();
+  const other = await startMemoryDaemon({ memory: daemon.memory, clock: clockWaitingFor(secondPass.opened) });
   const seen = job.through(other.client);
   expect(await seen.abort()).toEqual({ published: false });
   expect(await seen.abort()).toEqual({ published: false });
   // Simulate the Complete that was still in flight.
   await daemon.memory.put(late, Buffer.from('b'), { metadata: late.metadata });
   expect(job.visible()).toEqual({ b: 'b' });
+  secondPass.open();
   await other.idle();
   expect(job.visible()).toEqual({});
   expect(job.recordsLeft()).toEqual([]);
@@ -184,15 +187,15 @@ describe('uploads of a client that vanished', () => {
   });
 
   it('the uploads of a dead client are not aborted while the job runs', async () => {
-    const { job } = await start();
+    const { daemon, job } = await start();
     const slow = job.attempt(0);
     await slow.open('slow');
-    await flushed();
-    await flushed();
+    await expect.poll(() => job.recordsLeft()).toHaveLength(1);
+    await flushLedger(daemon);
     expect(job.openUploads()).toEqual(['slow']);
     const other = job.attempt(1);
     await other.write('b', 'b');
-    await flushed();
+    await flushLedger(daemon);
     await other.commit();
     await slow.abort();
     await job.commit();
@@ -205,7 +208,7 @@ describe('uploads of a client that vanished', () => {
     await killed.write('part-0', 'half');
     await job.runTask(0, { 'part-0': 'whole' }, 1);
     await job.commit();
-    await flushed();
+    await flushLedger(daemon);
     await daemon.idle();
     expect(job.visible()).toEqual({ 'part-0': 'whole' });
     expect(job.openUploads()).toEqual([]);

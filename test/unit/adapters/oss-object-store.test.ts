@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { AnswerParser } from '../../../src/adapters/http/http1/answer-parser.js';
 import { OssObjectStore } from '../../../src/adapters/oss/oss-object-store.js';
 import type { OssStoreOptions } from '../../../src/adapters/oss/oss-options.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
@@ -257,10 +257,11 @@ describe('OssObjectStore: requests', () => {
         () => store.close(),
         () => server.stop(),
       );
+      const received = vi.spyOn(AnswerParser.prototype, 'push');
+      onTestFinished(() => received.mockRestore());
       const complete = store.complete(upload, parts, {});
-      while (server.seen.length === 0) await delay(5);
-      // Give the response headers time to arrive.
-      await delay(100);
+      // The response headers must arrive before the clock moves.
+      await expect.poll(() => received).toHaveBeenCalled();
       nowMs += 35_000;
       beingRead();
       await complete;

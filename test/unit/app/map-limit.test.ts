@@ -1,9 +1,14 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { SingleFlight } from '../../../src/app/support/single-flight.js';
 import { Limit } from '../../../src/app/support/limit.js';
 import { allDone, eachInOrder, mapLimit } from '../../../src/app/support/map-limit.js';
 import { VirtualClock } from '../adapters/virtual-clock.js';
+
+/** Takes `count` turns of the event loop. */
+async function turns(count: number): Promise<void> {
+  for (let done = 0; done < count; done++) await turn();
+}
 
 describe('mapLimit', () => {
   it('mapLimit returns results in item order and respects the concurrency limit', async () => {
@@ -11,7 +16,7 @@ describe('mapLimit', () => {
     let most = 0;
     const results = await mapLimit([5, 1, 4, 2, 3], 2, async (item) => {
       most = Math.max(most, ++running);
-      await sleep(item);
+      await turns(item);
       running--;
       return item * 10;
     });
@@ -24,7 +29,7 @@ describe('mapLimit', () => {
     let over = 0;
     const failing = mapLimit([1, 2, 3, 4, 5, 6], 2, async (item) => {
       begun.push(item);
-      await sleep(item === 1 ? 5 : 20);
+      await turns(item === 1 ? 5 : 20);
       over++;
       if (item <= 2) throw new Error(`no ${item}`);
     });
@@ -39,7 +44,7 @@ describe('mapLimit', () => {
       try {
         yield 1;
         fail();
-        await sleep(1);
+        await turn();
         yield* [2, 3];
       } finally {
         isClosed = true;
@@ -60,8 +65,8 @@ describe('mapLimit', () => {
       yield 5;
       throw new Error('source');
     }
-    const work = async (ms: number): Promise<void> => {
-      await sleep(ms);
+    const work = async (count: number): Promise<void> => {
+      await turns(count);
       isOver = true;
     };
     await expect(mapLimit(broken(), 4, work)).rejects.toThrow('source');
@@ -72,7 +77,7 @@ describe('mapLimit', () => {
     expect(await mapLimit([], 4, () => Promise.resolve(1))).toEqual([]);
     async function* broken(): AsyncGenerator<number> {
       yield 1;
-      await sleep(1);
+      await turn();
       throw new Error('source');
     }
     await expect(mapLimit(broken(), 4, (item) => Promise.resolve(item))).rejects.toThrow('source');
@@ -120,7 +125,7 @@ describe('Limit', () => {
     let [running, most] = [0, 0];
     const work = async (item: number): Promise<number> => {
       most = Math.max(most, ++running);
-      await sleep(1);
+      await turn();
       running--;
       return item;
     };
@@ -138,7 +143,7 @@ describe('Limit', () => {
     const works = [1, 2, 3].map((item) =>
       limit.run(async () => {
         begun.push(item);
-        await sleep(1);
+        await turn();
         throw new Error(`no ${item}`);
       }),
     );
@@ -152,7 +157,7 @@ describe('SingleFlight', () => {
     const joined = new SingleFlight();
     let runs = 0;
     const work = async (): Promise<number> => {
-      await sleep(5);
+      await turn();
       if (++runs === 1) throw new Error('first');
       return runs;
     };

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { createServer as createTlsServer } from 'node:https';
 import { createServer, type AddressInfo, type LookupFunction } from 'node:net';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -87,15 +86,9 @@ describe('Http1Pool: connections', () => {
   });
 
   it('the HTTP pool replaces a connection that the server closed while it was idle', async () => {
-    const { get, accepted } = await against(
-      ({ socket }) => {
-        socket.write(ok('x'));
-        setTimeout(() => socket.end(), 20);
-      },
-      {},
-      new VirtualClock(),
-    );
+    const { get, accepted } = await against(({ socket }) => socket.write(ok('x')), {}, new VirtualClock());
     await get();
+    accepted[0]!.socket.end();
     await expect.poll(() => accepted[0]?.socket.closed).toBe(true);
     expect((await get()).body.toString()).toBe('x');
     expect(accepted).toHaveLength(2);
@@ -127,8 +120,7 @@ describe('Http1Pool: connections', () => {
       (connection, request, index) => {
         const { socket } = connection;
         if (index === 0) socket.write(`${ok('first')}${ok('stray')}`);
-        else if (index === 1)
-          socket.write(ok('second'), () => setTimeout(() => socket.write(ok('stray')), 10));
+        else if (index === 1) socket.write(ok('second'));
         else socket.write(ok(pathOf(request)));
       },
       {},
@@ -137,6 +129,7 @@ describe('Http1Pool: connections', () => {
     );
     expect((await get('/0')).body.toString()).toBe('first');
     expect((await get('/1')).body.toString()).toBe('second');
+    accepted[1]!.socket.write(ok('stray'));
     await expect.poll(() => accepted[1]?.socket.closed).toBe(true);
     expect((await get('/2')).body.toString()).toBe('/2');
     expect(accepted).toHaveLength(3);
@@ -245,8 +238,10 @@ describe('Http1Pool: failures', () => {
     await expect(waiting).rejects.toThrow('second');
     first.abort(new Error('first'));
     await expect(under).rejects.toThrow('first');
-    await sleep(20);
-    expect(paths()).toEqual(['/first']);
+    // Requests are sent in order, so the aborted one would arrive before this one.
+    get('/third').catch(() => undefined);
+    await expect.poll(() => paths()[1]).toBeTruthy();
+    expect(paths()).toEqual(['/first', '/third']);
   });
 
   it('the HTTP pool does not send a request whose AbortSignal is already aborted', async () => {
@@ -301,18 +296,18 @@ describe('Http1Pool: failures', () => {
     const closed = new Int32Array(new SharedArrayBuffer(4));
     const peer = new Worker(
       `const { createServer } = require('node:net');
-       const closed = require('node:worker_threads').workerData;
+       const { parentPort, workerData: closed } = require('node:worker_threads');
        const server = createServer((socket) => {
          socket.on('error', () => undefined);
          socket.on('data', () => {
            socket.write('HTTP/1.1 200 OK\\r\\ncontent-length: 0\\r\\n\\r\\n');
-           setTimeout(() => socket.end(() => {
+           parentPort.once('message', () => socket.end(() => {
              Atomics.store(closed, 0, 1);
              Atomics.notify(closed, 0);
-           }), 30);
+           }));
          });
        });
-       server.listen(0, '127.0.0.1', () => require('node:worker_threads').parentPort.postMessage(server.address().port));`,
+       server.listen(0, '127.0.0.1', () => parentPort.postMessage(server.address().port));`,
       { eval: true, workerData: closed },
     );
     stops.push(async () => {
@@ -320,14 +315,15 @@ describe('Http1Pool: failures', () => {
     });
     const [port] = (await once(peer, 'message')) as [number];
     const origin = `http://127.0.0.1:${port}`;
-    const pool = new Http1Pool(origin, { maxSockets: 4, connectTimeoutMs: 5_000 }, new SystemClock());
+    const clock = new VirtualClock();
+    const pool = new Http1Pool(origin, { maxSockets: 4, connectTimeoutMs: 5_000 }, clock);
     stops.push(() => pool.close());
     const request = { origin, path: '/', method: 'GET', headers: {} } as const;
     await pool.send(request, undefined);
+    await clock.advance(150);
     const answer = new Promise<number>((resolve, reject) => {
       void against(() => {
-        for (const until = performance.now() + 150; performance.now() < until;);
-        // On a busy machine, the server may need longer to close the connection.
+        peer.postMessage('close');
         Atomics.wait(closed, 0, 0, 60_000);
         pool.send(request, undefined).then(({ status }) => resolve(status), reject);
       }).then(({ get }) => get().catch(() => undefined));
@@ -338,14 +334,16 @@ describe('Http1Pool: failures', () => {
   it('the HTTP pool sends nothing after close(), even if a request was already assigned a connection', async () => {
     const server = await startRawServer(echo);
     stops.push(server.stop);
-    const pool = new Http1Pool(server.origin, { maxSockets: 1, connectTimeoutMs: 60_000 }, new SystemClock());
+    const clock = new VirtualClock();
+    const pool = new Http1Pool(server.origin, { maxSockets: 1, connectTimeoutMs: 60_000 }, clock);
     const request = { origin: server.origin, path: '/', method: 'GET', headers: {} } as const;
     await pool.send(request, undefined);
-    await sleep(150);
+    await clock.advance(150);
     const about = expect(pool.send(request, undefined)).rejects.toBeInstanceOf(ClientClosed);
     pool.close();
     await about;
     await expect(pool.send(request, undefined)).rejects.toBeInstanceOf(ClientClosed);
+    await expect.poll(() => server.accepted[0]?.socket.closed).toBe(true);
     expect(server.accepted.map(({ received }) => received.split('GET').length - 1)).toEqual([1]);
   });
 
@@ -371,7 +369,7 @@ describe('Http1Pool: failures', () => {
         pool.send({ origin: server.origin, path, method: 'GET', headers: {} }, undefined),
       ).rejects.toThrow('closed'),
     );
-    await sleep(20);
+    await expect.poll(() => server.accepted[0]?.received ?? '').toContain('GET /a');
     pool.close();
     await Promise.all(calls);
   });
