@@ -8,11 +8,17 @@ import { root } from './setup.mjs';
 /** Directories of generated or fetched files. Hidden directories are skipped too. */
 const skipped = new Set(['node_modules', 'target']);
 
-/** Throws with Checkstyle's findings if there are any. */
+const exemptFile = 'java-shim/lint/exempt.txt';
+
+/** Throws if Checkstyle has findings, or if an exempt file no longer exists. */
 export async function lintJava() {
-  const exempt = new Set(readFileSync(join(root, 'java-shim/lint/exempt.txt'), 'utf8').split(/\r?\n/));
+  const lines = readFileSync(join(root, exemptFile), 'utf8').split(/\r?\n/);
+  const exempt = lines.filter((line) => line !== '' && !line.startsWith('#'));
   const files = ['java-shim', 'bench', 'clients', 'test'].flatMap(javaFilesBelow);
-  await checkstyle(files.filter((file) => !exempt.has(file)));
+  const stale = exempt.filter((file) => !files.includes(file));
+  if (stale.length > 0)
+    throw new Error(`${exemptFile} names files that do not exist. Remove these lines:\n${stale.join('\n')}`);
+  await checkstyle(files.filter((file) => !exempt.includes(file)));
 }
 
 /** Throws if Checkstyle accepts a faulty file, so that a broken configuration cannot pass as clean code. */
