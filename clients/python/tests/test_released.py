@@ -1,8 +1,12 @@
-"""Runs the examples from the docs of earlier releases, each twice in a row."""
+"""Runs the examples from the docs of earlier releases. Each one that writes runs twice."""
 
 from __future__ import annotations
 
+import glob
+import sys
+from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 
 import duckdb
 import pandas as pd
@@ -10,6 +14,7 @@ import polars
 import pyarrow
 import pyarrow.dataset
 import pytest
+import s3fs
 from conftest import files_in
 from servers import REPOSITORY
 
@@ -48,3 +53,40 @@ def test_a_released_library_call_adds_one_day_per_job(call: str, tmp_path: Path)
             libraries = {"polars": polars, "pyarrow": pyarrow, "connection": connection}
             exec(call, {"job": job, **data, **libraries})
     assert sorted(pyarrow.dataset.dataset(tmp_path).to_table()["number"].to_pylist()) == [1, 2]
+
+
+@pytest.mark.usefixtures("aws")
+def test_the_released_readers_read_the_committed_files(destination: str) -> None:
+    with commitbridge.job(destination) as job, job.open("day=1/part-0.parquet") as file:
+        file.write(pd.DataFrame({"number": [7]}).to_parquet())
+    program = (EXAMPLES / "502ea4e/reading.py").read_text().replace("s3://lake/events", destination)
+    listing, *reads = program.splitlines()
+    # A cached file system would have the endpoint of an earlier test.
+    s3fs.S3FileSystem.clear_instance_cache()
+    with duckdb.connect() as connection:
+        # DuckDB would download an extension to read S3 itself.
+        connection.register_filesystem(s3fs.S3FileSystem())
+        modules = (commitbridge, glob, polars, pyarrow, s3fs)
+        names = {"duckdb": connection, **{module.__name__: module for module in modules}}
+        exec(listing, names)
+        relation, frame, dataset = (eval(read, names) for read in reads)
+        rows = [{"number": 7, "day": 1}]
+        assert relation.pl().to_dicts() == rows
+        assert frame.to_dicts() == rows
+        assert dataset.to_table().to_pylist() == rows
+
+
+def test_the_released_airflow_task_publishes_only_in_its_first_try(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Airflow is too large for the tests, so fake decorators collect the task's function."""
+    tasks: list[Callable[..., None]] = []
+    sdk = SimpleNamespace(
+        dag=lambda **_: lambda function: function,
+        task=lambda **_: lambda function: lambda: tasks.append(function),
+    )
+    monkeypatch.setitem(sys.modules, "airflow.sdk", sdk)
+    exec((EXAMPLES / "86516a3/airflow.py").read_text().replace("s3://lake", str(tmp_path)), {})
+    for _ in range(2):
+        tasks[0](SimpleNamespace(dag_id="orders", task_id="load", run_id="monday", map_index=-1))
+        assert list(files_in(tmp_path / "orders").values()) == [b"id,total\n1,9.90\n"]

@@ -11,11 +11,21 @@ const configurations = readdirSync(home, { recursive: true, encoding: 'utf8' }).
   name.endsWith('.yaml'),
 );
 
+type Root = Partial<Record<'uri' | 'store' | 'allowedEncryption', unknown>>;
+
+/** Selects keys whose values the loader does not convert. */
+const verbatimKeys = ({ uri, store, allowedEncryption }: Root): Root => ({ uri, store, allowedEncryption });
+
 it.each(configurations)('the released configuration %s still loads with its roots', (name) => {
   const file = join(home, name);
-  const { roots } = parse(readFileSync(file, 'utf8')) as { roots: { uri: string; store: string }[] };
-  const { config } = loadConfig({ file, env: { OSS_ACCESS_KEY_ID: 'id', OSS_ACCESS_KEY_SECRET: 'secret' } });
-  expect(config.roots).toMatchObject(roots.map(({ uri, store }) => ({ uri, store })));
+  const { roots, stores } = parse(readFileSync(file, 'utf8')) as { roots: Root[]; stores?: object };
+  const env = {
+    OSS_ACCESS_KEY_ID: 'id',
+    OSS_ACCESS_KEY_SECRET: 'secret',
+    // An excerpt may leave out its store.
+    ...(stores === undefined && { COMMITBRIDGE_STORES_MAIN_TYPE: 's3' }),
+  };
+  expect(loadConfig({ file, env }).config.roots.map(verbatimKeys)).toEqual(roots.map(verbatimKeys));
 });
 
 /** Each client's suite runs its examples. Before you change one, copy the released version here and keep running it. */
@@ -24,4 +34,10 @@ it('the example programs of the clients are still those that were released', () 
     const [sum, file] = line.split('  ');
     expect(hash('sha256', readFileSync(file!)), file).toBe(sum);
   }
+});
+
+/** killed-stream.test.ts runs the manual's copy. Before you change that copy, make the test run this one too. */
+it('the manual still has the released example of a stream with idempotency keys', () => {
+  const released = readFileSync(join(home, '86516a3/stream.py'), 'utf8');
+  expect(readFileSync('docs/reruns.md', 'utf8')).toContain(released);
 });

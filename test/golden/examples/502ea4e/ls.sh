@@ -1,0 +1,1 @@
+commitbridge ls s3://lake/events
