@@ -4,8 +4,9 @@ import { proofBundler } from '../../scripts/lib/proof.mjs';
 import { everyNth } from '../support/sampling.js';
 import { mutations, type Mutation } from './mutations/index.js';
 import { mutatedSources } from './mutations/mutation.js';
+import { survivors } from './mutations/survivors.js';
 import { isChosen, type Options } from './options.js';
-import { isExpected, score, verdictOfFailure, type Judged, type Verdict } from './verdicts.js';
+import { problemOf, totalsOf, verdictOfFailure, type Judged, type Verdict } from './verdicts.js';
 
 const missed: Verdict = { kind: 'missed', detail: 'its scenarios do not detect it' };
 
@@ -22,46 +23,56 @@ export async function mutate(options: Options, print: (line: string) => void): P
   );
   const queue = everyNth(chosen, options.part.count, options.part.index);
   if (queue.length === 0) throw new Error('No mutation matches. Their names are in test/proof/mutations.');
-  const percent = isSample(options) ? 95 : 100;
-  const detector = isSample(options) ? 'The runs that the sample makes with every seed' : 'The proof';
-  if (!options.isJson) print(`${detector} must catch ${percent}% of the mutations.`);
+  const rest = isSample(options) ? '' : ' A deeper extent must catch those.';
+  if (!options.isJson) print(`The core must catch every mutation except the listed survivors.${rest}`);
 
   const judged: Judged[] = [];
+  const failures: string[] = [];
   const work = async (): Promise<void> => {
     let sources = new Map<string, string>();
     const bundler = await proofBundler([replacing((path) => sources.get(path))]);
-    const judge = async (mutation: Mutation): Promise<Verdict> => {
+    /** Returns the verdict of each pass that ran, starting with the core's. */
+    const judge = async (mutation: Mutation): Promise<Verdict[]> => {
       sources = mutatedSources(mutation);
       await bundler.context.rebuild();
+      const verdicts: Verdict[] = [];
       for (const args of passesFor(mutation, options)) {
         const verdict = await prove(bundler.outfile, args);
-        if (verdict.kind !== 'missed') return verdict;
+        verdicts.push(verdict);
+        if (verdict.kind !== 'missed') break;
       }
-      return missed;
+      return verdicts;
     };
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const verdict = await judge(next).catch((error: unknown): Verdict => ({
-        kind: 'crashed',
-        detail: String(error),
-      }));
-      const result = { ...next, ...verdict };
+      const verdicts = await judge(next).catch((error: unknown): Verdict[] => [
+        { kind: 'crashed', detail: String(error) },
+      ]);
+      const last = verdicts.at(-1)!;
+      const result = {
+        ...next,
+        core: verdicts[0]!.kind,
+        deeper: verdicts.length > 1 ? last.kind : undefined,
+      };
       judged.push(result);
-      const line = `${next.name}${next.isHarmless === true ? ' (a control, not counted)' : ''}: ${verdict.detail}`;
-      if (!isExpected(result)) print(`${verdict.kind.toUpperCase()}  ${line}`);
-      else if (!options.isJson) print(`ok  ${line}`);
+      const problem = problemOf(result, survivors);
+      const line = `${labelOf(next)}: ${last.detail}`;
+      if (problem !== undefined) {
+        failures.push(`FAIL '${next.name}': ${problem}`);
+        print(`UNEXPECTED  ${line}`);
+      } else if (!options.isJson) print(`ok  ${line}`);
     }
     await bundler.context.dispose();
   };
   await Promise.all(Array.from({ length: options.workers }, work));
-  const { passed, failed, ...totals } = score(judged, percent);
-  if (isSample(options) && totals.missed.length > 0)
-    print(
-      'To find a fault that shows a missed bug, run --mutate NAME. Add it to test/proof/telling-faults.ts.',
-    );
-  for (const { name, kind } of judged) if (kind === 'crashed') print(`FAIL the mutant '${name}' crashed`);
-  print(JSON.stringify({ ...totals, left_out: mutations.length - judged.length }));
-  print(`${passed} passed, ${failed} failed`);
-  return failed === 0;
+  for (const failure of failures) print(failure);
+  print(JSON.stringify({ ...totalsOf(judged), left_out: mutations.length - judged.length }));
+  print(`${judged.length - failures.length} passed, ${failures.length} failed`);
+  return failures.length === 0;
+}
+
+function labelOf({ name, isHarmless }: Mutation): string {
+  if (isHarmless === true) return `${name} (a control, not counted)`;
+  return survivors.includes(name) ? `${name} (a listed survivor of the core)` : name;
 }
 
 /** Returns the arguments of the proofs to try on a mutant, with the cheapest first. */

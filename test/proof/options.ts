@@ -9,8 +9,8 @@ export const usage = `Usage: npm run proof [-- OPTION …]
 Injects a fault at every store request of every scenario, runs the recovery, and checks the contents of the store.
 In the scenario 'impatient user', a user reruns the job or changes the table before the recovery.
 
-  --sample           inject faults at each kind of request of each scenario, and at others by the seed, as CI does
-  --core             run only the part of the sample that is the same for every seed
+  --sample           inject faults at each kind of request of each scenario, and at others by the seed
+  --core             run only the part of the sample that is the same for every seed, as CI does
   --quick            inject each fault at each request, with one recovery that the seed chooses
   --all              run every combination of faults and recoveries, with more schedules
   --seed N           rotate --sample, --quick and --real (default: COMMITBRIDGE_TEST_SEED, or the commit)
@@ -26,7 +26,8 @@ In the scenario 'impatient user', a user reruns the job or changes the table bef
   --replay RUN       repeat one run, as a violation prints it: scenario|seed|faults|recovery|retries
   --model N          check N random histories against the reference model (add --only =model to run only those)
   --mutate [NAME]    apply deliberate bugs to the code, and check that the expected scenarios detect each one;
-                     with --sample, the sample's core must detect 95%; with --all, any scenario may detect a bug;
+                     the core must detect all but the listed survivors, and a deeper extent must detect those;
+                     with --core or --sample, only the core runs; with --all, any scenario may detect a survivor;
                      --only, --except and --store choose the bugs by their expected scenarios
   --real N           kill real daemons on real S3 servers N times
   -h, --help         show this help`;

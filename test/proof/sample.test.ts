@@ -12,7 +12,6 @@ import { countRun, emptyTally } from './tally.js';
 import { faultName, tellingFaults } from './telling-faults.js';
 import { trialsOf, type Trial } from './trials.js';
 import { unitsOf } from './units.js';
-import { score, type Judged } from './verdicts.js';
 import { bucket, stagingKey } from './world.js';
 
 async function trialsIn(name: string, seed = 1): Promise<Trial[]> {
@@ -155,15 +154,4 @@ describe('--part', () => {
   it.each(['0/3', '4/3', '3'])('rejects %s', (part) => {
     expect(() => parseOptions(['--part', part])).toThrow('--part takes K/N');
   });
-});
-
-it.each<[string, number, Judged[], number]>([
-  ['one miss', 95, [{ name: 'a', kind: 'missed' }], 0],
-  ['one miss', 100, [{ name: 'a', kind: 'missed' }], 1],
-  ['two misses', 95, ['a', 'b'].map((name) => ({ name, kind: 'missed' })), 2],
-  ['a crash', 95, [{ name: 'a', kind: 'crashed' }], 1],
-  ['a detected control', 95, [{ name: 'a', kind: 'caught', isHarmless: true }], 1],
-])('19 caught mutations and %s are scored against %i percent', (_, percent, others, failed) => {
-  const caught = Array.from({ length: 19 }, (): Judged => ({ name: 'bug', kind: 'caught' }));
-  expect(score([...caught, ...others], percent)).toMatchObject({ caught: 19, failed });
 });

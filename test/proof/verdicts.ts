@@ -6,7 +6,11 @@ export interface Verdict {
   readonly detail: string;
 }
 
-export type Judged = Pick<Mutation, 'name' | 'isHarmless'> & Pick<Verdict, 'kind'>;
+export interface Judged extends Pick<Mutation, 'name' | 'isHarmless'> {
+  readonly core: Verdict['kind'];
+  /** The verdict of the deeper extents, if they ran. */
+  readonly deeper?: Verdict['kind'] | undefined;
+}
 
 /** Reads the output of a mutant whose proof has failed. */
 export function verdictOfFailure(output: string): Verdict {
@@ -19,16 +23,27 @@ export function verdictOfFailure(output: string): Verdict {
   return { kind: 'caught', detail: `${scenario}: ${fault}: ${violation}` };
 }
 
-export function isExpected({ kind, isHarmless }: Judged): boolean {
-  return kind === (isHarmless === true ? 'missed' : 'caught');
+/** Says why a mutant fails the run, or returns undefined if its verdicts are the expected ones. */
+export function problemOf(
+  { name, isHarmless, core, deeper }: Judged,
+  survivors: readonly string[],
+): string | undefined {
+  if (core === 'crashed' || deeper === 'crashed') return 'the mutant crashed';
+  if (isHarmless === true)
+    return core === 'caught' ? 'this control changes nothing, but fails the proof' : undefined;
+  if (deeper === 'missed') return 'the full proof misses it';
+  if (core === 'caught' && survivors.includes(name))
+    return 'the core now catches it. Remove it from test/proof/mutations/survivors.ts';
+  if (core === 'missed' && !survivors.includes(name))
+    return 'the core misses it. Add the fault that --mutate NAME prints in brackets to test/proof/telling-faults.ts';
+  return undefined;
 }
 
-/** Misses fail only if less than `percent` of the bugs are caught. A crash or a detected control always fails. */
-export function score(judged: readonly Judged[], percent: number) {
+export function totalsOf(judged: readonly Judged[]) {
   const bugs = judged.filter(({ isHarmless }) => isHarmless !== true);
-  const caught = bugs.filter(isExpected).length;
-  const missed = bugs.filter(({ kind }) => kind === 'missed').map(({ name }) => name);
-  const passed = judged.filter(isExpected).length;
-  const tolerated = caught * 100 >= bugs.length * percent ? missed.length : 0;
-  return { mutations: bugs.length, caught, missed, passed, failed: judged.length - passed - tolerated };
+  return {
+    mutations: bugs.length,
+    caught: bugs.filter(({ core, deeper }) => (deeper ?? core) === 'caught').length,
+    missed_by_core: bugs.filter(({ core }) => core === 'missed').map(({ name }) => name),
+  };
 }
