@@ -1,15 +1,14 @@
 import { DriverDied, type Driver, type TaskAttempt } from '../driver.js';
 import type { Scenario, Stage } from '../stage.js';
 
-/** Runs a first MapReduce application master (AM) until it has started its commit, and then abandons it. */
-
+/** Runs a first MapReduce application master (AM) until it has decided to commit, and then abandons it. */
 async function decided(stage: Stage, files = 2): Promise<Driver> {
   const first = stage.driver({ token: 'job', jobAttempt: 1 });
   await first.setup();
   for (let task = 0; task < files; task++) await first.runTask(task, [`part-${task}`]);
   // The application master dies while its daemon is still publishing, so the response is not awaited.
   void first.commit().catch(() => undefined);
-  for (let turns = 0; turns < 60; turns++) await stage.world.turn();
+  await stage.untilWritten('/1/decision.json');
   return first;
 }
 
