@@ -5,6 +5,7 @@ import { testSeed } from '../../scripts/lib/seed.mjs';
 import type { RequestKind } from '../../src/adapters/decorators/intercepted-store.js';
 import { oneOfEach } from '../support/sampling.js';
 import { appliesTo, faultModes, killingModes, type Fault } from './faults.js';
+import { requiringProgress } from './progress.js';
 import { formatReplay } from './replay.js';
 import { onStore } from './scenarios/stores.js';
 import { recoveries, Stage, type RunPlan, type RunResult, type Scenario } from './stage.js';
@@ -86,7 +87,8 @@ export function crashPoints(
     it.each(tested.map((scenario) => [scenario.name, scenario] as const))(
       'the guarantees hold with faults at the store requests of the scenario "%s"',
       async (_, scenario) => {
-        const onIt = onStore(scenario, sites.store);
+        // On a real adapter, the seed does not determine who wins a race.
+        const onIt = onStore(scenario.isRace === true ? scenario : requiringProgress(scenario), sites.store);
         const base = await runOnDouble(sites, onIt, {
           seed: 1,
           faults: [],

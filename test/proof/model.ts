@@ -198,8 +198,10 @@ export class History {
     const shared = this.random.below(2) === 0;
     for (let files = this.random.below(3); files > 0; files--) {
       const name = shared ? `part-${task}-${files}` : `part-${job.token}-${task}-${attempt.number}-${files}`;
-      // The write is rejected once the daemon knows that the job has ended.
-      if (!(await attempt.write(name))) return;
+      if (await attempt.write(name)) continue;
+      // A write may be rejected only after the job attempt has been decided or superseded.
+      if (model.status === 'open') expect('OpenFile', attempt.refused?.reason ?? 'an aborted upload', 'ok');
+      return;
     }
     if (this.random.below(5) === 0) return;
     await this.commitTask(model, attempt, expect);

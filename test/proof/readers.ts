@@ -43,7 +43,7 @@ const pageSizes = [1, 1_000];
  * answer must equal one of the model's tables between the start and the end of its call.
  */
 export class Readers {
-  answers = 0;
+  #answers = 0;
   /** The model's tables so far. Each is a sorted list of keys with their sizes. */
   readonly #history: (readonly string[])[];
   readonly #unpublished: Set<TableJob>;
@@ -103,6 +103,13 @@ export class Readers {
     await event();
     release();
     await Promise.all(reads);
+    this.expectAnswer();
+  }
+
+  /** A reader may time out, but without faults at least one must get an answer. */
+  expectAnswer(): void {
+    const { world, checks } = this.stage;
+    if (world.options.faults.length === 0 && this.#answers === 0) checks.violate('no reader got an answer');
   }
 
   async #read(pageSize: number, delay: Delay): Promise<void> {
@@ -119,7 +126,7 @@ export class Readers {
       const answer = Array.from(files, ({ path, sizeBytes }) => `out/${path} ${sizeBytes}`)
         .sort()
         .join();
-      this.answers++;
+      this.#answers++;
       this.#advance();
       const allowed = this.#history.slice(first).map((table) => table.join());
       if (!allowed.includes(answer))

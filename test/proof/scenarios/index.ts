@@ -1,3 +1,4 @@
+import { requiringProgress } from '../progress.js';
 import type { Scenario } from '../stage.js';
 import { byHandScenarios } from './by-hand.js';
 import { damageScenarios } from './damage.js';
@@ -120,4 +121,4 @@ export const scenarios: readonly Scenario[] = [
   ...asLarge.map(large),
   ...asClaimedByTasks.map(claimedByTasks),
   ...asGrouped.map(grouped),
-];
+].map(requiringProgress);

@@ -25,8 +25,7 @@ function withFaults(table: SharedTable): Scenario {
     },
     verify(stage) {
       scenario.verify?.(stage);
-      const isQuiet = stage.world.options.faults.length === 0;
-      if (isQuiet && readersOf.get(stage)?.answers === 0) stage.checks.violate('no reader got an answer');
+      readersOf.get(stage)?.expectAnswer();
     },
   };
 }
