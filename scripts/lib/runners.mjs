@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   closingLineCounts,
   removeSurefireReports,
+  sumOf,
   surefireCounts,
   vitestCounts,
   withRunFailure,
@@ -44,7 +45,8 @@ export async function runJava() {
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
   const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout]), options);
-  return withRunFailure(surefireCounts(modules), exitCode);
+  // The tests of one module must not hide that the other ran none.
+  return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);
 }
 
 /**
