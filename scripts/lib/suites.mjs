@@ -3,7 +3,6 @@ import { runChecks } from './checks.mjs';
 import { testGoClient, testRustClient } from './clients.mjs';
 import { testPythonPackage } from './python-package.mjs';
 import { proof, runJava, runScale, runVitest } from './runners.mjs';
-import { testSeed } from './seed.mjs';
 
 /** Each command runs its own tier and those above it. */
 export const tiers = {
@@ -81,7 +80,7 @@ const table = [
   ['ci', 'python/package',            () => testPythonPackage('not full'),         python],
   ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool']],
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
-  ['ci', 'proof/core',                () => proof('--core', `--part=${1 + (testSeed() % 4)}/4`)()],
+  ['ci', 'proof/core',                proof('--core')],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                        testGoClient,                                s3],
