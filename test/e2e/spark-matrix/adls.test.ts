@@ -66,6 +66,13 @@ describe.each(hiveVersions())('Spark %s with the ABFS connector on a fake ADLS G
     expect(await expectAsStock({ conf: {}, statements })).toContain('t row [1]');
   });
 
+  it('a saveAsTable that changes the columns of a managed table is left to Spark', async () => {
+    const statements = ['v', 'w'].map((column) => saveDays(`select 1 ${column}, 1 day`, 'overwrite'));
+    const { difference, outcomes } = await lab.compare({ store: 'adls', conf: {}, statements });
+    expect(difference).toBeUndefined();
+    expect(outcomes).toEqual(['committed', 'warned: saveAsTable redefines a managed table on Azure']);
+  });
+
   generatedPrograms(() => lab, ['adls'], fresh);
 
   it('no uncommitted block remains after all programs', async () => {

@@ -74,6 +74,18 @@ describe.each(hiveVersions())(
       expect(results.at(-1)?.state?.filter((fact) => fact.startsWith('t row'))).toEqual(['t row [1,7]']);
     });
 
+    it.each([
+      ['to another location', '$here/t', '$here/moved', 'warned: saveAsTable moves the table'],
+      // Spark refuses to create a managed table over the files that the external one left.
+      ['from external to managed', '$here/db/t', '', 'both fail'],
+    ])('a saveAsTable %s is left to Spark for a documented reason', async (_name, from, to, outcome) => {
+      const save = { query: 'select 1 id', format: 'json', table: '$db.t', mode: 'overwrite' } as const;
+      const statements = [from, to].map((path) => ({ save: { ...save, path } }));
+      const { difference, outcomes } = await lab.compare({ store: 'disk', conf: {}, statements });
+      expect(difference).toBeUndefined();
+      if (lab.keepsTables) expect(outcomes).toEqual(['committed', outcome]);
+    });
+
     generatedPrograms(() => lab, ['s3', 'disk'], fresh);
 
     it('no multipart upload remains open after all Spark programs have run', async () => {

@@ -36,7 +36,7 @@ export class Lab {
     private readonly spark: SparkRun,
     private readonly disk: string,
     private readonly readers: StoreReader[],
-    private readonly keepsTables: boolean,
+    readonly keepsTables: boolean,
     private readonly undo: (() => unknown)[],
   ) {}
 
