@@ -76,6 +76,7 @@ const table = [
   ['ci', 'install',                   ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/upgrade',               ['e2e/spark/rolling-restart.', 'e2e/daemon/older-release-keys.'], [...spark, 'releases']],
   ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],
+  ['ci', 'e2e/released-settings',     ['e2e/spark/released-settings.'],            spark],
   ['ci', 'oss/spark',                 ['oss/spark.'],                              [...spark, 'aliyun']],
   ['ci', 'python/package',            () => testPythonPackage('not full'),         python],
   ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool']],
