@@ -83,3 +83,15 @@ it.each([
   const { difference } = judge(program, [same, same], [same, { ...result, state }], true);
   expect(difference === undefined).toBe(passes);
 });
+
+it.each([
+  [[], ['t row [1]', 't row [2]'], 'a write bypasses the daemon'],
+  [committed, ['t row [1]'], 'written rows are missing'],
+  [committed, ['t row [1]', 't row [2]'], undefined],
+])('if stock cannot reach a partition, the log %j and the state %j give: %s', (log, state, kind) => {
+  const statements = [{ sql: 'insert into $db.t select id from range(1, 3)' }];
+  const stock = [{ log: [], error: 'Wrong FS' }];
+  expect(judge({ store: 'disk', conf: {}, statements }, stock, [{ log, state }], true).difference?.kind).toBe(
+    kind,
+  );
+});

@@ -8,7 +8,7 @@ import { Lab } from './differential/lab.js';
 import { formatProgram, type Program, type Statement } from './differential/program.js';
 import { hiveVersions } from './versions.js';
 
-const fresh = programNumbers(byDepth(10, 100)).map((seed): [number, Program] => {
+const fresh = programNumbers(byDepth(10, 100), 'adls').map((seed): [number, Program] => {
   const { conf, statements } = generate(seed);
   // Only uploads create directories before the commit, and these small files would all be inline.
   return [seed, { store: 'adls', conf: { ...conf, ...(seed % 4 > 0 && uploaded) }, statements }];

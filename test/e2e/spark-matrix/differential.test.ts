@@ -12,7 +12,8 @@ import { edgeCases } from './edge-cases.js';
 import { hiveVersions } from './versions.js';
 
 const metastore = chosenMetastore();
-const fresh = programNumbers(byDepth(10, 250)).map((seed): [number, Program] => {
+const setup = JSON.stringify([hiveVersions(), metastore]);
+const fresh = programNumbers(byDepth(10, 250), setup).map((seed): [number, Program] => {
   const program = generate(seed);
   // Not for all programs by default, because consistent reads would hide deleted files in Spark's cache.
   if (seed % 2 !== 0 && process.env['COMMITBRIDGE_TEST_READS'] !== 'consistent') return [seed, program];

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { testSeed } from '../../../../scripts/lib/seed.mjs';
+import { generate } from './generate.js';
 import type { Lab } from './lab.js';
 import { formatProgram, type Program } from './program.js';
 import regressions from './regressions.json' with { type: 'json' };
@@ -43,9 +45,15 @@ export function generatedPrograms(
   });
 }
 
-/** Returns the numbers in COMMITBRIDGE_TEST_PROGRAMS, such as 7,20-30, or else as many as asked from the run's seed. */
-export function programNumbers(count: number): number[] {
-  const text = process.env['COMMITBRIDGE_TEST_PROGRAMS'] ?? `${testSeed() + 1}-${testSeed() + count}`;
+/**
+ * Returns the numbers in COMMITBRIDGE_TEST_PROGRAMS, such as 7,20-30, or else as many as asked from the run's seed.
+ * @param setup gives each suite of a run its own programs
+ */
+export function programNumbers(count: number, setup: string): number[] {
+  let first = createHash('sha256').update(`${testSeed()} ${setup}`).digest().readUIntBE(0, 3);
+  // Most programs use a disk, so a few in a row might never reach S3.
+  while (generate(first).store !== 's3') first++;
+  const text = process.env['COMMITBRIDGE_TEST_PROGRAMS'] ?? `${first}-${first + count - 1}`;
   return text.split(',').flatMap(range);
 }
 

@@ -2,7 +2,7 @@ import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
 import { diff } from './diff.js';
 import { reasonOf, refusals, warnings } from './documented-reasons.js';
-import { movedPartitions } from './facts.js';
+import { captured, movedPartitions } from './facts.js';
 import { takesCurrentFiles, wholeTable } from './mixed-listings.js';
 import { dropsTable, isWrite, type Program, type Statement } from './program.js';
 
@@ -89,9 +89,20 @@ export function judge(
     const fromStock = withoutExtraSizes(
       diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'),
     );
+    const commits = ours.log.filter((line) => line.startsWith('INFO Job committed')).length;
+    const leftToHive = reasons.filter((reason) => reason?.isLeftToHive === true).length;
+    const isSkipped = commits === 0 && maySkip(statement) && !changes.some(isFile);
+    const hasWritten = ours.error === undefined && isWrite(statement) && !isSkipped;
+    if (hasWritten && commits + leftToHive < jobsOf(statement))
+      return differs('a write bypasses the daemon', [...ours.log, ...changes]);
+    /** Stock is no oracle from here on, but the table must have the rows that were just written. */
+    const departs = (outcome: string): Verdict => {
+      const lost = hasWritten ? missingIds(statement, afterRefresh(state)) : [];
+      return lost.length > 0 ? differs('written rows are missing', lost) : ended(outcome);
+    };
     if (ours.error === undefined && theirs.error !== undefined) {
       if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
-      return ended('succeeds on another filesystem, where stock fails');
+      return departs('succeeds on another filesystem, where stock fails');
     }
     if (ours.error !== undefined && theirs.error === undefined) {
       const reason = reasonOf(ours.error, refusals, write);
@@ -101,9 +112,9 @@ export function judge(
     }
     if (ours.error === undefined) {
       if (keepsDefaultDirectory(statement, state, fromStock)) {
-        return ended('keeps files outside the partition, which stock deletes');
+        return departs('keeps files outside the partition, which stock deletes');
       }
-      if (updatesSerde(state, fromStock)) return ended('updates a SerDe that stock leaves stale');
+      if (updatesSerde(state, fromStock)) return departs('updates a SerDe that stock leaves stale');
       const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
       if (rows.length > 0) return differs('the rows differ', rows);
       for (const [number, frame] of (comparesFrames ? (theirs.frames ?? []) : []).entries()) {
@@ -122,11 +133,6 @@ export function judge(
       }
       if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
       if (isWrite(statement)) {
-        const commits = ours.log.filter((line) => line.startsWith('INFO Job committed')).length;
-        const leftToHive = reasons.filter((reason) => reason?.isLeftToHive === true).length;
-        const isSkipped = commits === 0 && maySkip(statement) && !changes.some(isFile);
-        if (!isSkipped && commits + leftToHive < jobsOf(statement))
-          return differs('a write bypasses the daemon', [...ours.log, ...changes]);
         if (new Set(warned).size < warned.length) return differs('a warning is repeated', warned);
         if (reasons[0] === undefined) outcomes.push(isSkipped ? 'skipped' : 'committed');
         else outcomes.push(`warned: ${reasons[0].name}`);
@@ -189,6 +195,16 @@ function afterRefresh(state: string[]): string[] {
 
 function isStale(fact: string): boolean {
   return fact.endsWith(' cannot be read until a refresh');
+}
+
+/** A generated query takes its ids from a range. Stock cannot read a table either if a partition's directory is missing. */
+function missingIds({ sql, save }: Statement, state: string[]): string[] {
+  if (state.includes('t cannot be read')) return [];
+  const [, first = 0, end = 0] = /range\((\d+), (\d+)/.exec(sql ?? save?.query ?? '')?.map(Number) ?? [];
+  const found = captured(state, /^t row \[(\d+)/);
+  return Array.from({ length: end - first }, (_, index) => String(first + index)).filter(
+    (id) => !found.includes(id),
+  );
 }
 
 function maySkip({ sql = '', save }: Statement): boolean {
