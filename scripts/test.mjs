@@ -1,6 +1,6 @@
 // npm test: sets up what a fresh clone lacks and runs test suites. It has no dependencies, because it installs them.
 import { parseArgs } from 'node:util';
-import { Passes } from './lib/passes.mjs';
+import { Passes, testVariables } from './lib/passes.mjs';
 import { printSummary } from './lib/report.mjs';
 import { stopOnSignals } from './lib/run.mjs';
 import { runSuites } from './lib/run-suites.mjs';
@@ -20,11 +20,13 @@ Without options, it runs the quick suites, which need only Node.js, a JDK and Ma
   --list         print the names of the selected suites as JSON, and run nothing
   -h, --help     show this text and the suites`;
 
+/** Variables that the user has exported change what the suites test, so the output shows them. */
+const variables = testVariables();
 const { chosen, args, values } = parseCommandLine();
 if (values.help) console.log(`${usage}\n\nSuites (scripts/lib/suites.mjs):\n  ${notRun([]).join('\n  ')}`);
 else if (values.list) console.log(JSON.stringify(chosen.map(({ name }) => name)));
 else {
-  const command = `npm test -- ${args.join(' ')}`;
+  const command = [...variables, 'npm test --', ...args].join(' ');
   // Maven starts many times and never runs long, so its optimizing compiler costs more CPU time than it saves.
   process.env.MAVEN_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.MAVEN_OPTS ?? ''}`;
   stopOnSignals();

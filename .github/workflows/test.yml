@@ -38,16 +38,19 @@ jobs:
           echo "suites=$suites" >> "$GITHUB_OUTPUT"
 
   suite:
-    name: ${{ matrix.suite }}
+    name: ${{ matrix.suite }} on Node ${{ matrix.node }}
     needs: plan
     runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
         suite: ${{ fromJSON(needs.plan.outputs.suites) }}
+        node: [24]
+        include:
+          - { suite: 'unit,protocol,e2e/daemon,node/library', node: 20 }
     container:
       # The tests take Ceph, Swift and Chromium from Debian 12.
-      image: node:24-bookworm
+      image: node:${{ matrix.node }}-bookworm
       # YARN, Ozone and Ray run in network namespaces, where the host's name must be a loopback address.
       # Killed processes need an init process that reaps them.
       options: --privileged --init --hostname localhost --shm-size 2g

@@ -4,9 +4,16 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withFailure } from './counts.mjs';
 
 /** @typedef {import('./report.mjs').Result} Result */
+
+/** @returns {string[]} the settings of the tests, as NAME=VALUE */
+export function testVariables() {
+  return Object.entries(process.env)
+    .map((entry) => entry.join('='))
+    .filter((entry) => entry.startsWith('COMMITBRIDGE_TEST_'))
+    .sort();
+}
 
 /** A pass counts only for the same files, Node version and test variables, which include the seed and the depth. */
 export class Passes {
@@ -14,10 +21,7 @@ export class Passes {
   constructor(checkout) {
     this.checkout = checkout;
     this.tree = treeOf(checkout);
-    const variables = Object.entries(process.env)
-      .map((entry) => entry.join('='))
-      .filter((entry) => entry.startsWith('COMMITBRIDGE_TEST_'));
-    const key = JSON.stringify([this.tree, process.version, variables.sort()]);
+    const key = JSON.stringify([this.tree, process.version, testVariables()]);
     this.directory = join(checkout, '.cache/passes', createHash('sha256').update(key).digest('hex'));
   }
 
@@ -30,21 +34,24 @@ export class Passes {
     return result;
   }
 
-  /**
-   * Stores the result if it is a pass. If a file has changed, nobody knows which version was tested, so the suite fails.
-   * @type {(result: Result) => Result}
-   */
+  /** Throws if a file has changed, because nobody would know which version a suite has tested. */
+  requireSameTree() {
+    const args = ['diff', '--name-only', this.tree, treeOf(this.checkout)];
+    const changed = execFileSync('git', args, { cwd: this.checkout, encoding: 'utf8' }).trim();
+    if (changed !== '')
+      throw new Error(
+        `these files changed during the run; restore them to resume: ${changed.replaceAll('\n', ' ')}`,
+      );
+  }
+
+  /** @param {Result} result is stored if it is a pass */
   record(result) {
-    if (result.counts.failed > 0) return result;
-    if (treeOf(this.checkout) !== this.tree) {
-      const failure = 'the checkout changed during the run; see `git status`, and run the command again';
-      return { ...result, counts: withFailure(result.counts, failure) };
-    }
+    if (result.counts.failed > 0) return;
+    this.requireSameTree();
     const file = this.#fileOf(result.name);
     mkdirSync(this.directory, { recursive: true });
     writeFileSync(`${file}.new`, JSON.stringify(result));
     renameSync(`${file}.new`, file);
-    return result;
   }
 
   /** @type {(name: string) => string} */

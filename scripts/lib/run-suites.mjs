@@ -11,6 +11,7 @@ import { runConcurrently } from './schedule.mjs';
 import { filesOf } from './selection.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
+/** @typedef {import('./passes.mjs').Passes} Passes */
 
 /** How much of each resource the running suites and preparations may take together. */
 const capacity = {
@@ -29,7 +30,7 @@ const limitMinutes = () => byDepth(60, 300);
  * Prints a line for each suite when it ends.
  * @param {Suite[]} chosen
  * @param {string} command the name of this run in messages
- * @param {import('./passes.mjs').Passes} [passes] if given, a suite that has passed does not run again
+ * @param {Passes} [passes] if given, a suite that has passed does not run again
  * @returns {Promise<import('./report.mjs').Result[]>}
  */
 export async function runSuites(chosen, command, passes) {
@@ -48,13 +49,8 @@ export async function runSuites(chosen, command, passes) {
   const running = suites.map((suite) => {
     const after = withPrerequisites(suite.needs).map((name) => idOf(name, suite.env));
     const run = async () => {
-      const ended = await runSuite(
-        suite,
-        after.filter((id) => failed.has(id)),
-      );
-      const result = passes?.record(ended) ?? ended;
-      printResult(result);
-      results.push(result);
+      const missing = after.filter((id) => failed.has(id));
+      results.push(await runSuite(suite, missing, passes));
     };
     return { name: suite.name, after, takes: resourcesOf(suite), run };
   });
@@ -108,22 +104,28 @@ function resourcesOf({ tests, needs }) {
   return hasJvms({ needs }) ? { clusters: 1 } : { suites: 1 };
 }
 
-/** @type {(suite: Suite, failedPreparations: string[]) => Promise<import('./report.mjs').Result>} */
-async function runSuite(suite, failedPreparations) {
+/** @type {(suite: Suite, failedPreparations: string[], passes?: Passes) => Promise<import('./report.mjs').Result>} */
+async function runSuite(suite, failedPreparations, passes) {
   const log = new Log(suite.name, suite.env);
   // The suites with JVMs get the CPU first, because they take longest and have real timeouts.
   if (!hasJvms(suite)) log.niceness = 4;
   const started = performance.now();
-  let counts;
+  const resultWith = (counts) => {
+    const seconds = (performance.now() - started) / 1000;
+    return { name: suite.name, counts, seconds, cpuSeconds: log.cpuSeconds };
+  };
+  let result;
   try {
     if (failedPreparations.length > 0) throw new Error(`${failedPreparations.join(', ')} failed (see above)`);
-    counts = await log.record(() => runTests(suite), limitMinutes());
+    passes?.requireSameTree();
+    result = resultWith(await log.record(() => runTests(suite), limitMinutes()));
+    passes?.record(result);
   } catch (error) {
-    counts = withFailure(noCounts(), error.message);
+    result = resultWith(withFailure(noCounts(), error.message));
   }
-  const seconds = (performance.now() - started) / 1000;
-  if (counts.failed > 0) log.printEnd();
-  return { name: suite.name, counts, seconds, cpuSeconds: log.cpuSeconds };
+  if (result.counts.failed > 0) log.printEnd();
+  printResult(result);
+  return result;
 }
 
 /** @type {(suite: Suite) => Promise<import('./counts.mjs').Counts>} */

@@ -16,7 +16,8 @@ export function select({ ci, all, only }) {
   const starts = only?.flatMap((list) => list.split(','));
   const matches = ({ name }, start) => `${name}/`.startsWith(`${start}/`);
   const unknown = starts?.find((start) => !inTiers.some((suite) => matches(suite, start)));
-  if (unknown !== undefined) throw new Error(`${tiers[last]} has no suite '${unknown}'. --help lists them.`);
+  if (unknown !== undefined)
+    throw new Error(`${tiers[last]} has no suite '${unknown}'. Some suites need --deep; see --help.`);
   return inTiers.filter((suite) => starts?.some((start) => matches(suite, start)) ?? true);
 }
 

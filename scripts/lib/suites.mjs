@@ -122,7 +122,7 @@ const table = [
   ['release', 'proof/oss-core',       proof('--core', '--store=oss')],
   ['release', 'proof/kills',          proof('--real=40'),                          s3],
   ['release', 'scale',                runScale,                                    s3],
-  ['release', 'python/clusters',      () => testPythonPackage('full'),             python],
+  ['release', 'python/clusters',      () => testPythonPackage('full'),             [...python, 'pyspark']],
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],

@@ -51,7 +51,7 @@ it('a failed suite runs again', () => {
 it('a suite fails if a file changes while it runs, and counts for neither version', () => {
   const passes = new Passes(checkout);
   write('code', 'new');
-  expect(passes.record(pass).counts.failures).toEqual([expect.stringContaining('the checkout changed')]);
+  expect(() => passes.record(pass)).toThrow(/changed during the run.*: code$/);
   expect(resumed()).toBeUndefined();
   write('code', 'old');
   expect(resumed()).toBeUndefined();
