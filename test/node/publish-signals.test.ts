@@ -1,13 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import { runInProcess } from '../support/daemon/command.js';
 import fc, { seed } from '../support/fast-check.js';
 import { Bucket, digests, Disk, startCommand, type Lake } from './lakes.js';
 
 const disk = new Disk();
 const bucket = new Bucket();
-const rounds = 6;
+const rounds = byDepth(2, 6);
 
 const filesOf = (name: string, count: number) =>
   Object.fromEntries(

@@ -1,6 +1,7 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { byDepth } from '../../scripts/lib/depth.mjs';
 import fc, { seed } from '../support/fast-check.js';
 import { repoRoot } from '../support/servers/index.js';
 import { digests, Disk, start, startCommand, type Files, type Variables } from './lakes.js';
@@ -8,7 +9,7 @@ import { tableOnDisk, tableOnS3, type Kill, type Table } from './reruns/tables.j
 
 /** Kills a real job in its commit, lets an impatient user act, and runs the job again at once with default settings. */
 
-const roundsPerStore = 25;
+const roundsPerStore = byDepth(3, 25);
 const disk = new Disk();
 const pythonPath = join(disk.home, 'python');
 cpSync(join(repoRoot, 'clients/python/src'), pythonPath, {
