@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SparkVersion } from '../../support/spark/index.js';
+import { consistentReads } from './bindings.js';
 import { uri, type Stage } from './stage.js';
 
 const old = 'select id from range(0, 10, 1, 2)';
@@ -62,6 +63,21 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
       const warnings = log.split('\n').filter((line) => line.includes('saveAsTable drops'));
       expect(warnings).toEqual([expect.stringContaining('INSERT OVERWRITE') as string]);
     });
+
+  if (keepsTables)
+    it.each([
+      ['filtered', 'cache table part as select * from filtered where p = 1', {}],
+      ['consistent', 'cache table consistent', consistentReads],
+    ])(
+      'saveAsTable adds a column to a partitioned table whose %s read is cached',
+      async (table, cache, conf) => {
+        const write = { ...save, table, path: uri(`cached-${table}`), partition_by: 'p', conf };
+        await stage().run({ ...write, query: 'select 1 id, 1 p' });
+        await stage().run({ do: 'sql', statements: [cache], conf });
+        await stage().run({ ...write, query: 'select 2 id, 3 added, 1 p' });
+        expect(await stage().sql(`select * from ${table} where p = 1`)).toEqual(['[2,3,1]']);
+      },
+    );
 
   it('a failed saveAsTable to an explicit path keeps the old rows, and on Spark 4.1 or later also the catalog entry', async () => {
     const external = { ...save, path: uri('external'), table: 'external' };

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
@@ -110,10 +111,8 @@ final class ConsistentReads {
     Map<LogicalPlan, FileScan> scans = new IdentityHashMap<>();
     LogicalPlan previous = null;
     for (LogicalPlan node : Plans.nodes(plan)) {
-      if (Plans.fileSource(node) == null) {
-        new UncoveredScans(conf).warnIfFileScan(node);
-      } else {
-        FileScan scan = new FileScan(Plans.fileSource(node), node.isStreaming(), conf);
+      FileScan scan = scanOf(node, conf);
+      if (scan != null) {
         scan.warnIfUncovered(((LogicalRelation) node).catalogTable().isDefined());
         // A node follows its parent. If it occurs twice, it may have two different filters.
         if (previous instanceof Filter && !scans.containsKey(node)) {
@@ -125,6 +124,28 @@ final class ConsistentReads {
     }
     scans.values().removeIf(scan -> scan.directories().isEmpty());
     return scans;
+  }
+
+  /** Returns null unless the node scans a file source whose directories are known. */
+  private static FileScan scanOf(LogicalPlan node, Configuration conf)
+      throws ReflectiveOperationException {
+    HadoopFsRelation relation = Plans.fileSource(node);
+    if (relation == null) {
+      new UncoveredScans(conf).warnIfFileScan(node);
+      return null;
+    }
+    try {
+      return new FileScan(relation, node.isStreaming(), conf);
+    } catch (Exception e) {
+      if (!(e instanceof NoSuchTableException)) {
+        throw e;
+      }
+      // Spark's own saveAsTable plans cached queries again between its drop and its create.
+      // An error here would leave the catalog without the table.
+      new UncoveredScans(conf).warn(Plans.roots(relation.location()),
+          "its table was dropped. If the query is cached, uncache it");
+      return null;
+    }
   }
 
   /** Returns the files that the scans of one table had before, unless the query would then fail. */

@@ -22,6 +22,7 @@ import org.apache.spark.sql.catalyst.util.package$;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.command.CommandUtils;
 import org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand;
+import org.apache.spark.sql.execution.command.DropTableCommand;
 import org.apache.spark.sql.execution.command.ExecutedCommandExec;
 import org.apache.spark.sql.execution.command.RepairTableCommand;
 import org.apache.spark.sql.execution.command.RunnableCommand;
@@ -96,8 +97,10 @@ public final class ReplacedTable {
   /** Drops the table that a write's configuration names in {@link #DROP_BEFORE_COMMIT}. */
   public static void dropBeforeCommit(Configuration write) throws ReflectiveOperationException {
     String[] name = write.get(DROP_BEFORE_COMMIT).split("\\.", 2);
-    Catalogs.state(Catalogs.activeSession()).catalog()
-        .dropTable(TableIdentifier.apply(name[1], Option.apply(name[0])), true, false);
+    // The command also uncaches the table's queries. Spark would plan them again after the commit,
+    // and that fails the write if they list the partitions of the dropped table.
+    run(new DropTableCommand(
+        TableIdentifier.apply(name[1], Option.apply(name[0])), true, false, false));
   }
 
   void replace() throws ReflectiveOperationException {
