@@ -1,6 +1,8 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eachLimit } from '../../../../src/app/support/map-limit.js';
+import { Daemon } from '../../../support/daemon/daemon.js';
+import { Observer } from '../../../support/observer/index.js';
 import { s3Client } from '../../../support/servers/s3-server.js';
 import { range, type Notebook } from './notebook.js';
 
@@ -157,16 +159,32 @@ export function consistentReads(notebook: Notebook): void {
       await client.send(new PutObjectCommand({ Bucket: 'lake', Key: `${t}/p=${p}/a.csv`, Body: `${p}\n` }));
     });
     await notebook.append(t, { 'p=0/a.csv': [0] });
+    // The notebook's daemon lists its queue every few seconds, so a daemon without timers serves this query.
+    const observer = await Observer.start({ endpoint: notebook.server.endpoint });
+    onTestFinished(() => observer.stop());
+    const store = { ...notebook.server, endpoint: observer.endpoint };
+    const daemon = await Daemon.start({
+      store,
+      bucket: 'lake',
+      config: { recovery: { enabled: false }, cleanup: { interval: '0s' } },
+    });
+    onTestFinished(async () => {
+      await notebook.run('spark.conf.unset("commitbridge.endpoints")');
+      await daemon.stop();
+    });
+    await notebook.run(`spark.conf.set("commitbridge.endpoints", "${daemon.endpoint}")`);
     const query = `ids(spark.sql(f"select f.id from {t} f join (select int(id) p, id * 2 x from range(9)) d using (p) where x = 14"))`;
     await notebook.run(`
       spark.sql(f"create table {t} (id long, p int) using csv partitioned by (p) location '{uri(t)}'")
       spark.conf.set("spark.sql.hive.gatherFastStats", "false")
       spark.catalog.recoverPartitions(t)
       ${query}`);
-    const lists = notebook.observer.on({ kind: 'list' }, () => undefined);
-    onTestFinished(() => lists.remove());
+    const ofDaemon = observer.on({ kind: 'list' }, () => undefined);
+    const ofSpark = notebook.observer.on({ kind: 'list', key: /^(?!\.commitbridge\/)/ }, () => undefined);
+    onTestFinished(() => ofSpark.remove());
     expect(await notebook.run(query)).toEqual([7]);
     // The success marker is the 2,001st key.
-    expect(lists.seen).toBeLessThanOrEqual(3 + 5);
+    expect(ofDaemon.seen).toBeGreaterThanOrEqual(3);
+    expect(ofDaemon.seen + ofSpark.seen).toBeLessThanOrEqual(3 + 5);
   });
 }
