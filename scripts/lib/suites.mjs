@@ -43,7 +43,7 @@ const hive4 = { COMMITBRIDGE_TEST_METASTORE: 'hive4' };
 const olderHadoop = { COMMITBRIDGE_TEST_HADOOP: '3.4.2' };
 const below = (folder, names) => names.split(' ').map((name) => `${folder}/${name}`);
 const inMatrix = (names) => below('e2e/spark-matrix', names);
-const wholeMatrix = ['e2e/spark-matrix/', ...inMatrix('matrix.')];
+const wholeMatrix = ['e2e/spark-matrix/'];
 
 const quickScenarios = [
   'one job',
@@ -53,6 +53,9 @@ const quickScenarios = [
   'restart with recovery, in publication',
   'queue, two overwrites',
 ].map((name) => `--only==${name}`);
+const guaranteeScenarios = ['a foreign', 'reads,', 'queue,', 'dead job,', 'key,'].map(
+  (start) => `--only=${start}`,
+);
 
 /**
  * Suites start in this order, so the longest of a tier come first. Without variables, a suite uses the newest version.
@@ -70,18 +73,17 @@ const table = [
   ['quick', 'proof/basics',           proof('--quick', ...quickScenarios)],
 
   ['ci', 'differential/newest',       inMatrix('differential.'),                   hive],
-  ['ci', 'spark/writes',              inMatrix('matrix.'),                         matrix],
+  ['ci', 'spark/tour/newest',         inMatrix('tour.'),                           hive],
   ['ci', 'pyspark/programs',          inMatrix('pyspark/programs.'),               pyspark, newestPip],
   ['ci', 'spark/tour/oldest',         inMatrix('tour.'),                           hive, oldest],
-  ['ci', 'install',                   ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
+  ['ci', 'install/packages',          ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/upgrade',               ['e2e/spark/rolling-restart.', 'e2e/daemon/older-release-keys.'], [...spark, 'releases']],
   ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],
-  ['ci', 'e2e/released-settings',     ['e2e/spark/released-settings.'],            spark],
   ['ci', 'oss/spark',                 ['oss/spark.'],                              [...spark, 'aliyun']],
   ['ci', 'python/package',            () => testPythonPackage('not full'),         python],
   ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool']],
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
-  ['ci', 'proof/core',                proof('--core')],
+  ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                        testGoClient,                                s3],
@@ -96,7 +98,7 @@ const table = [
 
   ['release', 'servers',              ['servers/'],                                [...spark, 's3-servers']],
   ['release', 'spark/oldest',         [...wholeMatrix, ...inMatrix('hadoop-cloud.')], [...matrix, 'hive'], oldest],
-  ['release', 'spark/newest',         ['e2e/spark-matrix/', ...inMatrix('unknown-spark.')], [...matrix, 'hive']],
+  ['release', 'spark/newest',         [...wholeMatrix, ...inMatrix('unknown-spark.')], [...matrix, 'hive']],
   ['release', 'differential/oldest',  inMatrix('differential.'),                   hive, oldest],
   ['release', 'differential/hive4',   inMatrix('differential.'),                   hive, hive4],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
@@ -118,6 +120,8 @@ const table = [
   ['release', 'e2e/quickstart',       ['e2e/quickstart/', 'oss/quickstart.'],      [...spark, 'aliyun']],
   ['release', 'release',              ['release/'],                                [...s3, 'spark', 'release']],
   ['release', 'proof/mutations',      proof('--mutate')],
+  ['release', 'proof/core',           proof('--core')],
+  ['release', 'install/pip',          ['install/pip.'],                            ['daemon', 'python-build']],
   ['release', 'proof/kills',          proof('--real=24'),                          s3],
   ['release', 'scale',                runScale,                                    s3],
   ['release', 'python/clusters',      () => testPythonPackage('full'),             [...python, 'pyspark']],

@@ -10,7 +10,7 @@ Injects a fault at every store request of every scenario, runs the recovery, and
 In the scenario 'impatient user', a user reruns the job or changes the table before the recovery.
 
   --sample           inject faults at each kind of request of each scenario, and at others by the seed
-  --core             run only the part of the sample that is the same for every seed, as CI does
+  --core             run only the part of the sample that is the same for every seed
   --quick            inject each fault at each request, with one recovery that the seed chooses
   --all              run every combination of faults and recoveries, with more schedules
   --seed N           rotate --sample, --quick and --real (default: COMMITBRIDGE_TEST_SEED, or the commit)

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { consistentReads } from './bindings.js';
+import { expectOverwriteDespiteKill } from '../../support/spark/table-on-a-store.js';
+import { consistentReads, uploaded } from './bindings.js';
+import { dynamic, replacedIds, six, thirty } from './overwrites.js';
 import { uri } from './stage.js';
 import { tour } from './tour.js';
 import { hiveVersions } from './versions.js';
@@ -8,10 +10,10 @@ describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
   tour(version, (stage) => {
     it('the daemon commits each batch of a stream', async () => {
       const [source, path, checkpoint] = [uri('stream/in'), uri('stream/out'), uri('stream/checkpoint')];
-      const sink = { path, format: 'json', schema: 'id long' } as const;
+      const sink = { path, format: 'json', schema: 'id long, p long', partition_by: 'p' } as const;
       await stage().run({
         do: 'save',
-        query: 'select id from range(0, 2, 1, 2)',
+        query: 'select id, id p from range(0, 2, 1, 2)',
         format: 'json',
         path: source,
       });
@@ -19,7 +21,24 @@ describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
       await stage().run({ do: 'stream', ...sink, source, checkpoint, trigger: 'available-now' });
       const decisions = stage().observer.select({ kind: 'put', key: /\/decision\.json$/ }, since);
       expect(new Set(decisions.map(({ key }) => key)).size).toBe(2);
-      expect((await stage().run({ do: 'load', ...sink })).texts).toEqual(['[0]', '[1]']);
+      expect((await stage().run({ do: 'load', ...sink })).texts).toEqual(['[0,0]', '[1,1]']);
+    });
+
+    it('a failed dynamic overwrite keeps every row, and its rerun replaces only its partitions', async () => {
+      const write = {
+        do: 'save',
+        format: 'parquet',
+        path: uri('days'),
+        partition_by: 'p',
+        conf: uploaded,
+      } as const;
+      await stage().run({ ...write, query: thirty });
+      const old = await stage().parquetIds('days');
+      const query = six.replace('id,', "if(id = 104, raise_error('on purpose'), id) id,");
+      expect(await stage().fails({ ...write, ...dynamic, query })).toContain('on purpose');
+      expect(await stage().parquetIds('days')).toEqual(old);
+      await stage().run({ ...write, ...dynamic, query: six });
+      expect(await stage().parquetIds('days')).toEqual(replacedIds);
     });
 
     it('a repeated write with an idempotency key publishes nothing', async () => {
@@ -54,5 +73,8 @@ describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
       expect(await partitionsWith(1)).toEqual(['[1]']);
       expect(await partitionsWith(2, consistentReads)).toEqual(['[0]', '[1]']);
     });
+
+    it('an overwrite has each row once although its executor is killed', () =>
+      expectOverwriteDespiteKill(stage().spark, uri('killed')));
   });
 });

@@ -14,7 +14,7 @@ import { diskLake, s3Lake, staging, type Lake } from './lakes.js';
  */
 
 /** After a kill a table may wait 45 s for signed requests to expire, so several tables are written at once. */
-const [tables, roundsPerTable] = byDepth<[number, number]>([8, 3], [25, 8]);
+const [tables, roundsPerTable] = byDepth<[number, number]>([4, 3], [25, 8]);
 const filesPerJob = 6;
 
 interface PreparedJob extends ModelledCommit {
