@@ -113,13 +113,16 @@ it('a failed refresh keeps the previous job list and reports the error', async (
 });
 
 it('an RPC updates the job’s last activity even if it writes no record', async () => {
+  // The time of a call is derived from both clocks, so they must advance together.
+  vi.useFakeTimers({ toFake: ['Date', 'performance'] });
   const daemon = await startMemoryDaemon();
   const job = await setUp(daemon, 'running');
   const watch = new JobWatch(daemon.app.context);
   await watch.look();
   const lastSign = (): number => watch.seen()[0]?.jobs[0]?.lastSignMs ?? 0;
   const before = lastSign();
-  vi.setSystemTime(Date.now() + 20);
+  vi.advanceTimersByTime(1_000);
+  expect(lastSign()).toBe(before);
   await job.attempt(0).setup();
-  expect(lastSign()).toBeGreaterThan(before + 10);
+  expect(lastSign()).toBe(before + 1_000);
 });
