@@ -100,8 +100,9 @@ const (
 	ErrorReason_ERROR_REASON_TOO_MANY_FILES ErrorReason = 47
 	// FAILED_PRECONDITION: an earlier job used this idempotency key, but its output
 	// may be incomplete or gone. A repair had to leave that job, an operator
-	// committed it, or the destination has no data any more. Nothing was published.
-	// Check the table, and use a new key to write again.
+	// committed it, or one of its directories has no data any more. It may also
+	// have been another write, or an empty one. Nothing was published. Check the
+	// table, and use `commitbridge jobs forget-key` or a new key to write again.
 	ErrorReason_ERROR_REASON_KEY_IN_DOUBT ErrorReason = 48
 	// FAILED_PRECONDITION: the job read its destination, and another job there was
 	// then rolled back or finished by a repair. Nothing was published. Run the job

@@ -319,7 +319,8 @@ type JobOptions struct {
 	// `orders/2026-03-01`. Of all jobs with the same destination and key, only one
 	// is published, and the others get `already_committed`. Each run still needs a
 	// token of its own. The data is not compared. The key applies to all
-	// principals, and is remembered for 30 days.
+	// principals, and is remembered for 30 days. A job that changes no data does
+	// not use its key.
 	//
 	// A key has 1 to 1,024 bytes, is not blank and has no control characters. An
 	// empty key fails with INVALID_FIELD, because it usually comes from an unset
@@ -722,7 +723,11 @@ type ReadAge struct {
 	Millis int64 `protobuf:"varint,1,opt,name=millis,proto3" json:"millis,omitempty"`
 	// OPTIONAL. True if every such read used ListCommittedFiles. A rollback cannot
 	// outdate those, so only a job that was published after the read counts.
-	Consistent    bool `protobuf:"varint,2,opt,name=consistent,proto3" json:"consistent,omitempty"`
+	Consistent bool `protobuf:"varint,2,opt,name=consistent,proto3" json:"consistent,omitempty"`
+	// OPTIONAL. How many levels above the destination the client has read. It is 1
+	// for a job that reads `loads` and writes to `loads/run=2`. The check then
+	// covers all of that directory, but nothing above the destination's root.
+	LevelsAbove   uint32 `protobuf:"varint,3,opt,name=levels_above,json=levelsAbove,proto3" json:"levels_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -771,6 +776,13 @@ func (x *ReadAge) GetConsistent() bool {
 	return false
 }
 
+func (x *ReadAge) GetLevelsAbove() uint32 {
+	if x != nil {
+		return x.LevelsAbove
+	}
+	return 0
+}
+
 // The request of SetupJob.
 type SetupJobRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -801,7 +813,12 @@ type SetupJobRequest struct {
 	MayGroupRecords bool `protobuf:"varint,6,opt,name=may_group_records,json=mayGroupRecords,proto3" json:"may_group_records,omitempty"`
 	// OPTIONAL. Lets a job with a stale read fail before its tasks run. The daemon
 	// does not store it, so the client MUST also send it with the commit.
-	ReadAge       *ReadAge `protobuf:"bytes,7,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	ReadAge *ReadAge `protobuf:"bytes,7,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	// OPTIONAL, at most 1,024 bytes. Names the write, such as `batch 3 of query q`,
+	// if other writes may get the same idempotency key by accident. A rerun must
+	// have the same name. If a job with another name has used the key, this job
+	// fails with KEY_IN_DOUBT. Names are compared only if both jobs have one.
+	WriteName     string `protobuf:"bytes,8,opt,name=write_name,json=writeName,proto3" json:"write_name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -883,6 +900,13 @@ func (x *SetupJobRequest) GetReadAge() *ReadAge {
 		return x.ReadAge
 	}
 	return nil
+}
+
+func (x *SetupJobRequest) GetWriteName() string {
+	if x != nil {
+		return x.WriteName
+	}
+	return ""
 }
 
 // The response of SetupJob.
@@ -3488,12 +3512,13 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\bmetadata\x18\x05 \x03(\v2\x19.commitbridge.v1.KeyValueR\bmetadata\"2\n" +
 	"\bKeyValue\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"A\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"d\n" +
 	"\aReadAge\x12\x16\n" +
 	"\x06millis\x18\x01 \x01(\x03R\x06millis\x12\x1e\n" +
 	"\n" +
 	"consistent\x18\x02 \x01(\bR\n" +
-	"consistent\"\xbc\x02\n" +
+	"consistent\x12!\n" +
+	"\flevels_above\x18\x03 \x01(\rR\vlevelsAbove\"\xdb\x02\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
@@ -3501,7 +3526,9 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\vdescription\x18\x04 \x01(\tR\vdescription\x12)\n" +
 	"\x10protocol_version\x18\x05 \x01(\x05R\x0fprotocolVersion\x12*\n" +
 	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\x123\n" +
-	"\bread_age\x18\a \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\"\xbd\x01\n" +
+	"\bread_age\x18\a \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12\x1d\n" +
+	"\n" +
+	"write_name\x18\b \x01(\tR\twriteName\"\xbd\x01\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12'\n" +
 	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\x12\x1a\n" +

@@ -123,15 +123,17 @@ class KeyValue(_message.Message):
     def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
 
 class ReadAge(_message.Message):
-    __slots__ = ("millis", "consistent")
+    __slots__ = ("millis", "consistent", "levels_above")
     MILLIS_FIELD_NUMBER: _ClassVar[int]
     CONSISTENT_FIELD_NUMBER: _ClassVar[int]
+    LEVELS_ABOVE_FIELD_NUMBER: _ClassVar[int]
     millis: int
     consistent: bool
-    def __init__(self, millis: _Optional[int] = ..., consistent: bool = ...) -> None: ...
+    levels_above: int
+    def __init__(self, millis: _Optional[int] = ..., consistent: bool = ..., levels_above: _Optional[int] = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
@@ -139,6 +141,7 @@ class SetupJobRequest(_message.Message):
     PROTOCOL_VERSION_FIELD_NUMBER: _ClassVar[int]
     MAY_GROUP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
+    WRITE_NAME_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
     options: JobOptions
@@ -146,7 +149,8 @@ class SetupJobRequest(_message.Message):
     protocol_version: int
     may_group_records: bool
     read_age: ReadAge
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ...) -> None: ...
+    write_name: str
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
     __slots__ = ("token", "replaces_hidden", "warnings", "already_committed", "committed_by")

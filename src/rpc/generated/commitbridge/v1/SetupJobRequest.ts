@@ -12,6 +12,7 @@ export interface SetupJobRequest {
   'protocolVersion'?: (number);
   'mayGroupRecords'?: (boolean);
   'readAge'?: (_commitbridge_v1_ReadAge | null);
+  'writeName'?: (string);
 }
 
 export interface SetupJobRequest__Output {
@@ -22,4 +23,5 @@ export interface SetupJobRequest__Output {
   'protocolVersion': (number);
   'mayGroupRecords': (boolean);
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
+  'writeName': (string);
 }
