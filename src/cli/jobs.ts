@@ -1,3 +1,4 @@
+import { shownState } from '../app/operator/job-summary.js';
 import type { Config } from '../config/config.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { printable } from '../core/text/printable.js';
@@ -176,8 +177,9 @@ function unreadableRecordsWarning(unreadable: readonly unknown[]): string {
 }
 
 function printView(io: CliIo, view: JobView, isJson: boolean): void {
+  const fields = Object.entries({ ...view, state: shownState(view) });
   if (isJson) printJson(io, view);
-  else print(io, table(Object.entries(view).map(([key, value]) => [key, showValue(shortened(key, value))])));
+  else print(io, table(fields.map(([key, value]) => [key, showValue(shortened(key, value))])));
 }
 
 const shownFiles = 20;

@@ -33,6 +33,10 @@ const commitStuckAfterMs = 10 * 60_000;
 
 export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number): Classification {
   if (job.table !== undefined) return classifyTable(job);
+  if (job.committedBy !== undefined) {
+    const why = `This repeated run published nothing, because job ${job.committedBy} has used its idempotency key.`;
+    return { standing: 'done', why, next: [] };
+  }
   const silentMs = Math.max(0, nowMs - job.lastSignMs);
   switch (job.state) {
     case 'done':

@@ -1,3 +1,4 @@
+import { shownState } from '../app/operator/job-summary.js';
 import { showAge, showSize } from '../core/text/amounts.js';
 import { type Html, html } from './html.js';
 import type { JobCategory } from './job-category.js';
@@ -20,7 +21,7 @@ const words: Readonly<Record<JobCategory, Words>> = {
   failed: { title: 'Recently failed', none: 'No job has failed.', states: 'aborted,rolled-back,left' },
   committing: { title: 'Committing', none: 'No job is being committed.', states: 'publishing,published' },
   running: { title: 'Running', none: 'No job is running.', states: 'undecided' },
-  done: { title: 'Recently done', none: 'No job has finished.', states: 'done' },
+  done: { title: 'Recently done', none: 'No job has finished.', states: 'done,repeated' },
 };
 
 const tableLabels = { damaged: 'Damaged table: ', blocked: 'Blocked table: ' } as const;
@@ -132,7 +133,7 @@ function cardOf(job: JobCard, at: string): Html {
     ${lastError === undefined ? undefined : html`<p>Last error on this daemon: ${lastError}</p>`}
     <dl>
       ${detail('Job', html`<code>${token}</code>${jobAttempt === 0 ? '' : `, attempt ${jobAttempt}`}`)}
-      ${detail('State', job.state)}
+      ${detail('State', shownState(job))}
       ${files === undefined ? undefined : detail('Files', files.toLocaleString('en-US'))}
       ${bytes === undefined ? undefined : detail('Size', showSize(bytes))}
       ${tasks === undefined ? undefined : detail('Tasks committed', tasks.toLocaleString('en-US'))}

@@ -38,6 +38,8 @@ export interface JobCard {
   readonly token: string;
   readonly jobAttempt: number;
   readonly state: string;
+  /** Set for a repeated run. */
+  readonly committedBy?: string;
   readonly table?: TableState;
   readonly destination: string;
   /** The description that the client sent, usually its application name and user. */
@@ -161,6 +163,7 @@ function cardOf(job: WatchedJob, { why, next }: Omit<Classification, 'standing'>
     token,
     jobAttempt,
     state,
+    ...(job.committedBy === undefined ? {} : { committedBy: job.committedBy }),
     ...(job.table === undefined ? {} : { table: job.table }),
     destination,
     ...withoutRepetition(why, lastError ?? ''),

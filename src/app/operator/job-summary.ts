@@ -26,6 +26,8 @@ export interface JobSummary {
   /** An operator decided the commit with `jobs commit`, so some of the job's tasks may be missing. */
   readonly byHand?: true;
   readonly reason?: string;
+  /** Set for a repeated run, which is stored as `aborted`. It names the job that has used the idempotency key. */
+  readonly committedBy?: string;
   /** The conflicting job for which this job's commit is waiting. */
   readonly waitsFor?: JobToken;
 }
@@ -78,12 +80,19 @@ export function isOver({ state }: JobSummary): boolean {
 
 export function summaryOf(attempt: JobAttempt, job: JobRecord | undefined, state: JobState): JobSummary {
   const isLeft = hasEnded(state) && whyLeft(state) !== undefined;
+  const committedBy = state.state === 'aborted' ? (state.committedBy ?? job?.committedBy) : undefined;
   return {
     ...factsOf(attempt, job),
     state: isLeft ? 'left' : state.state,
     ...sizeOf(state),
     ...reasonOf(state),
+    ...(committedBy !== undefined && { committedBy }),
   };
+}
+
+/** The state for people. JSON keeps the value `aborted` for a repeated run, because programs rely on it. */
+export function shownState(job: { readonly state: string; readonly committedBy?: unknown }): string {
+  return job.committedBy === undefined ? job.state : 'repeated';
 }
 
 function factsOf({ root, token, number }: JobAttempt, job: JobRecord | undefined): Omit<JobSummary, 'state'> {

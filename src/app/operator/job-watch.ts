@@ -194,6 +194,10 @@ function withoutOldEnds(jobs: readonly WatchedJob[]): WatchedJob[] {
   const ended = jobs
     .filter((job) => isOver(job) && job.table === undefined)
     .sort((a, b) => b.lastSignMs - a.lastSignMs);
-  const left = new Set(ended.slice(shownEnded));
+  // A scheduler may repeat a run every minute, which must not push a failure off the page.
+  const left = new Set([
+    ...ended.filter(({ committedBy }) => committedBy === undefined).slice(shownEnded),
+    ...ended.filter(({ committedBy }) => committedBy !== undefined).slice(shownEnded),
+  ]);
   return jobs.filter((job) => !left.has(job));
 }

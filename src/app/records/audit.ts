@@ -19,6 +19,7 @@ interface End {
   /** `left` means that the commit was given up, and that any part of it may have taken effect. */
   readonly result: 'committed' | 'aborted' | 'rolled-back' | 'left';
   readonly reason?: string | undefined;
+  readonly committedBy?: string | undefined;
   readonly decision?: CommitDecision;
   /** A job deletes the files that it replaces only once it is published. */
   readonly wasPublished?: boolean;
@@ -40,10 +41,12 @@ export async function auditEnd(ctx: AppContext, attempt: JobAttempt, end: End): 
     ? (end.plan ?? (await attempt.readPlan(decision.plan).catch(unknown)))
     : undefined;
   const isUndone = result === 'aborted' || result === 'rolled-back';
+  const committedBy = end.committedBy ?? record?.committedBy;
   ctx.logger.info('job ended', {
     job: attempt.token,
     job_attempt: attempt.number,
     result,
+    ...(committedBy !== undefined && { repeated: true, committed_by: committedBy }),
     ended_by: ctx.actor ?? 'client',
     principal: record?.principal,
     destination: record?.destination,
@@ -64,7 +67,7 @@ export async function decideAbort(
 ): Promise<Creation<Decision>> {
   const decidedAt = isoNow(ctx.clock);
   const created = await attempt.createDecision({ decision: 'abort', reason, decidedAt, committedBy });
-  if (created.status === 'created') await auditEnd(ctx, attempt, { result: 'aborted', reason });
+  if (created.status === 'created') await auditEnd(ctx, attempt, { result: 'aborted', reason, committedBy });
   return created;
 }
 

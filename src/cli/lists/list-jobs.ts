@@ -1,6 +1,6 @@
 import { skippedError, type SkippedStaging } from '../../app/records/staging-roots.js';
 import { showAge } from '../../core/text/amounts.js';
-import type { JobSummary } from '../../app/operator/job-summary.js';
+import { shownState, type JobSummary } from '../../app/operator/job-summary.js';
 import type { TableState } from '../../core/errors.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import { printable } from '../../core/text/printable.js';
@@ -17,8 +17,8 @@ import { pagerOption, printList } from './pager.js';
 /**
  * The states that `jobs list` shows. A superseded job attempt is shown with the state of the attempt that replaced it.
  */
-const states: readonly (Exclude<JobSummary['state'], 'superseded'> | TableState)[] = [
-  ...(['undecided', 'publishing', 'published', 'done', 'aborted'] as const),
+const states: readonly (Exclude<JobSummary['state'], 'superseded'> | 'repeated' | TableState)[] = [
+  ...(['undecided', 'publishing', 'published', 'done', 'aborted', 'repeated'] as const),
   ...(['rolling-back', 'rolled-back', 'unreadable', 'left', 'copy', 'damaged', 'blocked'] as const),
 ];
 
@@ -101,7 +101,7 @@ function filterOf(
   return (view, nowMs) => {
     const ageMs = ageOf(view, nowMs);
     return (
-      statesOf(view).some((state) => wanted?.has(state) ?? true) &&
+      [view.state, ...statesOf(view)].some((state) => wanted?.has(state) ?? true) &&
       (olderMs === undefined || (ageMs !== undefined && ageMs >= olderMs)) &&
       (newerMs === undefined || (ageMs !== undefined && ageMs < newerMs)) &&
       (prefix === undefined ||
@@ -111,8 +111,8 @@ function filterOf(
 }
 
 /** The state of the job, and that of its table if it needs an operator. */
-function statesOf({ state, table: tableState }: JobView): string[] {
-  return typeof tableState === 'string' ? [state, tableState] : [state];
+function statesOf(view: JobView): string[] {
+  return typeof view['table'] === 'string' ? [shownState(view), view['table']] : [shownState(view)];
 }
 
 function render(views: readonly JobView[], nowMs: number): string {
