@@ -7,6 +7,7 @@ import { CommitbridgeError as ErrorClass, engineFailure, failure } from './clien
 import { checkJobOptions } from './client/job-options.js';
 import { runJobOn } from './client/job.js';
 import { runTaskOn } from './client/task.js';
+import { withoutDaemon } from './client/wording.js';
 import { ConfigError } from './config/config.js';
 import { chosenStaging, parseDestination, spellDestination } from './config/destination/destination.js';
 import { isCommitterError } from './core/errors.js';
@@ -135,7 +136,7 @@ async function configured<T>(read: () => T | Promise<T>): Promise<T> {
   try {
     return await read();
   } catch (error) {
-    if (isCommitterError(error)) throw engineFailure(error.reason, error.message, error);
+    if (isCommitterError(error)) throw engineFailure(error, withoutDaemon, error);
     throw error instanceof ConfigError ? failure('INVALID_FIELD', error.message, error) : error;
   }
 }

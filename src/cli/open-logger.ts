@@ -1,16 +1,15 @@
 import { WinstonLogger } from '../observability/winston-logger.js';
 import type { Config } from '../config/config.js';
+import { reword, type Wording } from '../core/text/advice.js';
+import { printable } from '../core/text/printable.js';
+import type { Logger } from '../ports/logger.js';
 import type { CliIo } from './io.js';
 
 /** Creates the process's logger. Node's own warnings also go through it, so that all lines on stderr have one format. */
 export function openLogger({ log: { level, format } }: Config, io: CliIo): WinstonLogger {
   const isText = format === 'text' || (format === 'auto' && io.isTerminal);
   const logger = WinstonLogger.create({ level, isText });
-  process.removeAllListeners('warning');
-  process.on('warning', ({ name, message }) => {
-    if (name === 'CommitbridgeWarning') logger.warn(message);
-    else logger.warn('warning of the runtime', { name, text: message });
-  });
+  forwardProcessWarnings(logger);
   return logger;
 }
 
@@ -18,4 +17,38 @@ export function openLogger({ log: { level, format } }: Config, io: CliIo): Winst
 export function openQuietLogger(config: Config, io: CliIo): WinstonLogger {
   const level = config.log.level === 'info' ? 'warn' : config.log.level;
   return openLogger({ ...config, log: { ...config.log, level } }, io);
+}
+
+/**
+ * For `publish` and `ls`. A warning without fields is a sentence for the user, not an event for a log. It is printed in
+ * the command's words, and as plain text like the command's errors, unless the user asked for a format or for silence.
+ */
+export function openClientLogger(
+  config: Config,
+  io: CliIo,
+  wording: Wording,
+): Logger & Pick<WinstonLogger, 'close'> {
+  const log = openQuietLogger(config, io);
+  const isPlain = config.log.format === 'auto' && config.log.level !== 'error';
+  const warn: Logger['warn'] = (message, fields) => {
+    const text = reword(message, wording);
+    if (isPlain && fields === undefined) io.stderr.write(`Warning: ${printable(text)}\n`);
+    else log.warn(text, fields);
+  };
+  forwardProcessWarnings({ warn });
+  return {
+    debug: log.debug.bind(log),
+    info: log.info.bind(log),
+    warn,
+    error: log.error.bind(log),
+    close: () => log.close(),
+  };
+}
+
+function forwardProcessWarnings(logger: Pick<Logger, 'warn'>): void {
+  process.removeAllListeners('warning');
+  process.on('warning', ({ name, message }) => {
+    if (name === 'CommitbridgeWarning') logger.warn(message);
+    else logger.warn('warning of the runtime', { name, text: message });
+  });
 }

@@ -17,17 +17,23 @@ import { uploadPart } from '../app/task/upload-part.js';
 import { isDataObject } from '../core/destination/data-objects.js';
 import type { Partitions } from '../core/destination/partitions.js';
 import { isCommitterError } from '../core/errors.js';
+import type { Wording } from '../core/text/advice.js';
 import { parseUri } from '../core/uri.js';
 import { isStoreError } from '../ports/object-store.js';
 import type { Connection, FileRequest, TaskRef, Upload } from './connection.js';
 import { emitWarnings, engineFailure, failure, messageOf } from './errors.js';
+import { withoutDaemon } from './wording.js';
 
 /** The name that a daemon gives to callers on its Unix socket. */
 const principal = 'local';
 
 /** Calls an engine in this process. Closing the connection closes the engine. */
-export function connectToEngine(app: { readonly engine: AppContext; close(): Promise<void> }): Connection {
+export function connectToEngine(
+  app: { readonly engine: AppContext; close(): Promise<void> },
+  wording: Wording = withoutDaemon,
+): Connection {
   const ctx = app.engine;
+  const call = callerWith(wording);
   return {
     commandOptions: ctx.options.commandOptions,
     limits: (destination) => call(destination, async () => serverInfo(ctx, destination, principal).limits),
@@ -57,10 +63,10 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
       }),
     abortTask: (task, files) =>
       call(task.job.destination, () => abortTask(ctx, { files, ...task }, principal)),
-    openFile: (task, file) => call(file.uri, () => openUpload(ctx, task, file)),
+    openFile: (task, file) => call(file.uri, () => openUpload(ctx, call, task, file)),
     repairDestination: (job, signal) =>
       call(job.destination, () => repairDestination(ctx, job, principal, () => signal.aborted)),
-    dataFiles: (destination, only) => dataFiles(ctx, destination, only),
+    dataFiles: (destination, only) => dataFiles(ctx, destination, only, wording),
     previewSetup: (destination, options) =>
       call(destination, () => previewSetup(ctx, destination, options, principal)),
     // The caller would take an error here to mean that its job is not published.
@@ -70,7 +76,7 @@ export function connectToEngine(app: { readonly engine: AppContext; close(): Pro
 }
 
 /** The engine sends the parts itself, so they get its checksums, retries, proxy and certificate authorities. */
-async function openUpload(ctx: AppContext, task: TaskRef, request: FileRequest): Promise<Upload> {
+async function openUpload(ctx: AppContext, call: Call, task: TaskRef, request: FileRequest): Promise<Upload> {
   const input = { partsToSign: 1, stream: 'always', ...task, ...request } as const;
   const { file, signedParts } = await openFile(ctx, input, principal);
   return {
@@ -90,6 +96,7 @@ async function* dataFiles(
   { roots, options }: AppContext,
   destination: string,
   only: Partitions | undefined,
+  wording: Wording,
 ): AsyncGenerator<string> {
   try {
     const uri = parseUri(destination, 'destination');
@@ -113,20 +120,24 @@ async function* dataFiles(
       yield* rest;
     }
   } catch (error) {
-    throw converted(error, destination);
+    throw converted(error, destination, wording);
   }
 }
 
-async function call<T>(where: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    throw converted(error, where);
-  }
+/** Runs a use case of the engine, and converts its error. */
+type Call = <T>(where: string, work: () => Promise<T>) => Promise<T>;
+
+function callerWith(wording: Wording): Call {
+  return async (where, work) => {
+    try {
+      return await work();
+    } catch (error) {
+      throw converted(error, where, wording);
+    }
+  };
 }
 
-function converted(error: unknown, where: string): Error {
+function converted(error: unknown, where: string, wording: Wording): Error {
   if (!isCommitterError(error) && !isStoreError(error)) return failure('INTERNAL', messageOf(error), error);
-  const { reason, message } = toError(error, where);
-  return engineFailure(reason, message, error);
+  return engineFailure(toError(error, where), wording, error);
 }

@@ -1,4 +1,5 @@
 import type { ErrorReasonName } from '../core/errors.js';
+import { reword, type Advice, type Wording } from '../core/text/advice.js';
 
 /** The protocol's reasons, and those that only a client can detect. */
 export type Reason =
@@ -31,11 +32,17 @@ export function hasReason(error: unknown, ...reasons: readonly Reason[]): error 
   return error instanceof CommitbridgeError && reasons.includes(error.reason as Reason);
 }
 
-/** Converts an error of the engine, whose messages also name the corresponding Hadoop keys. */
-export function engineFailure(reason: string, message: string, cause: unknown): CommitbridgeError {
-  return new CommitbridgeError(reason, message.replace(/ \(in Hadoop [^)]*\)|; in Hadoop [^)]*/g, ''), {
-    cause,
-  });
+/** Converts an error of the engine, whose message has the daemon's names for settings. */
+export function engineFailure(
+  {
+    reason,
+    message,
+    advice,
+  }: { readonly reason: string; readonly message: string; readonly advice?: Advice[] },
+  wording: Wording,
+  cause: unknown,
+): CommitbridgeError {
+  return new CommitbridgeError(reason, reword(message, wording, advice), { cause });
 }
 
 export function messageOf(error: unknown): string {

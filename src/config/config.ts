@@ -74,6 +74,8 @@ export interface CommonStoreConfig {
   /** The CA files that the environment names. They apply if `caFile` is not set. */
   readonly caBundles: readonly string[];
   readonly proxy: ProxyConfig | undefined;
+  /** The name of a variable such as HTTPS_PROXY that is set, although the store has no proxy. */
+  readonly ignoredProxyVariable?: string | undefined;
   readonly storageClass: string | undefined;
   readonly requesterPays: boolean;
   /**

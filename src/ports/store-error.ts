@@ -33,6 +33,8 @@ export class StoreError extends Error {
       readonly hasAdvice?: boolean;
       /** The daemon could not obtain credentials, so the store never received the request. */
       readonly hasNoCredentials?: boolean;
+      /** The store knows the credentials, but does not allow them this request. */
+      readonly deniedByPolicy?: { readonly key: string; readonly isDelete: boolean };
       /** A file has the name of a directory that the request needs, or the reverse. */
       readonly isNameClash?: boolean;
       /** Several tries in a row have met this conflict. */

@@ -1,6 +1,7 @@
 import { Metadata, status as Status, type StatusObject } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type { CommitterError, ErrorCode } from '../core/errors.js';
+import { adviceIn, type Advice } from '../core/text/advice.js';
 import type { Metrics } from '../ports/metrics.js';
 
 export const errorDomain = 'commitbridge.io';
@@ -71,7 +72,7 @@ const codes: Readonly<Record<ErrorCode, Status>> = {
 export function statusOf(error: CommitterError): Pick<StatusObject, 'code' | 'details' | 'metadata'> {
   const code = codes[error.code];
   const message = truncate(error.message);
-  const about = error.isTableBlocked ? { table: 'blocked' } : {};
+  const about = { ...(error.isTableBlocked && { table: 'blocked' }), ...adviceEntry(message) };
   const details = [anyOf(ErrorInfoShape, { reason: error.reason, domain: errorDomain, metadata: about })];
   if (error.retryAfterMs !== undefined) {
     const seconds = Math.floor(error.retryAfterMs / 1_000);
@@ -89,15 +90,27 @@ export function countedStatusOf(metrics: Metrics, error: CommitterError): Return
   return statusOf(error);
 }
 
-/** Reads the reason that {@link statusOf} has put into the trailers. Errors of gRPC itself have none. */
-export function reasonOf(trailers: Metadata): string | undefined {
+/** Reads the details that {@link statusOf} has put into the trailers. Errors of gRPC itself have none. */
+export function detailsOf(trailers: Metadata): { reason: string; advice: Advice[] } | undefined {
   const [encoded] = trailers.get(statusDetailsKey);
   if (!(encoded instanceof Uint8Array)) return undefined;
   const { details } = StatusShape.decode(encoded) as unknown as {
     details: { type_url: string; value: Uint8Array }[];
   };
   const info = details.find((detail) => detail.type_url.endsWith('/google.rpc.ErrorInfo'));
-  return info && (ErrorInfoShape.decode(info.value) as unknown as { reason: string }).reason;
+  if (info === undefined) return undefined;
+  const { reason, metadata } = ErrorInfoShape.decode(info.value) as unknown as {
+    reason: string;
+    metadata: { advice?: string };
+  };
+  return { reason, advice: JSON.parse(metadata.advice ?? '[]') as Advice[] };
+}
+
+/** The advice gets the room that the message leaves in the trailers. Without it, a client shows the message as it is. */
+function adviceEntry(message: string): { advice?: string } {
+  const advice = JSON.stringify(adviceIn(message));
+  const fits = truncate(message + advice) === message + advice;
+  return advice !== '[]' && fits ? { advice } : {};
 }
 
 function anyOf(shape: protobuf.Type, value: Record<string, unknown>): Record<string, unknown> {

@@ -6,6 +6,7 @@ import { libraryConfig } from '../config/destination/library-config.js';
 import { UnwritableError } from '../config/destination/local-root.js';
 import { isCommitterError } from '../core/errors.js';
 import { fileList } from '../core/destination/file-list.js';
+import { adviceIn } from '../core/text/advice.js';
 import { formatUri } from '../core/uri.js';
 import type { Logger } from '../ports/logger.js';
 import { OtherStagings } from './other-stagings.js';
@@ -25,16 +26,20 @@ const questionSchema = z.object({
 /**
  * Tells the Python package how to configure its private daemon for a destination. The package ships this very build, so
  * the exchange is no public interface. It goes through pipes, because both sides can hold secrets.
+ *
+ * @param notify receives the warnings that explain why the answer takes long.
  */
 export async function describeRoot(
   question: unknown,
   env: Environment,
   buildApp: BuildStores,
+  notify: (notice: object) => void = ignore,
 ): Promise<object> {
   const { destination: written, staging, store, list } = questionSchema.parse(question);
   const warnings: unknown[] = [];
   const warn: Logger['warn'] = (message, fields) => {
-    warnings.push(fields?.['why'] ?? message);
+    if (fields === undefined) notify({ notice: message, advice: adviceIn(message) });
+    else warnings.push(fields['why'] ?? message);
   };
   const logger: Logger = { debug: ignore, info: ignore, warn, error: warn };
   let invalid = 'argument';
@@ -64,7 +69,8 @@ export async function describeRoot(
   } catch (error) {
     if (error instanceof UnwritableError) return { reason: 'STORE_ACCESS_DENIED', message: error.message };
     if (error instanceof ConfigError) return { reason: `invalid ${invalid}`, message: error.message };
-    if (isCommitterError(error)) return { reason: error.reason, message: error.message };
+    if (isCommitterError(error))
+      return { reason: error.reason, message: error.message, advice: adviceIn(error.message) };
     throw error;
   }
 }

@@ -1,4 +1,5 @@
 import { decorate } from '../adapters/decorators/decorate.js';
+import { ProxyHintStore } from '../adapters/decorators/proxy-hint-store.js';
 import { MAX_REQUEST_MS } from '../adapters/decorators/timeout-store.js';
 import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
 import { KmsKeyProbe } from '../adapters/probe/kms-key-probe.js';
@@ -162,7 +163,11 @@ interface StoreDeps {
 }
 
 async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): Promise<ObjectStore> {
-  const decorated = decorate(await buildAdapter(store, config, deps), {
+  const adapter = await buildAdapter(store, config, deps);
+  const { ignoredProxyVariable: variable } = store;
+  const hinted =
+    variable === undefined ? adapter : new ProxyHintStore(adapter, store.name, variable, deps.logger);
+  const decorated = decorate(hinted, {
     ...deps,
     name: store.name,
     retry: config.retry,

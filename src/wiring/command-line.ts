@@ -44,14 +44,16 @@ export async function main(): Promise<void> {
   setTimeout(() => process.exit(), 2_000).unref();
 }
 
-/** Answers each line of stdin with one line of JSON. */
+/** Answers each line of stdin with one line of JSON. Lines with notices may come before it. */
 async function answerPython(): Promise<never> {
   const { describeRoot } = await import('../staging/describe-root.js');
   const questions = createInterface(process.stdin);
   let idle: NodeJS.Timeout | undefined;
   for await (const question of questions) {
     clearTimeout(idle);
-    const answer = await describeRoot(JSON.parse(question), process.env, buildApp);
+    const answer = await describeRoot(JSON.parse(question), process.env, buildApp, (notice) =>
+      process.stdout.write(`${JSON.stringify(notice)}\n`),
+    );
     await new Promise((resolve) => process.stdout.write(`${JSON.stringify(answer)}\n`, resolve));
     idle = setTimeout(() => questions.close(), idleHelperMs);
   }

@@ -3,12 +3,14 @@ import { SystemClock } from '../adapters/system/clock.js';
 import type { Connection } from '../client/connection.js';
 import { connectToEngine } from '../client/engine-connection.js';
 import { messageOf } from '../client/errors.js';
+import { withoutDaemon } from '../client/wording.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../config/credentials.js';
 import { parseDestination } from '../config/destination/destination.js';
 import { libraryConfig, type LibraryOptions } from '../config/destination/library-config.js';
 import type { RelativeFile } from '../core/destination/file-list.js';
 import { sha256Hex } from '../core/records/canonical-json.js';
+import { reword } from '../core/text/advice.js';
 import { formatUri } from '../core/uri.js';
 import type { LogFields, Logger } from '../ports/logger.js';
 import { noMetrics } from '../ports/metrics.js';
@@ -65,7 +67,7 @@ function warn(message: string, fields: LogFields = {}): void {
   const detail = JSON.stringify(fields, (_name, value: unknown) =>
     value instanceof Error ? messageOf(value) : value,
   );
-  process.emitWarning(message, { type: 'CommitbridgeWarning', detail });
+  process.emitWarning(reword(message, withoutDaemon), { type: 'CommitbridgeWarning', detail });
 }
 
 const logger: Logger = { debug: ignore, info: ignore, warn, error: warn };

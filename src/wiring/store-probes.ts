@@ -67,6 +67,7 @@ const ofWriter: ReadonlySet<string> = new Set([
   'maxConnections',
   'caFile',
   'caBundles',
+  'ignoredProxyVariable',
 ]);
 
 /** Includes the version, because another release may test a feature more strictly. */

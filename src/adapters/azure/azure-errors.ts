@@ -1,3 +1,4 @@
+import { inHadoop } from '../../core/text/advice.js';
 import { isStoreError, StoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import { elementOf } from '../http/xml-text.js';
@@ -33,7 +34,7 @@ const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
   ['InvalidBlobType', 'an append blob or page blob has the same name as a file of the job: delete that blob'],
   [
     'BlobOperationNotSupported',
-    'Azure cannot replace a directory, or a file that was written through the dfs endpoint, for example by ABFS: delete it, or give the files of each job new names (in Hadoop, set commitbridge.unique-filenames)',
+    `Azure cannot replace a directory, or a file that was written through the dfs endpoint, for example by ABFS: delete it, or give the files of each job new names${inHadoop.uniqueNames}`,
   ],
   ['OperationNotAllowedInCurrentState', wrongKind],
   ['OperationNotSupportedOnDirectory', wrongKind],

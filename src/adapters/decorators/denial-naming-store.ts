@@ -1,8 +1,5 @@
-import { defaultStagingKey, stagingOptions } from '../../core/layout/staging-layout.js';
 import { isStoreError, StoreError, type CallOptions } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from './intercepted-store.js';
-
-const stagingAdvice = `, which holds job state. Allow it, or move it with roots[].staging. ${stagingOptions}`;
 
 /** Adds the key to a denial. Most stores do not name it, and it may be far from the job's destination. */
 export class DenialNamingStore extends InterceptedStore {
@@ -16,12 +13,10 @@ export class DenialNamingStore extends InterceptedStore {
       const isPolicy = /^(?:AccessDenied|AuthorizationPermissionMismatch)$/.test(
         error.details.code ?? 'AccessDenied',
       );
-      const advice = isPolicy && at.key.includes(`${defaultStagingKey}/`) ? stagingAdvice : '';
-      throw new StoreError(
-        error.kind,
-        `${error.message} (denied: ${at.bucket}/${at.key}${advice})`,
-        error.details,
-      );
+      throw new StoreError(error.kind, `${error.message} (denied: ${at.bucket}/${at.key})`, {
+        ...error.details,
+        ...(isPolicy && { deniedByPolicy: { key: at.key, isDelete: kind === 'delete' } }),
+      });
     });
   }
 }

@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import {
   StoreError,
   type CallOptions,
@@ -132,7 +133,7 @@ export class ProbedStore extends InterceptedStore {
     if (unfit !== undefined) {
       throw new StoreError(
         'unsupported',
-        `the store ${unfit}, so it cannot hold the state of jobs: set roots[].staging to another store or a disk`,
+        `the store ${unfit}, so it cannot hold the state of jobs: set ${settings.staging} to another store or a disk`,
       );
     }
     if (ifMatch !== undefined) this.require('conditionalOverwrite');

@@ -192,7 +192,9 @@ export class StoreProbe {
             return [[name, await this.#probeOne(name, place)] as const];
           } catch (error) {
             if (!isStoreError(error) || error.kind === 'cancelled') throw error;
-            logger.warn('could not probe a capability of the store', {
+            // SetupJob reports a missing permission once, however many tests have needed it.
+            const level = error.details.deniedByPolicy === undefined ? 'warn' : 'info';
+            logger[level]('could not probe a capability of the store', {
               store,
               bucket: place.bucket,
               capability: name,

@@ -52,7 +52,7 @@ export function toStoreError(error: unknown): StoreError {
 }
 
 const aboutCredentials =
-  ' (set stores.NAME.credentials, or check the environment, AWS_SHARED_CREDENTIALS_FILE or ~/.aws/credentials, and the machine’s role)';
+  ' (set stores.NAME.credentials, or check AWS_ACCESS_KEY_ID, AWS_SHARED_CREDENTIALS_FILE or ~/.aws/credentials, and the machine’s role)';
 
 const aboutEndpoints =
   ' (change stores.NAME.endpoint, or unset AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT)';

@@ -38,10 +38,14 @@ export function removeProcessed(
       return [error.message];
     });
     if (failures.length > 0) {
-      ctx.logger.warn('could not delete some processed records', {
-        failed: failures.length,
-        example: failures[0],
-      });
+      // A program with its own engine has learned of a missing permission from SetupJob.
+      ctx.logger[ctx.host?.driver === undefined ? 'warn' : 'info'](
+        'could not delete some processed records',
+        {
+          failed: failures.length,
+          example: failures[0],
+        },
+      );
       await onRefusal?.();
     }
   });

@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import { isDataObject } from '../../core/destination/data-objects.js';
 import { directoriesAbove, misleadsWhenEmpty } from '../../core/destination/directories.js';
 import { CommitterError } from '../../core/errors.js';
@@ -130,6 +131,6 @@ async function conflictsIn(
 function holdsData(directory: StoreUri, object: Deletion): CommitterError {
   return new CommitterError(
     'DESTINATION_EXISTS',
-    `${formatUri(directory)} holds data already, such as ${uriOf(object)}. Choose an empty destination, or set options.conflict_mode (in Hadoop commitbridge.conflict-mode) to append or replace`,
+    `${formatUri(directory)} holds data already, such as ${uriOf(object)}. Choose an empty destination, or set ${settings.conflictMode} to append or replace`,
   );
 }

@@ -1,3 +1,4 @@
+import { inHadoop, settings } from '../../core/text/advice.js';
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf, type PendingFile } from '../../core/records/attempt-record.js';
@@ -31,7 +32,7 @@ export function refuseOverwrites({ record, destination }: Job, overwrites: reado
   if (named !== undefined) {
     throw new CommitterError(
       'DESTINATION_EXISTS',
-      `${named} already exists, and overwriting it would show new rows to readers of the old manifest. With options.publish_manifest every job must use unique file names (in Hadoop commitbridge.unique-filenames)`,
+      `${named} already exists, and overwriting it would show new rows to readers of the old manifest. With ${settings.publishManifest} every job must use unique file names${inHadoop.uniqueNames}`,
     );
   }
   const [first] = overwrites;
@@ -44,7 +45,7 @@ export function refuseOverwrites({ record, destination }: Job, overwrites: reado
   }
   throw new CommitterError(
     'DESTINATION_EXISTS',
-    `${first} already exists, and the job would overwrite it. Delete it, or set options.conflict_mode (in Hadoop commitbridge.conflict-mode) to append or replace`,
+    `${first} already exists, and the job would overwrite it. Delete it, or set ${settings.conflictMode} to append or replace`,
   );
 }
 

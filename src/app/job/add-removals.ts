@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import { CommitterError } from '../../core/errors.js';
 import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/job/removals.js';
 import { inTime, type AppContext } from '../context.js';
@@ -45,7 +46,7 @@ function checkRemovals(ctx: AppContext, job: Job, { files, directories }: Remova
   if (job.record.options.conflictMode === 'fail') {
     throw new CommitterError(
       'INVALID_FIELD',
-      'a job in conflict mode fail cannot remove existing files: set options.conflict_mode to append or replace',
+      `a job in conflict mode fail cannot remove existing files: set ${settings.conflictMode} to append or replace`,
     );
   }
   if (files.includes(''))

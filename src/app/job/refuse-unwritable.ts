@@ -48,7 +48,7 @@ export async function refuseUnwritable(
   const uri = formatUri(destination);
   const store = `stores.${root.storeName}`;
   const advice = ['s3', 'oss', 'gs'].includes(destination.scheme)
-    ? `; check the bucket policy and these settings: ${store}.encryption, ${store}.acl, requesterPays and credentials`
+    ? `; check ${store}.credentials and the bucket's policy, which may also require ${store}.encryption, ${store}.acl or requesterPays`
     : '';
   const [warnings = []] = await allDone(
     refusalOf(ctx.tryOutput?.(root, destination), ['access-denied', 'invalid'], (storeMessage, hasAdvice) =>
@@ -57,7 +57,7 @@ export async function refuseUnwritable(
     // Without permission to delete, an overwrite would leave the old files next to the new ones.
     refusalOf(conflictMode === 'replace' ? deletion() : undefined, ['access-denied'], (storeMessage) =>
       denied(
-        `cannot overwrite ${uri}, because the store does not allow the daemon to delete files there: ${storeMessage}. Grant the delete permission, or append instead`,
+        `cannot overwrite ${uri}, because the store does not allow files to be deleted there: ${storeMessage}. Grant the delete permission, or append instead`,
       ),
     ),
   );

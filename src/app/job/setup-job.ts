@@ -10,7 +10,7 @@ import {
 } from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { keyWarnings, setupWarnings } from '../../core/job/setup-warnings.js';
-import { stagingOptions } from '../../core/layout/staging-layout.js';
+import { inHadoop, settings } from '../../core/text/advice.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
 import type { ObjectHead } from '../../ports/object-store.js';
 import { inTime, isoNow, protocolVersion, type AppContext } from '../context.js';
@@ -212,7 +212,7 @@ function refuseUnfitStaging(root: Root): void {
   if (!root.store.capabilities.overwrite) {
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy prevents overwrites. Set roots[].staging to a bucket without a retention policy. ${stagingOptions}`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy prevents overwrites. Set ${settings.staging} to a bucket without a retention policy`,
     );
   }
   if (!root.store.capabilities.conditionalPut) {
@@ -220,7 +220,7 @@ function refuseUnfitStaging(root: Root): void {
       root.uri.scheme === 'oss' ? 'an OSS bucket that has never had versioning' : 'a store that does';
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set roots[].staging to ${fit}. ${stagingOptions}`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because it does not support conditional PUT. Set ${settings.staging} to ${fit}`,
     );
   }
 }
@@ -231,7 +231,7 @@ function refuseUnsafeManifest({ uri, store }: Root, { publishManifest, conflictM
     return;
   throw new CommitterError(
     'UNSUPPORTED',
-    `the store of ${formatUri(uri)} does not support conditional overwrites, or its staging store (roots[].staging) does not, so concurrent jobs could lose manifest entries. Under this root, options.publish_manifest (in Hadoop commitbridge.publish-manifest) works with options.conflict_mode replace only`,
+    `the store of ${formatUri(uri)} does not support conditional overwrites, or its staging store does not, so concurrent jobs could lose manifest entries. Under this root, ${settings.publishManifest} works only if ${settings.conflictMode} is replace`,
   );
 }
 
@@ -275,6 +275,6 @@ function refuseOtherDriver(ctx: AppContext, existing: JobRecord, asked: JobRecor
   const why = existing.setupId === asked.setupId ? 'with other arguments' : 'by another driver';
   throw new CommitterError(
     'JOB_EXISTS',
-    `job ${asked.token}, job attempt ${asked.jobAttempt}, was already set up ${why} at ${existing.createdAt} for ${existing.destination}. Use another token (job.tokens; in Hadoop commitbridge.job.token), or, if that driver is dead, end its job with ${repairCommand(ctx, existing)}`,
+    `job ${asked.token}, job attempt ${asked.jobAttempt}, was already set up ${why} at ${existing.createdAt} for ${existing.destination}. Use another token${inHadoop.jobToken}, or, if that driver is dead, end its job with ${repairCommand(ctx, existing)}`,
   );
 }

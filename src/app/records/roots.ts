@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { ProtectionPolicy } from '../../core/job/protection.js';
 import { isSearchedForState } from '../../core/layout/staging-layout.js';
@@ -138,7 +139,7 @@ export class Roots {
     if (this.isStaging(uri)) {
       throw new CommitterError(
         'OUTSIDE_ROOTS',
-        `${formatUri(uri)} is inside a staging root, which is reserved for job state: write elsewhere, or move roots[].staging`,
+        `${formatUri(uri)} is inside a staging root, which is reserved for job state: write elsewhere, or change ${settings.staging}`,
       );
     }
     if (isSearchedForState(uri.key)) {

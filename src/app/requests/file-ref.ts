@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import { CommitterError } from '../../core/errors.js';
 import { verifyHandle } from '../../core/task/handle.js';
 import type { TaskAttempt } from '../../core/ids.js';
@@ -53,7 +54,7 @@ export function parseFileUri(roots: Roots, job: Job, text: string): FilePlace {
   if (record.options.successMarker && uri.bucket === destination.bucket && isKeyWithin(markerKey, uri.key)) {
     throw new CommitterError(
       'INVALID_FIELD',
-      `${quote(text)} is at or below the path of the success marker: choose another name, or set up the job with options.skip_success_marker (in Hadoop mapreduce.fileoutputcommitter.marksuccessfuljobs=false)`,
+      `${quote(text)} is at or below the path of the success marker: choose another name, or set up the job with ${settings.skipSuccessMarker}`,
     );
   }
   if (record.options.publishManifest === true) refuseManifestConflict(destination, uri);
@@ -75,10 +76,7 @@ export function parseFileUri(roots: Roots, job: Job, text: string): FilePlace {
 }
 
 function refuseManifestConflict(destination: StoreUri, uri: StoreUri): void {
-  const [file, option] = [
-    quote(formatUri(uri)),
-    'options.publish_manifest (in Hadoop commitbridge.publish-manifest)',
-  ];
+  const [file, option] = [quote(formatUri(uri)), settings.publishManifest];
   if (!isWithin(destination, uri)) {
     const text = `${file} is outside ${formatUri(destination)}, so the manifests there could not list it: write without ${option}`;
     throw new CommitterError('PATH_OUTSIDE_DESTINATION', text);

@@ -1,4 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
+import { defaultStagingKey } from '../../core/layout/staging-layout.js';
+import { isSuccessMarker } from '../../core/records/success-marker.js';
+import { settings } from '../../core/text/advice.js';
 import { isStoreError, type StoreError } from '../../ports/object-store.js';
 
 /** The error codes with which a disk, Ceph and MinIO say that they are full or over a quota. */
@@ -56,7 +59,7 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
   if (error.kind === 'access-denied' && error.details.hasNoCredentials === true)
     return new CommitterError(
       'STORE_ACCESS_DENIED',
-      `the daemon has no usable credentials for ${where}: ${error.message}`,
+      `there are no usable credentials for ${where}: ${error.message}`,
       options,
     );
   if (error.details.hasAdvice === true && ['access-denied', 'immutable', 'invalid'].includes(error.kind))
@@ -72,7 +75,7 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
     case 'cancelled':
       return new CommitterError(
         'STORE_UNAVAILABLE',
-        `the store of ${where} is unavailable or overloaded: ${error.message}; retry the call, and check stores.*.endpoint if the error persists`,
+        `the store of ${where} is unavailable or overloaded: ${error.message}; ${adviceOnOutage(error)}`,
         { ...options, retryAfterMs: error.details.retryAfterMs ?? 1_000 },
       );
     case 'conflict':
@@ -85,13 +88,13 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
     case 'expired-credentials':
       return new CommitterError(
         'STORE_ACCESS_DENIED',
-        `the store of ${where} denied access to the daemon: ${error.message}; check stores.*.credentials and the bucket's policy, which may also require stores.*.acl, encryption or requesterPays`,
+        `the store of ${where} denied access: ${error.message}; ${adviceOnDenial(error)}`,
         options,
       );
     case 'no-such-bucket':
       return new CommitterError(
         'BUCKET_NOT_FOUND',
-        `the bucket of ${where} does not exist: ${error.message}; check roots[].uri and roots[].staging`,
+        `the bucket of ${where} does not exist: ${error.message}; create the bucket, or check ${settings.root}, stores.*.endpoint and ${settings.staging}`,
         options,
       );
     case 'key-too-long':
@@ -123,4 +126,21 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
         options,
       );
   }
+}
+
+function adviceOnOutage({ details: { code } }: StoreError): string {
+  if (code === 'EPROTO') return 'check stores.*.endpoint, which may need http:// instead of https://';
+  return 'try again, and check stores.*.endpoint if the error persists';
+}
+
+function adviceOnDenial({ kind, details: { code, deniedByPolicy: denied } }: StoreError): string {
+  if (kind === 'expired-credentials' || code === 'InvalidAccessKeyId' || code === 'SignatureDoesNotMatch')
+    return 'check stores.*.credentials';
+  if (denied?.isDelete === true && isSuccessMarker(denied.key))
+    return `a commit must first delete the old _SUCCESS. Allow that, or have that file deleted once and then always use ${settings.skipSuccessMarker}`;
+  const policy =
+    "check stores.*.credentials and the bucket's policy, which may also require stores.*.acl, encryption or requesterPays";
+  return denied?.key.includes(`${defaultStagingKey}/`) === true
+    ? `${policy}. The denied path holds job state, which you can move with ${settings.staging}`
+    : policy;
 }

@@ -1,3 +1,4 @@
+import { inHadoop } from '../../core/text/advice.js';
 import { CommitterError } from '../../core/errors.js';
 import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { formatUri } from '../../core/uri.js';
@@ -21,8 +22,7 @@ export interface PartRoute {
 
 const uncheckedWarning =
   'an older client uploads parts without checksums, so the store cannot detect damage in transit; upgrade the client, or set roots[].dataPlane to stream';
-const unsignedWarning =
-  'the store requires checksums, and an older client can send only unsigned ones, which AWS rejects; upgrade the client, or allow DATA_PLANE_STREAM (in Hadoop commitbridge.data-plane=auto)';
+const unsignedWarning = `the store requires checksums, and an older client can send only unsigned ones, which AWS rejects; upgrade the client, or allow DATA_PLANE_STREAM${inHadoop.dataPlane}`;
 const warnedRoots = new WeakSet<Root>();
 
 /**
@@ -57,6 +57,6 @@ export function requireDirect(root: Root): void {
   const key = root.dataPlane === 'stream' ? 'roots[].dataPlane' : `stores.${root.storeName}.${ofStore}`;
   throw new CommitterError(
     'UNSUPPORTED',
-    `the client asked for presigned URLs, but parts under ${formatUri(root.uri)} must be streamed through the daemon (${key}): use a client from this release, and allow DATA_PLANE_STREAM (data_planes; in Hadoop commitbridge.data-plane=auto)`,
+    `the client asked for presigned URLs, but parts under ${formatUri(root.uri)} must be streamed through the daemon (${key}): use a client from this release, and allow DATA_PLANE_STREAM in data_planes${inHadoop.dataPlane}`,
   );
 }

@@ -3,7 +3,6 @@ import type { StagingProperty } from '../../adapters/probe/staging-probes.js';
 import type { StoreProbe } from '../../adapters/probe/store-probe.js';
 import type { RootConfig } from '../../config/config.js';
 import { stagingIdOf, stagingSideOf } from '../../config/staging.js';
-import { stagingOptions } from '../../core/layout/staging-layout.js';
 import { formatUri, isKeyWithin } from '../../core/uri.js';
 import { ok, type Outcome } from './findings.js';
 
@@ -60,7 +59,8 @@ export function unfitStaging(
   return (
     `roots[${index}].staging (${formatUri(staging)}) is on store ${store}, which ${seen}: ${needs[lacking].risk}. ` +
     `Put the staging root in ${needs[lacking].instead}. It may be on another store (roots[${index}].stagingStore), or in ` +
-    `a directory that all daemons share (roots[${index}].staging: file:///DIRECTORY). ${stagingOptions}.`
+    `a directory that all daemons share (roots[${index}].staging: file:///DIRECTORY). ` +
+    'Without a configuration file, use --staging, the option staging of a job, or commitbridge.daemon.staging.'
   );
 }
 

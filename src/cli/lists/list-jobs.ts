@@ -2,7 +2,7 @@ import { skippedError, type SkippedStaging } from '../../app/records/staging-roo
 import { showAge } from '../../core/text/amounts.js';
 import { shownState, type JobSummary } from '../../app/operator/job-summary.js';
 import type { TableState } from '../../core/errors.js';
-import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
+import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import { printable } from '../../core/text/printable.js';
 import { parseAge } from '../age.js';
 import type { JobView } from '../app.js';
@@ -70,8 +70,7 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
   const wanted = views.filter((view) => isWanted(view, nowMs)).slice(0, limit);
   if (parsed.values['json'] === true) printJsonLines(deps.io, wanted);
   else if (wanted.length > 0) await printList(render(wanted, nowMs), parsed, deps);
-  else if (skipped.length === 0)
-    deps.io.stderr.write(`${emptyListMessage(open, isNarrowed || isGiven('newer-than'))}\n`);
+  else if (skipped.length === 0) deps.io.stderr.write(`${emptyListMessage(parsed, open)}\n`);
   const hidden = views.filter((view) => view.state === 'unreadable' && !isWanted(view, nowMs));
   if (hidden[0] !== undefined) printNotice(deps.io, unreadableNotice(hidden[0], hidden.length));
   if (skipped.length > 0) throw commandErrorOf(skippedError(skipped));
@@ -83,9 +82,16 @@ function unreadableNotice({ token, description = 'no reason is known' }: JobView
   return `Unreadable jobs were skipped (${count}). One is ${token}: ${printable(String(description))}`;
 }
 
-function emptyListMessage(open: boolean, isNarrowed: boolean): string {
-  if (isNarrowed) return 'No job matches the filters. Run commitbridge jobs list to see all jobs.';
-  return `No configured staging root holds a job${open ? ' that has not ended' : ''}.`;
+function emptyListMessage({ root, values }: ParsedCommand, open: boolean): string {
+  const isFiltered = ['state', 'older-than', 'newer-than', 'prefix'].some(
+    (name) => values[name] !== undefined,
+  );
+  if (isFiltered) return 'No job matches the filters. Run the command without them to see all jobs.';
+  const place =
+    root === undefined
+      ? 'No configured staging root holds a'
+      : `${printable(formatUri(root.location))} has no`;
+  return `${place} job${open ? ' that has not ended' : ''}.`;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { readThroughDaemon } from '../../client/daemon/read-through-daemon.js';
-import { CommitbridgeError } from '../../client/errors.js';
+import { CommitbridgeError, engineFailure } from '../../client/errors.js';
 import { ConfigError } from '../../config/config.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
 import { isCommitterError } from '../../core/errors.js';
@@ -12,8 +12,9 @@ import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { printNotice, type CliIo } from '../io.js';
 import { loadCommandConfig } from '../load-config.js';
-import { openQuietLogger } from '../open-logger.js';
+import { openClientLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
+import { withConfiguration, withoutConfiguration } from '../wording.js';
 import { printFiles } from './print-files.js';
 
 export async function runLs(parsed: ParsedCommand, deps: CommandDeps): Promise<ExitCode> {
@@ -51,13 +52,16 @@ async function read(
   parsed: ParsedCommand,
   deps: CommandDeps,
 ): Promise<Iterable<RelativeFile>> {
-  const { config } = loadCommandConfig(
+  const { config, isDerived } = loadCommandConfig(
     { ...parsed, root: { location, isExact: false, isReader: true } },
     deps,
   );
-  const logger = openQuietLogger(config, deps.io);
+  const wording = isDerived ? withoutConfiguration : withConfiguration;
+  const logger = openClientLogger(config, deps.io, wording);
   try {
     return await readDirectly(config, location, { buildApp: deps.buildApp, logger, warn: warnOn(deps.io) });
+  } catch (error) {
+    throw isCommitterError(error) ? engineFailure(error, wording, error) : error;
   } finally {
     await logger.close();
   }

@@ -2,7 +2,7 @@ import type { Published } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { connectToDaemon } from '../../client/daemon/daemon-connection.js';
 import { connectToEngine } from '../../client/engine-connection.js';
-import { CommitbridgeError } from '../../client/errors.js';
+import { CommitbridgeError, engineFailure } from '../../client/errors.js';
 import { setupOf } from '../../client/job-options.js';
 import { runJobOn } from '../../client/job.js';
 import { ConfigError } from '../../config/config.js';
@@ -18,9 +18,10 @@ import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { growHeapSlowly } from '../heap.js';
 import { type CliIo, print } from '../io.js';
 import { loadCommandConfig } from '../load-config.js';
-import { openQuietLogger } from '../open-logger.js';
+import { openClientLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
 import { stopOnSignal } from '../stop-signals.js';
+import { withConfiguration, withoutConfiguration } from '../wording.js';
 import { checkChanges, plannedChanges } from './dry-run.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
@@ -113,21 +114,25 @@ async function withConnection(
 ): Promise<void> {
   const useAndClose = (connection: Connection): Promise<void> =>
     use(connection).finally(() => connection.close());
-  if (daemon !== undefined) return useAndClose(connectToDaemon(daemon, deps.io.env));
+  if (daemon !== undefined) return useAndClose(connectToDaemon(daemon, deps.io.env, withConfiguration));
   const isReadOnly = parsed.values['dry-run'] === true;
-  const { config: loaded } = loadCommandConfig(
+  const { config: loaded, isDerived } = loadCommandConfig(
     { ...parsed, root: { location: source.destination, isExact: false, isWritten: !isReadOnly } },
     deps,
   );
-  const logger = openQuietLogger(loaded, deps.io);
+  const wording = isDerived ? withoutConfiguration : withConfiguration;
+  const logger = openClientLogger(loaded, deps.io, wording);
   try {
     const search = { buildApp: deps.buildApp, logger, destination: source.destination, isReadOnly };
     const config = await resolveStagings(loaded, search);
     await useAndClose(
       connectToEngine(
         await deps.buildApp({ config, logger, metrics: noMetrics, isReadOnly, driverPid: process.pid }),
+        wording,
       ),
     );
+  } catch (error) {
+    throw isCommitterError(error) ? engineFailure(error, wording, error) : error;
   } finally {
     await logger.close();
   }
@@ -204,11 +209,7 @@ function commandErrorOf(error: unknown): CommandError | undefined {
   if (error instanceof CommandError) return withText(error.exitCode, error.message);
   if (error instanceof ConfigError) return withText(exitCodes.usage, error.message);
   if (!(error instanceof CommitbridgeError) && !isCommitterError(error)) return undefined;
-  const { reason } = error;
-  // The engine names the protocol's fields, which a user of this command cannot set.
-  const message = error.message
-    .replaceAll('options.conflict_mode', '--mode')
-    .replaceAll('options.publish_manifest', '--manifest');
+  const { reason, message } = error;
   const outcome = reason === 'OUTCOME_UNKNOWN' ? '' : ' Nothing was published.';
   return withText(exitCodeOf(reason), `Cannot publish: ${message} (${reason}).${outcome}`);
 }

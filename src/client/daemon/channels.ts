@@ -2,10 +2,12 @@ import { readFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
 import { Client, credentials, Metadata, status, type ServiceError } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
+import type { Wording } from '../../core/text/advice.js';
 import { textOf } from '../../core/text/text-file.js';
-import { reasonOf } from '../../rpc/status.js';
+import { detailsOf } from '../../rpc/status.js';
 import type { Daemon } from '../api.js';
 import { engineFailure, failure, messageOf } from '../errors.js';
+import { withDaemon } from '../wording.js';
 import { addressesOf } from './daemon-options.js';
 
 type Method<Request, Response> = Pick<
@@ -34,7 +36,10 @@ export class Channels {
   readonly #clients = new Map<string, Client>();
   #turn = 0;
 
-  constructor(private readonly daemon: Daemon) {
+  constructor(
+    private readonly daemon: Daemon,
+    private readonly wording: Wording = withDaemon,
+  ) {
     this.#addresses = addressesOf(daemon);
   }
 
@@ -100,7 +105,7 @@ export class Channels {
       return await send(client, metadata);
     } catch (thrown) {
       signal?.throwIfAborted();
-      const error = converted(thrown as ServiceError, path.split('/').at(-1) ?? '', address);
+      const error = converted(thrown as ServiceError, path.split('/').at(-1) ?? '', address, this.wording);
       // Concurrent calls that fail on one daemon must move on by only one address.
       if (error.reason === 'DAEMON_UNREACHABLE' || error.reason === 'DRAINING')
         this.#turn = Math.max(this.#turn, turn + 1);
@@ -154,10 +159,15 @@ function read(path: string | undefined): Buffer | null {
   }
 }
 
-function converted(error: ServiceError, call: string, address: string): ReturnType<typeof failure> {
+function converted(
+  error: ServiceError,
+  call: string,
+  address: string,
+  wording: Wording,
+): ReturnType<typeof failure> {
   // Every error of a daemon has a reason. An error without one comes from gRPC.
-  const reason = reasonOf(error.metadata);
-  if (reason !== undefined) return engineFailure(reason, error.details, error);
+  const details = detailsOf(error.metadata);
+  if (details !== undefined) return engineFailure({ ...details, message: error.details }, wording, error);
   switch (error.code) {
     case status.UNIMPLEMENTED:
       return failure('UNSUPPORTED', `the daemon at ${address} is too old for ${call}: update it`, error);

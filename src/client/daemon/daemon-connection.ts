@@ -2,6 +2,7 @@ import { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { SystemClock } from '../../adapters/system/clock.js';
 import { caBundlesOf } from '../../config/stores/ca-variables.js';
 import type { Environment } from '../../config/credentials.js';
+import type { Wording } from '../../core/text/advice.js';
 import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { decodeAlgorithm } from '../../rpc/checksums.js';
 import type { Daemon } from '../api.js';
@@ -13,8 +14,8 @@ import { DaemonUpload } from './daemon-upload.js';
 import { adminService, commitTaskMessages, jobService, wireJob, wireOptions, wireTask } from './wire.js';
 
 /** Calls a running daemon over gRPC. */
-export function connectToDaemon(daemon: Daemon, env: Environment): Connection {
-  const channels = new Channels(daemon);
+export function connectToDaemon(daemon: Daemon, env: Environment, wording?: Wording): Connection {
+  const channels = new Channels(daemon, wording);
   const http = new LeanTransport({ caBundles: caBundlesOf('s3', env) }, new SystemClock());
   let algorithm: ChecksumAlgorithm | undefined;
   return {

@@ -68,7 +68,10 @@ export function canUseSdk(store: {
   return store.proxy?.url === undefined || !/^http:/i.test(store.endpoint ?? '');
 }
 
+const proxyVariables = ['HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy', 'HTTP_PROXY', 'http_proxy'];
+
 function commonOf(name: string, store: StoreValues, env: Environment, problems: string[]): CommonStoreConfig {
+  const isDirect = store.type !== 'file' && store.proxy.url === undefined;
   return {
     name,
     endpoint: store.endpoint,
@@ -76,6 +79,9 @@ function commonOf(name: string, store: StoreValues, env: Environment, problems: 
     caFile: store.caFile,
     caBundles: caBundlesOf(store.type, env),
     proxy: proxyOf(`stores.${name}.proxy`, store.proxy, problems),
+    ignoredProxyVariable: isDirect
+      ? proxyVariables.find((variable) => (env[variable] ?? '') !== '')
+      : undefined,
     storageClass: store.storageClass,
     requesterPays: store.requesterPays,
     capabilities: withoutUndefined(store.capabilities),

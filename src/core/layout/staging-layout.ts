@@ -4,10 +4,6 @@ import { joinKey, type StoreUri } from '../uri.js';
 /** The name under which writers look for a staging root in each directory above their destination. */
 export const defaultStagingKey = '.commitbridge/jobs';
 
-/** Follows advice that names `roots[].staging`, for users who have no such key. */
-export const stagingOptions =
-  'Without a configuration file, use --staging, the option staging of a job, or commitbridge.daemon.staging';
-
 /** Whether a staging root on a disk is a default one for a single user, in the home directory or on the table's mount. */
 export function isPrivateStaging(path: string): boolean {
   return /(^|\/)(commitbridge\/[0-9a-f]{16}|\.commitbridge-\d+\/jobs)$/.test(path);

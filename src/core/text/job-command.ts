@@ -7,6 +7,9 @@ export function jobCommand(action: string, token: string, where: readonly string
   return ['commitbridge', 'jobs', action, token, ...where].map(quoted).join(' ');
 }
 
+/** Matches what {@link jobCommand} returns, and nothing that a shell would take for more than one command. */
+export const jobCommandSyntax = /commitbridge jobs(?: (?:[\w./:@%+=-]+|'[^']*'(?:\\''[^']*')*))+/;
+
 function quoted(word: string): string {
   return /^[\w./:@%+=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

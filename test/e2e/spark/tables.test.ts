@@ -138,7 +138,7 @@ describe('stock Spark in three JVMs writes through the daemon', () => {
       'wrong credentials',
       bucket,
       'no-such-secret',
-      /the store of .+ denied access to the daemon: .+ check stores\.\*\.credentials/,
+      /the store of .+ denied access: .+ check stores\.\*\.credentials/,
     ],
     [
       'a missing bucket',

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
+import { quietSdk } from '../../../scripts/lib/setup.mjs';
 import { S3Double } from '../s3-double/index.js';
 import { runInProcess } from './command.js';
 
@@ -33,6 +34,8 @@ export async function startCommandLake(): Promise<CommandLake> {
   // The SDK's credential chain reads the environment of the process.
   for (const [name, value] of Object.entries({
     ...env,
+    // The built command has this setting in its bundle.
+    ...quietSdk,
     AWS_PROFILE: undefined,
     AWS_SESSION_TOKEN: undefined,
   }))

@@ -78,7 +78,7 @@ async function messageFor(source: Source, content: string | undefined): Promise<
   const store = await open(source, content);
   const error = toError(await store.get(object).catch((thrown: unknown) => thrown), 's3://lake/k');
   expect(error.reason).toBe('STORE_ACCESS_DENIED');
-  expect(error.message).toMatch(/^the daemon has no usable credentials for s3:\/\/lake\/k: /);
+  expect(error.message).toMatch(/^there are no usable credentials for s3:\/\/lake\/k: /);
   expect(error.message).not.toMatch(/policy|hush/);
   expect(server.seen).toEqual([]);
   return error.message;

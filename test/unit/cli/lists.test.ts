@@ -64,7 +64,7 @@ describe('jobs list', () => {
     const { stdout, stderr } = await runCommand(['jobs', 'list', '--state', 'publishing'], listing);
     expect([stdout, stderr]).toEqual([
       '',
-      'No job matches the filters. Run commitbridge jobs list to see all jobs.\n' +
+      'No job matches the filters. Run the command without them to see all jobs.\n' +
         'Unreadable jobs were skipped (1). One is damaged: no reason is known\n',
     ]);
   });

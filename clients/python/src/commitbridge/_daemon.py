@@ -64,3 +64,7 @@ class Daemon:
             cert_file=variables.get("COMMITBRIDGE_TLS_CERT_FILE"),
             key_file=variables.get("COMMITBRIDGE_TLS_KEY_FILE"),
         )
+
+
+class PrivateAddress(Daemon):
+    """The address of a private daemon, whose settings come from the arguments of a job."""

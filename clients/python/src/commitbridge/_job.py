@@ -113,6 +113,13 @@ def job(
     for value, known in ((conflict_mode, _MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
+    _require_text(
+        idempotency_key=idempotency_key,
+        description=description,
+        content_type=content_type,
+        content_encoding=content_encoding,
+        cache_control=cache_control,
+    )
     options = JobOptions(
         conflict_mode=_MODES[conflict_mode],
         conflict_scope=_SCOPES[conflict_scope],
@@ -152,6 +159,15 @@ def job(
     except BaseException:
         release()
         raise
+
+
+def _require_text(**arguments: object) -> None:
+    """Protobuf's own error names neither the argument nor its type."""
+    for name, value in arguments.items():
+        if not isinstance(value, str | bytes | None):
+            raise TypeError(
+                f"{name} must be a string, not a {type(value).__name__}: convert it with str()"
+            )
 
 
 def _protocol_version(options: JobOptions) -> int:

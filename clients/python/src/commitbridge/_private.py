@@ -16,7 +16,7 @@ import weakref
 from collections.abc import Mapping
 from pathlib import Path
 
-from commitbridge._daemon import Daemon
+from commitbridge._daemon import PrivateAddress
 from commitbridge._daemon_process import DaemonProcess, daemon_environment
 from commitbridge._root import Root, configuration
 
@@ -32,7 +32,7 @@ class Lease:
     """Keeps a private daemon serving a root until the lease is released or garbage-collected."""
 
     def __init__(self, private: _PrivateDaemon, root: Root) -> None:
-        self.daemon = Daemon(f"unix://{private.socket}")
+        self.daemon = PrivateAddress(f"unix://{private.socket}")
         self.root = root
         self._private = private
         private.leases.add(self)

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any
 
+from commitbridge._advice import reword
 from commitbridge._backoff import Backoff
 from commitbridge._daemon import Daemon
 from commitbridge._daemon_process import daemon_environment
@@ -146,12 +147,20 @@ def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: fl
 def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False) -> Any:
     ask = ask_kept_process if is_local else ask_new_process
     backoff = Backoff(PATIENCE_SECONDS)
+
+    def notify(reply: Any) -> None:
+        if backoff.failures == 0:
+            _log.warning("%s", reword(reply["notice"], reply["advice"], is_private=True))
+
     while True:
-        answer = json.loads(ask(question, variables))
+        answer = ask(question, variables, notify)
         if "reason" not in answer:
             return answer
+        message = reword(answer["message"], answer.get("advice", ()), is_private=True)
         if answer["reason"] != "STORE_UNAVAILABLE" or not backoff.wait():
-            raise _error(answer["reason"], answer["message"])
+            raise _error(answer["reason"], message)
+        if backoff.failures == 1:
+            _log.warning("Retrying for up to %.0f s, because %s", PATIENCE_SECONDS, message)
 
 
 def _error(reason: str, message: str) -> Exception:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import re
 import time
@@ -14,9 +15,10 @@ import grpc
 from google.rpc.error_details_pb2 import ErrorInfo, RetryInfo
 from google.rpc.status_pb2 import Status
 
+from commitbridge._advice import reword
 from commitbridge._backoff import Backoff
 from commitbridge._channels import channels
-from commitbridge._daemon import ENDPOINTS, Daemon
+from commitbridge._daemon import ENDPOINTS, Daemon, PrivateAddress
 from commitbridge._errors import (
     AccessDeniedError,
     CommitbridgeError,
@@ -34,15 +36,6 @@ Response = TypeVar("Response")
 Metadata = tuple[tuple[str, str | bytes], ...]
 Send = Callable[[grpc.Channel, float, Metadata], Response]
 """A function that tries a call once, given the channel, the timeout and the metadata."""
-# The daemon's messages mention proto fields and Hadoop settings. These two rules remove the Hadoop
-# hints and substitute this package's names.
-_HADOOP_HINTS = re.compile(r" \(in Hadoop [^)]*\)|; in Hadoop [^)]*")
-_PYTHON_NAMES = {
-    "commitbridge.auth.token-file": "COMMITBRIDGE_AUTH_TOKEN_FILE",
-    "options.skip_success_marker": "success_marker=False",
-    "options.conflict_mode": "conflict_mode",
-    " (job.tokens)": "",
-}
 # Matches gRPC's messages for a connection that broke during a call.
 _BROKEN_CONNECTION = re.compile("RST_STREAM|GOAWAY|stream|socket|connection", re.IGNORECASE)
 _Code = grpc.StatusCode
@@ -71,7 +64,7 @@ def call(
             with channels.use(daemon, address) as channel:
                 return send(channel, seconds, _identity(daemon))
         except grpc.RpcError as error:
-            failure = Failure.of(error)
+            failure = Failure.of(error, is_private=isinstance(daemon, PrivateAddress))
         if not failure.is_retryable:
             raise failure.exception(name, address)
         if time.monotonic() - started > patience:
@@ -80,7 +73,11 @@ def call(
         is_over = time.monotonic() > give_up
         if is_over or not backoff.wait(at_least=failure.retry_seconds):
             raise failure.exception(name, address, backoff)
-        _log.info("Retrying %s after a failure: %s at %s", name, failure.text, address)
+        if name == "SetupJob" and failure.reason == "STORE_UNAVAILABLE" and backoff.failures == 1:
+            # The cause is often a wrong setting, and the user should not wait to learn of it.
+            _log.warning("Retrying for up to %.0f s, because %s", patience, failure.text)
+        else:
+            _log.info("Retrying %s after a failure: %s at %s", name, failure.text, address)
         if failure.should_fail_over:
             turn += 1
 
@@ -96,9 +93,10 @@ class Failure:
     retry_seconds: float
 
     @staticmethod
-    def of(error: grpc.RpcError) -> Failure:
+    def of(error: grpc.RpcError, *, is_private: bool) -> Failure:
         ended = cast(grpc.Call, error)
         reason = ""
+        advice = []
         retry_seconds = 0.0
         for key, value in ended.trailing_metadata() or ():
             if key != "grpc-status-details-bin":
@@ -107,11 +105,10 @@ class Failure:
             for detail in Status.FromString(cast(bytes, value)).details:
                 if detail.Unpack(info):
                     reason = info.reason
+                    advice = json.loads(info.metadata.get("advice", "[]"))
                 elif detail.Unpack(retry):
                     retry_seconds = retry.retry_delay.ToTimedelta().total_seconds()
-        text = _HADOOP_HINTS.sub("", ended.details() or ended.code().name)
-        for daemon_name, python_name in _PYTHON_NAMES.items():
-            text = text.replace(daemon_name, python_name)
+        text = reword(ended.details() or ended.code().name, advice, is_private=is_private)
         return Failure(ended.code(), text.split("last error: ")[-1], reason, retry_seconds)
 
     @property
