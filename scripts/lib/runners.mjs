@@ -45,6 +45,7 @@ export async function runJava() {
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
   const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout]), options);
+  if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.
   return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);
 }
