@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 class PartPutTest {
   /** More than the buffers of two sockets take. */
   private static final int COUNT = 32 * 1024 * 1024;
+  /** It also limits the TLS handshake, which can take over a second on a busy machine. */
+  private static final int TIMEOUT_MS = 4_000;
+  private static final int PAUSE_MS = 300;
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
   private PartBuffer buffer;
@@ -58,7 +61,7 @@ class PartPutTest {
   private PartPut.Answer send(String scheme, int port) {
     SignedPart part = SignedPart.newBuilder().setUrl(scheme + "://127.0.0.1:" + port + "/").build();
     return assertTimeoutPreemptively(
-        Duration.ofSeconds(30), () -> put.send(part, buffer, 1_000));
+        Duration.ofMinutes(2), () -> put.send(part, buffer, TIMEOUT_MS));
   }
 
   private static void requireTimedOut(PartPut.Answer answer) {
@@ -113,8 +116,8 @@ class PartPutTest {
         // The second half has no pauses, because they would count towards the read timeout.
         if (read / (1024 * 1024) < (read += count) / (1024 * 1024) && read <= COUNT / 2) {
           // The watchdog wakes in real time, but measures a stall on the fake clock.
-          Retry.sleep(100, "Reading");
-          clock.advance(100);
+          Retry.sleep(PAUSE_MS, "Reading");
+          clock.advance(PAUSE_MS);
           pauses.incrementAndGet();
         }
       }
@@ -125,7 +128,7 @@ class PartPutTest {
     try {
       assertEquals(200, send("https", server.getAddress().getPort()).status);
       assertEquals(200, send("https", server.getAddress().getPort()).status);
-      assertTrue(pauses.get() * 100 > 2_000, "longer than the timeout");
+      assertTrue(pauses.get() * PAUSE_MS > 2 * TIMEOUT_MS, "longer than the timeout");
       assertEquals(1, clients.size(), clients.toString());
     } finally {
       server.stop(0);
