@@ -20,8 +20,8 @@ export function openQuietLogger(config: Config, io: CliIo): WinstonLogger {
 }
 
 /**
- * For `publish` and `ls`. A warning without fields is a sentence for the user, not an event for a log. It is printed in
- * the command's words, and as plain text like the command's errors, unless the user asked for a format or for silence.
+ * For `publish` and `ls`. A warning without fields, or with only `why`, is a sentence for the user. It is printed in the
+ * command's words, and as plain text like the command's errors, unless the user asked for a format or for silence.
  */
 export function openClientLogger(
   config: Config,
@@ -31,9 +31,10 @@ export function openClientLogger(
   const log = openQuietLogger(config, io);
   const isPlain = config.log.format === 'auto' && config.log.level !== 'error';
   const warn: Logger['warn'] = (message, fields) => {
-    const text = reword(message, wording);
-    if (isPlain && fields === undefined) io.stderr.write(`Warning: ${printable(text)}\n`);
-    else log.warn(text, fields);
+    const { why = message, ...more } = fields ?? {};
+    if (isPlain && typeof why === 'string' && Object.keys(more).length === 0)
+      io.stderr.write(`Warning: ${printable(reword(why, wording))}\n`);
+    else log.warn(reword(message, wording), fields);
   };
   forwardProcessWarnings({ warn });
   return {

@@ -91,7 +91,7 @@ export function countedStatusOf(metrics: Metrics, error: CommitterError): Return
 }
 
 /** Reads the details that {@link statusOf} has put into the trailers. Errors of gRPC itself have none. */
-export function detailsOf(trailers: Metadata): { reason: string; advice: Advice[] } | undefined {
+export function detailsOf(trailers: Metadata): { reason: string; advice?: Advice[] } | undefined {
   const [encoded] = trailers.get(statusDetailsKey);
   if (!(encoded instanceof Uint8Array)) return undefined;
   const { details } = StatusShape.decode(encoded) as unknown as {
@@ -103,10 +103,13 @@ export function detailsOf(trailers: Metadata): { reason: string; advice: Advice[
     reason: string;
     metadata: { advice?: string };
   };
-  return { reason, advice: JSON.parse(metadata.advice ?? '[]') as Advice[] };
+  return {
+    reason,
+    ...(metadata.advice !== undefined && { advice: JSON.parse(metadata.advice) as Advice[] }),
+  };
 }
 
-/** The advice gets the room that the message leaves in the trailers. Without it, a client shows the message as it is. */
+/** The advice gets the room that the message leaves in the trailers. */
 function adviceEntry(message: string): { advice?: string } {
   const advice = JSON.stringify(adviceIn(message));
   const fits = truncate(message + advice) === message + advice;

@@ -1,5 +1,4 @@
 import { decorate } from '../adapters/decorators/decorate.js';
-import { ProxyHintStore } from '../adapters/decorators/proxy-hint-store.js';
 import { MAX_REQUEST_MS } from '../adapters/decorators/timeout-store.js';
 import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
 import { KmsKeyProbe } from '../adapters/probe/kms-key-probe.js';
@@ -163,16 +162,13 @@ interface StoreDeps {
 }
 
 async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): Promise<ObjectStore> {
-  const adapter = await buildAdapter(store, config, deps);
-  const { ignoredProxyVariable: variable } = store;
-  const hinted =
-    variable === undefined ? adapter : new ProxyHintStore(adapter, store.name, variable, deps.logger);
-  const decorated = decorate(hinted, {
+  const decorated = decorate(await buildAdapter(store, config, deps), {
     ...deps,
     name: store.name,
     retry: config.retry,
     limit: { requests: store.maxConnections, transfers: store.maxConnections },
     timeout: config.timeouts,
+    ignoredProxyVariable: store.ignoredProxyVariable,
   });
   return new UploadTrackingStore(decorated, store.name, deps.logger);
 }

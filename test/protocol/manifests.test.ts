@@ -146,7 +146,7 @@ it('writes that would make a manifest wrong are rejected before any file is visi
 
 it('a store without If-Match supports manifests only for overwrites', async () => {
   daemon = await startMemoryDaemon({ capabilities: { conditionalOverwrite: false } });
-  await expectError(prepare(['a']), 'UNSUPPORTED', /replace only/);
+  await expectError(prepare(['a']), 'UNSUPPORTED', /works only if .* is replace/);
   await commit(['a'], replace);
   await commit(['b'], replace);
   expectNamed('b');

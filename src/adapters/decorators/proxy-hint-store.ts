@@ -15,7 +15,7 @@ export class ProxyHintStore extends InterceptedStore {
     inner: ObjectStore,
     name: string,
     variable: string,
-    private readonly logger: Logger,
+    private readonly logger: Logger | undefined,
   ) {
     super(inner);
     this.#hint = `${variable} is set but ignored: if only that proxy reaches the store, set stores.${name}.proxy.url to its address`;
@@ -32,7 +32,7 @@ export class ProxyHintStore extends InterceptedStore {
       this.#hasResponded ||= status !== undefined || isUntrusted;
       if (this.#hasResponded || !error.isTransient || hasNoCredentials) throw error;
       // Behind a firewall that drops packets, the retries take minutes.
-      if (!this.#hasWarned) this.logger.warn(`The store does not respond. ${this.#hint}.`);
+      if (!this.#hasWarned) this.logger?.warn(`The store does not respond. ${this.#hint}.`);
       this.#hasWarned = true;
       throw new StoreError(error.kind, `${error.message} (${this.#hint})`, error.details);
     }

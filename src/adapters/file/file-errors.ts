@@ -1,3 +1,4 @@
+import { settings } from '../../core/text/advice.js';
 import { isStoreError, StoreError, type StoreErrorKind } from '../../ports/object-store.js';
 
 const rights = 'give the daemon’s user write permission for this path';
@@ -14,7 +15,7 @@ const KNOWN: ReadonlyMap<string, readonly [StoreErrorKind, string]> = new Map([
     'EXDEV',
     [
       'invalid',
-      'roots[].staging must be on the same mount as the files: configure a separate root for each mount',
+      `job state must be on the same mount as the files: set ${settings.staging} to a directory there. A daemon needs a root for each mount`,
     ],
   ],
   ['ENOSPC', ['invalid', 'the disk is full']],

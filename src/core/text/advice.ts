@@ -34,11 +34,15 @@ const settingOfText: ReadonlyMap<string, string> = new Map([
   ...Object.values(inHadoop).map((text) => [text, 'hadoop'] as const),
 ]);
 
+/** The first level of keys in `stores.NAME`. A file such as `all stores.2026.csv` must not pass for one. */
+const storeKeys =
+  'acl|caFile|capabilities|client|cname|credentials|encryption|endpoint|fsync|internal|maxConnections|pathStyle|' +
+  'proxy|region|requesterPays|signature|storageClass|type|userProject';
+
 const mention = new RegExp(
   [
     `(?<=\`)(?<command>${jobCommandSyntax.source})(?=\`)`,
-    // The preceding character tells a key from a part of a file's name.
-    /(?<=[ (])stores\.[\w*-]+(?<storeKey>(?:\.[a-z]\w*)+)/.source,
+    String.raw`(?<=[ (])stores\.[\w*-]+(?<storeKey>\.(?:${storeKeys})\b(?:\.[a-z]\w*)*)`,
     ...Array.from(settingOfText.keys(), (text) => text.replace(/[.()[\]]/g, '\\$&')),
   ].join('|'),
   'g',

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { withConfiguration, withoutConfiguration } from '../../../src/cli/wording.js';
 import { withDaemon, withoutDaemon } from '../../../src/client/wording.js';
+import { keyAt } from '../../../src/config/keys.js';
 import { CommitterError } from '../../../src/core/errors.js';
 import { adviceIn, inHadoop, reword, settings } from '../../../src/core/text/advice.js';
 import { jobCommand } from '../../../src/core/text/job-command.js';
@@ -27,6 +28,13 @@ it.each(Object.entries(settings))(
   },
 );
 
+it('each key of a store is reported', () => {
+  const keys = Object.keys(keyAt(['stores', 'main'])?.keys ?? {});
+  expect(keys).toContain('endpoint');
+  const found = adviceIn(keys.map((key) => ` stores.NAME.${key}`).join());
+  expect(found.map(({ setting }) => setting)).toEqual(keys.map((key) => `store.${key}`));
+});
+
 it('a command is reported whole, whatever its arguments hold', () => {
   const command = jobCommand('repair', 'a', ["s3://b/it's `x` stores.main.acl", '--accept']);
   expect(sent(`run \`${command}\` now`)).toEqual([{ text: command, command }]);
@@ -34,6 +42,7 @@ it('a command is reported whole, whatever its arguments hold', () => {
 
 it.each([
   's3://b/stores.main.acl exists',
+  's3://b/all stores.2026.csv exists',
   '"report (in Hadoop format).csv" exists',
   '"options.conflict_mode" exists',
   '"`commitbridge jobs list; reboot`" exists',
@@ -42,5 +51,5 @@ it.each([
 });
 
 it('advice never makes the trailers larger than those of the longest message', () => {
-  expect(sent(message.repeat(15))).toEqual([]);
+  expect(sent(message.repeat(15))).toBeUndefined();
 });
