@@ -85,11 +85,10 @@ interface SignedV4 {
 function verifyV4(request: OssRequest, signed: SignedV4, verifier: Verifier): void {
   const { credential, timestamp, key, provided } = signed;
   if (credential.region !== verifier.region) {
-    throw invalidArgument(
-      'Invalid signing region or date in Authorization.',
-      'Credential',
-      credential.region,
-    );
+    // As recorded in aliyun/alibabacloud-oss-go-sdk-v2#29.
+    throw new OssError(400, 'InvalidArgument', 'Invalid signing region in Authorization header.', {
+      ec: '0002-00000226',
+    });
   }
   if (!timestamp.startsWith(credential.date)) {
     throw invalidArgument('Invalid signing date in Authorization header.', 'Credential', credential.date);

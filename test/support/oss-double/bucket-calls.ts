@@ -82,7 +82,7 @@ function placeOf(bucket: Bucket, region: string): XmlElement[] {
     ['IntranetEndpoint', `oss-${region}-internal.aliyuncs.com`],
     ['Location', `oss-${region}`],
     ['Region', region],
-    ['StorageClass', 'Standard'],
+    ['StorageClass', bucket.storageClass],
   ];
 }
 

@@ -29,6 +29,10 @@ export class Bucket {
   /** The XML body of the last PutBucketLifecycle. */
   lifecycle: string | undefined;
   acl = 'private';
+  /** The class of an object whose upload names none. */
+  storageClass = 'Standard';
+  /** https://www.alibabacloud.com/help/en/oss/user-guide/prevent-file-overwrite */
+  overwriteRules: readonly { readonly prefix?: string; readonly suffix?: string }[] = [];
   /** Whether a retention policy prevents overwriting and deleting objects. */
   isRetained = false;
   /** Whether the bucket has a hierarchical namespace, in which several calls are unsupported. */

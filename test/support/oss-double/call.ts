@@ -104,7 +104,13 @@ export function checkKey(key: string): void {
   });
 }
 
-/** Whether the request forbids overwriting. OSS ignores that header if versioning is enabled or suspended. */
+/** Whether the request or a rule forbids overwriting. OSS ignores both if versioning is enabled or suspended. */
 export function forbidsOverwrite({ request, bucket }: Call): boolean {
-  return bucket.versioning === 'none' && request.headers.get('x-oss-forbid-overwrite') === 'true';
+  const { key, query, headers } = request;
+  // The manual does not say when a rule stops a multipart upload. The Complete is the harder case for a committer.
+  const rules = query.has('uploads') ? [] : bucket.overwriteRules;
+  const hasRule = rules.some(
+    ({ prefix = '', suffix = '' }) => key.startsWith(prefix) && key.endsWith(suffix),
+  );
+  return bucket.versioning === 'none' && (hasRule || headers.get('x-oss-forbid-overwrite') === 'true');
 }

@@ -17,7 +17,7 @@ export function copyObject(call: Call): Reply {
   const replace = request.headers.get('x-oss-metadata-directive') === 'REPLACE';
   const copy: StoredObject = {
     ...object,
-    ...(replace ? objectHeaders(request.headers) : {}),
+    ...(replace ? objectHeaders(request.headers, bucket.storageClass) : {}),
     storageClass: request.headers.get('x-oss-storage-class') ?? object.storageClass,
     type: 'Normal',
     lastModified: now,

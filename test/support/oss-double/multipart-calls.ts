@@ -20,7 +20,7 @@ export function initiateMultipartUpload(call: Call): Reply {
   const { request, bucket, now } = call;
   checkKey(request.key);
   if (forbidsOverwrite(call) && bucket.current(request.key) !== undefined) throw fileAlreadyExists();
-  const upload = new Upload(request.key, now, objectHeaders(request.headers));
+  const upload = new Upload(request.key, now, objectHeaders(request.headers, bucket.storageClass));
   addUpload(bucket, upload);
   const { encodingType, write } = nameWriter(request);
   return xmlReply(

@@ -10,7 +10,7 @@ export function putObject(call: Call): Reply {
   if (forbidsOverwrite(call) && bucket.current(request.key) !== undefined) throw fileAlreadyExists();
   const object: StoredObject = {
     ...contentOf(request.body),
-    ...objectHeaders(request.headers),
+    ...objectHeaders(request.headers, bucket.storageClass),
     type: 'Normal',
     lastModified: now,
   };
@@ -19,6 +19,33 @@ export function putObject(call: Call): Reply {
     status: 200,
     headers: { ...writtenHeaders(written), ...contentHeaders(object), 'Content-MD5': md5Of(object) },
   };
+}
+
+/** Serves PutSymlink. It is a guess that a listing gives the link's own ETag, as GetSymlink does. */
+export function putSymlink({ request, bucket, now }: Call): Reply {
+  const target = decodeURIComponent(request.headers.get('x-oss-symlink-target') ?? '');
+  const link: StoredObject = {
+    ...contentOf(Buffer.from(target)),
+    ...objectHeaders(request.headers, bucket.storageClass),
+    type: 'Symlink',
+    target,
+    lastModified: now,
+  };
+  return {
+    status: 200,
+    headers: { ...writtenHeaders(bucket.put(request.key, link)), ...contentHeaders(link) },
+  };
+}
+
+/** By the manual of HeadObject, a link has the content of its target, the later date, and its own other headers. */
+function followLink({ bucket }: Call, link: StoredObject): StoredObject {
+  if (link.target === undefined) return link;
+  const target = bucket.current(link.target);
+  if (target === undefined)
+    throw new OssError(404, 'SymlinkTargetNotExist', 'The target does not exist.', { ec: '0026-00000012' });
+  if (target.type === 'Symlink') throw new OssError(400, 'InvalidTargetType', 'The target is a link.');
+  const lastModified = Math.max(link.lastModified, target.lastModified);
+  return { ...target, entries: link.entries, type: link.type, lastModified };
 }
 
 function md5Of({ etag }: StoredObject): string {
@@ -42,7 +69,10 @@ export function writtenHeaders({ versionId, deleteMarker }: Written): Record<str
 /** Serves GetObject and HeadObject. The HTTP layer omits the body for HEAD. */
 export function getObject(call: Call): Reply {
   const { request, bucket } = call;
-  const { version, object } = findObject(call, request.key, request.query.get('versionId'));
+  const { version, object: stored } = findObject(call, request.key, request.query.get('versionId'));
+  const object = followLink(call, stored);
+  if (request.method === 'GET' && object.storageClass.endsWith('Archive'))
+    throw new OssError(403, 'InvalidObjectState', "The operation is not valid for the object's state");
   const versionHeader = bucket.versioning === 'none' ? {} : { 'x-oss-version-id': version.versionId };
   checkConditions(request.headers, object);
   const range = rangeOf(request.headers, object.size);

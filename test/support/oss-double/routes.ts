@@ -56,6 +56,7 @@ const otherSubresources = [
 /** Finds a request's route. It never throws: an unsupported request gets a route that returns an error. */
 export function routeOf(request: OssRequest): Route {
   if (request.bucket === '') return route('other', () => refuse(request));
+  if (request.method === 'PUT' && request.query.has('symlink')) return route('other', objects.putSymlink);
   const known = request.key === '' ? bucketSubresources : objectSubresources;
   const unknown = [...otherSubresources, ...bucketSubresources].find(
     (name) => !known.includes(name) && request.query.has(name),

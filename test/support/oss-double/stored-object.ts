@@ -22,7 +22,9 @@ export interface ObjectHeaders {
 }
 
 export interface StoredObject extends Content, ObjectHeaders {
-  type: 'Normal' | 'Multipart';
+  type: 'Normal' | 'Multipart' | 'Symlink';
+  /** The key that a symbolic link points to. */
+  target?: string;
   /** The time in ms, rounded down to whole seconds. */
   lastModified: number;
 }
@@ -73,14 +75,14 @@ const keptHeaders = [
 
 const storageClasses = ['Standard', 'IA', 'Archive', 'ColdArchive', 'DeepColdArchive'];
 
-export function objectHeaders(headers: ReadonlyMap<string, string>): ObjectHeaders {
+export function objectHeaders(headers: ReadonlyMap<string, string>, bucketClass: string): ObjectHeaders {
   const entries: Record<string, string> = { 'content-type': 'application/octet-stream' };
   for (const [name, value] of headers) {
     if (name.startsWith('x-oss-meta-') && !/^[a-z\d-]+$/.test(name))
       throw new OssError(400, 'InvalidArgument', 'The name of the user metadata is invalid.');
     if (value !== '' && (keptHeaders.includes(name) || name.startsWith('x-oss-meta-'))) entries[name] = value;
   }
-  const storageClass = headers.get('x-oss-storage-class') ?? 'Standard';
+  const storageClass = headers.get('x-oss-storage-class') ?? bucketClass;
   const tagging = headers.get('x-oss-tagging');
   const tags = tagging === undefined ? [] : parseTagging(tagging, /^[\w +\-=.:/]*$/);
   if (tags === undefined) throw new OssError(400, 'InvalidTag', 'The tag is invalid.');
