@@ -70,8 +70,8 @@ export interface AppContext {
    * failing the call. It is set when a job is ended by force or can no longer fail.
    */
   readonly leaveOut?: (error: CommitterError) => void;
-  /** If set, an operator ends the job whatever the store refuses to do in its table, and is told each refusal. */
-  readonly overrule?: (refusal: Error) => void;
+  /** Set for an operator's command. Returns true if the command ends the job despite this failure, and reports it. */
+  readonly overrule?: (failure: unknown) => boolean;
   /** Who ends jobs through this context, for the audit line. It is unset for a job's own client. */
   readonly actor?: 'repair' | 'gc' | 'operator';
 }

@@ -79,6 +79,8 @@ export interface LifecycleRule {
   readonly daysAfterInitiation?: number;
   /** The store deletes objects after this many days. It is 0 if the rule gives a fixed date instead. */
   readonly expirationDays?: number;
+  /** The store moves objects to a class that must be restored before a read. The value is like `expirationDays`. */
+  readonly archiveDays?: number;
   /** In a versioned bucket, the store deletes all noncurrent versions after some time. */
   readonly removesOldVersions?: true;
   /** The store deletes a delete marker once it has no versions behind it. */

@@ -48,8 +48,8 @@ export * from './store-requests.js';
  * success.
  *
  * An adapter sends one request per call if the store has a matching request, so callers do their own paging.
- * Adapters never retry, and throw only {@link StoreError}. Decorators add retries, limits, timeouts and
- * metrics.
+ * It sends more only to find what a response lacks. Adapters never retry, and throw only {@link StoreError}.
+ * Decorators add retries, limits, timeouts and metrics.
  *
  * If the capabilities exclude a call or a condition, the call fails with `unsupported` and nothing is sent,
  * so the store cannot silently ignore the condition. Keys are plain text, which adapters encode only on the

@@ -8,7 +8,7 @@ export type StoreErrorKind =
   | 'no-such-bucket'
   | 'precondition-failed' // HTTP 412, or the store's equivalent
   | 'conflict' // 409: a concurrent conditional write
-  | 'immutable' // a retention policy protects the object
+  | 'immutable' // a retention policy, or a rule against overwrites, protects the object
   | 'invalid-parts' // the parts have a wrong order, size, count or ETag
   | 'key-too-long'
   | 'access-denied'
@@ -37,8 +37,8 @@ export class StoreError extends Error {
       readonly deniedByPolicy?: { readonly key: string; readonly isDelete: boolean };
       /** A file has the name of a directory that the request needs, or the reverse. */
       readonly isNameClash?: boolean;
-      /** Several tries in a row have met this conflict. */
-      readonly isRepeated?: boolean;
+      /** A service that signs URLs has no quota left. The adapter has already waited for some seconds. */
+      readonly isSigningQuota?: boolean;
       /** The daemon rejected the store's TLS certificate. */
       readonly isUntrusted?: boolean;
       readonly retryAfterMs?: number;
@@ -46,6 +46,13 @@ export class StoreError extends Error {
     } = {},
   ) {
     super(message, { cause: details.cause });
+  }
+
+  /** True if a response arrived that is neither a usable result nor the store's report of an error. */
+  get isGarbled(): boolean {
+    const { status, code } = this.details;
+    if (this.kind !== 'unavailable') return false;
+    return code === undefined ? status !== undefined && status < 500 : /^(?:HTTP_SYNTAX|HPE_)/.test(code);
   }
 
   /** True if a retry may succeed. The failed call may still have taken effect. */

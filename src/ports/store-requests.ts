@@ -146,8 +146,6 @@ export interface PreparedRequest {
 
 export interface PutResult {
   readonly etag: string;
-  /** Set if the response to the PUT of an object shows that an S3 bucket keeps versions. */
-  readonly isVersioned?: true;
 }
 
 export interface DeleteOptions {
@@ -168,6 +166,8 @@ export interface ObjectHead {
   readonly metadata: Readonly<Record<string, string>>;
   /** On S3, the ARN of the object's KMS key. */
   readonly kmsKeyId?: string;
+  /** Set if the response shows that an S3 bucket keeps versions. */
+  readonly isVersioned?: true;
 }
 
 export interface ObjectBody extends ObjectHead {

@@ -9,11 +9,13 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Storage, TransferManager } from '@google-cloud/storage';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { GcsObjectStore } from '../../src/adapters/gcs/gcs-object-store.js';
 import { SystemClock } from '../../src/adapters/system/clock.js';
 import { skippingClock } from '../support/directories/lake.js';
 import { GcsDouble } from '../support/gcs-double/gcs-double.js';
+import { closeAllDaemons, newMemoryStore, startMemoryDaemon } from '../support/memory-daemon/index.js';
+import { replace, SharedTable } from '../support/memory-daemon/shared-table.js';
 import { repoRoot } from '../support/servers/index.js';
 
 const object = { bucket: 'lake', key: 'day=1/é a' };
@@ -106,6 +108,35 @@ describe('credentials', () => {
     expect(counts).toMatchObject({ most: 64, signed: 200 });
     expect(counts.refused).toBeGreaterThan(0);
     expect(double.identity.tokens.size).toBe(1);
+  });
+
+  it('an overwrite of 1,500 files uses every signature and backs off, if IAM allows 1,000 per minute', async () => {
+    const clock = skippingClock();
+    const counts = { signed: 0, refused: 0 };
+    let renewalMs = 0;
+    const iam: typeof fetch = async () => {
+      if (clock.nowMs() < renewalMs) return Response.json({ error: ++counts.refused }, { status: 429 });
+      if (++counts.signed === 1_000) renewalMs = clock.nowMs() + 60_000;
+      return Response.json({ signedBlob: 'AA==' });
+    };
+    const signer = new GcsObjectStore(
+      { ...double.options, credentials: { kind: 'default-chain' } },
+      clock,
+      iam,
+    );
+    // The objects are in memory, because the clock would skip ahead of requests on a socket.
+    const memory = newMemoryStore({ conditionalDeleteMany: false });
+    const prepare = memory.prepareDelete.bind(memory);
+    memory.prepareDelete = (...request) => signer.prepareDelete(...request).then(() => prepare(...request));
+    for (let index = 0; index < 1_500; index++)
+      await memory.put({ bucket: 'lake', key: `t/${index}` }, rows, {});
+    onTestFinished(closeAllDaemons);
+    const table = new SharedTable(memory, 's3a://lake/t');
+    const on = await startMemoryDaemon({ memory, completeConcurrency: 128 });
+    await (await table.job(['new'], replace, { on })).job.commit();
+    expect([table.names(), counts.signed, double.identity.tokens.size]).toEqual([['new'], 1_500, 1]);
+    expect(counts.refused).toBeGreaterThan(0);
+    expect(counts.refused).toBeLessThan(300);
   });
 
   it('the built daemon gets its credentials from the VM’s metadata server', async () => {

@@ -101,7 +101,7 @@ describe('a bucket with a retention policy', () => {
     expect((await check(tables)).get('overwrite')).toMatchObject({
       status: 'unmet',
       message: expect.stringMatching(
-        /^roots\[0\]\.staging .* does not allow objects to be overwritten or deleted there .*FileImmutable.* Put the staging root in a bucket that has no retention policy\./,
+        /^roots\[0\]\.staging .* does not allow objects to be overwritten or deleted there .*FileImmutable.* Put the staging root in a bucket that has no retention policy and no rule against overwrites\./,
       ) as string,
     });
     const client = await startDaemon(tables);

@@ -65,7 +65,7 @@ export class GoogleAccount {
       // On Compute Engine the library waits for the metadata server without a limit.
       return await fetchInTime(this.clock, source, async () => use(await (this.#auth ??= this.#open())));
     } catch (error) {
-      this.forget();
+      if (!isStoreError(error, 'throttled')) this.forget();
       if (isStoreError(error)) throw error;
       // Do not attach the original error, because it holds the request and its secrets. Do not use the message of a
       // JSON syntax error either, because it quotes the file.
@@ -89,6 +89,13 @@ export class GoogleAccount {
       clientOptions: {
         transporterOptions: {
           timeout: CREDENTIALS_DEADLINE_MS,
+          // By default the library also repeats each request that gets a 429, whatever the queue of signatures does.
+          retryConfig: {
+            statusCodesToRetry: [
+              [408, 408],
+              [500, 599],
+            ],
+          },
           ...(fetchImplementation && { fetchImplementation }),
         },
       },

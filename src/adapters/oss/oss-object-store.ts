@@ -2,9 +2,11 @@ import { unescape } from 'node:querystring';
 import { appliedEncryption, type Encryption } from '../../core/job/protection.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, ListPageOptions, ObjectPage } from '../../ports/object-store.js';
-import { headerOf } from '../http/lean-transport.js';
+import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
+import { elementOf } from '../http/xml-text.js';
 import type { Dialect } from '../rest/dialect.js';
 import { RestConnection } from '../rest/rest-connection.js';
+import { errorTextOf } from '../rest/rest-errors.js';
 import { RestObjectStore } from '../rest/rest-object-store.js';
 import { OSS_CAPABILITIES, type OssStoreOptions } from './oss-options.js';
 import { OssSigner } from './oss-signer.js';
@@ -40,6 +42,9 @@ function dialectOf({ storageClass, encryption, requesterPays }: OssStoreOptions)
     always: requesterPays === true ? { 'x-oss-request-payer': 'requester' } : {},
     protection: (ofJob) => encryptionHeaders(appliedEncryption(ofJob.encryption, encryption)),
     output: storageClass === undefined ? {} : { 'x-oss-storage-class': storageClass },
+    // Without this header an object gets the bucket's class, which may be an archive.
+    state: { 'x-oss-storage-class': 'Standard' },
+    isLink,
     namesRequests: true,
     listsDeletions: 'done',
     // A version ID shows that OSS ignored the condition. The PUT succeeded, but that does not prove that it was the
@@ -49,6 +54,12 @@ function dialectOf({ storageClass, encryption, requesterPays }: OssStoreOptions)
         ? undefined
         : 'has versioning enabled or suspended, and OSS ignores x-oss-forbid-overwrite there',
   };
+}
+
+function isLink(answer: HttpAnswer): boolean {
+  if (answer.status === 200) return headerOf(answer, 'x-oss-object-type') === 'Symlink';
+  const code = elementOf(errorTextOf(answer), 'Code');
+  return code === 'SymlinkTargetNotExist' || code === 'InvalidTargetType';
 }
 
 function encryptionHeaders(encryption: Encryption | undefined): Record<string, string> {

@@ -46,7 +46,7 @@ export type ProbedCapability =
 
 export const capabilityProbes: Readonly<Record<ProbedCapability, CapabilityProbe>> = {
   /** If the bucket has a retention policy, the probe's object cannot be removed until the retention period ends. */
-  overwrite: cleaningUp(async (store, object, call) => {
+  overwrite: namedLikeState(async (store, object, call) => {
     await store.put(object, text, {}, call);
     try {
       await store.put(object, text, {}, call);
@@ -196,6 +196,11 @@ export async function writeParts(
 /** Checks that the store accepts an upload with one part, and then aborts the upload. */
 export async function tryUpload(store: ObjectStore, object: ObjectRef, call?: CallOptions): Promise<void> {
   await withUpload(store, object, call, (upload) => store.uploadPart(upload, 1, text, call));
+}
+
+/** A rule of OSS can forbid overwrites by the suffix of a key. */
+function namedLikeState(probe: CapabilityProbe): CapabilityProbe {
+  return (store, { bucket, key }, call) => cleaningUp(probe)(store, { bucket, key: `${key}.json` }, call);
 }
 
 function cleaningUp(probe: CapabilityProbe): CapabilityProbe {

@@ -26,10 +26,9 @@ export interface Dialect {
   readonly namesRequests: boolean;
   /** Whether the response to a batch delete lists the keys that failed or the keys that were deleted. */
   readonly listsDeletions: 'failed' | 'done';
-  /**
-   * Returns an explanation if the response to a PUT shows that the store ignored its condition, and `undefined`
-   * otherwise.
-   */
+  /** Whether the response to a HEAD is about a symbolic link. It is an error response if the link is broken. */
+  readonly isLink?: (answer: HttpAnswer) => boolean;
+  /** Returns an explanation if the response to a PUT or a GET shows that the bucket ignores the conditions of PUTs. */
   readonly ignoredCondition?: (answer: HttpAnswer) => string | undefined;
 }
 

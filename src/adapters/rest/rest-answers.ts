@@ -1,5 +1,5 @@
 import { parseXML } from '@aws-sdk/xml-builder';
-import { StoreError, type ObjectHead } from '../../ports/object-store.js';
+import { StoreError } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import { responseText } from '../http/response-text.js';
 import { elementOf } from '../http/xml-text.js';
@@ -49,8 +49,13 @@ export function header(answer: HttpAnswer, name: string): string {
   return known(headerOf(answer, name), name);
 }
 
-export function etagOf(answer: HttpAnswer, { versions }: Dialect): string {
-  return header(answer, versions?.header ?? 'etag');
+export function etagOf(answer: HttpAnswer, { versions }: Dialect): string | undefined {
+  return strongEtag(headerOf(answer, versions?.header ?? 'etag'));
+}
+
+/** A proxy that changes the encoding of a response marks its ETag as weak. Listings and conditions have the plain one. */
+export function strongEtag(etag: string | undefined): string | undefined {
+  return etag === '' ? undefined : etag?.replace(/^W\//, '');
 }
 
 /**
@@ -63,33 +68,16 @@ export function completedEtag(answer: HttpAnswer, { versions }: Dialect): string
 }
 
 /**
- * Reads an object's metadata from a response. Pass `sizeBytes` for a GET, whose response may have no Content-Length.
- */
-export function headOf(answer: HttpAnswer, dialect: Dialect, sizeBytes?: number): ObjectHead {
-  const metadataPrefix = `${dialect.prefix}meta-`;
-  // Cloud Storage sends no Content-Length for an object that it would decompress on download.
-  const length = headerOf(answer, 'x-goog-stored-content-length') ?? headerOf(answer, 'content-length');
-  const kmsKeyId = headerOf(answer, 'x-amz-server-side-encryption-aws-kms-key-id');
-  return {
-    etag: etagOf(answer, dialect),
-    sizeBytes: sizeBytes ?? asNumber(known(length, 'content-length'), 'Content-Length'),
-    lastModifiedMs: asDate(header(answer, 'last-modified'), 'Last-Modified'),
-    metadata: Object.fromEntries(
-      Object.keys(answer.headers)
-        .filter((name) => name.startsWith(metadataPrefix))
-        .map((name) => [name.slice(metadataPrefix.length), headerOf(answer, name) ?? '']),
-    ),
-    ...(kmsKeyId !== undefined && { kmsKeyId }),
-  };
-}
-
-/**
  * Requires a field to be present. Otherwise a proxy's HTML page with status 200 would be read as an empty listing. The
  * error is transient, because a retry may reach the store.
  */
 export function known<T>(value: T | undefined, field: string): T {
   if (value !== undefined && value !== '') return value;
-  throw new StoreError(
+  throw lacking(field);
+}
+
+export function lacking(field: string): StoreError {
+  return new StoreError(
     'unavailable',
     `the response lacks ${field}, so it may not come from the store; check for a proxy between the daemon and the store`,
     { status: 200 },

@@ -8,7 +8,7 @@ import { StoreTime } from '../http/store-time.js';
 import { splitUrl, type Query } from '../http/url-encoding.js';
 import { checkedDownload } from './checked-download.js';
 import { failureOf, isErrorXml, mayBeDirectoryRace, mayBeRotated, requestIdOf } from './rest-errors.js';
-import { failureOfSignedUrl } from './rest-refusals.js';
+import { failureOfOverwrite, failureOfSignedUrl } from './rest-refusals.js';
 
 const maxDirectoryTries = 5;
 
@@ -153,7 +153,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     const request = { method, headers, body, ...splitUrl(url) };
     const credentials = signedBy === undefined ? await this.signer.credentials() : (signedBy as Credentials);
     const answer = await this.transmit(this.requests, request, signal);
-    return this.checkResponse(answer, { method, needs }, credentials).catch((error: unknown) => {
+    return this.checkResponse(answer, { method, needs, headers }, credentials).catch((error: unknown) => {
       throw failureOfSignedUrl(error);
     });
   }
@@ -180,7 +180,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
 
   private async checkResponse(
     answer: HttpAnswer,
-    { method, needs }: Pick<RestRequest, 'method' | 'needs'>,
+    { method, needs, headers }: Pick<RestRequest, 'method' | 'needs' | 'headers'>,
     credentials: Credentials,
     isExpected?: (answer: HttpAnswer) => boolean,
   ): Promise<HttpAnswer> {
@@ -196,7 +196,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     } else if (!areTemporary && mayBeRotated(error, method) && (await this.hasNewCredentials(credentials))) {
       throw new StoreError('expired-credentials', error.message, error.details);
     }
-    throw error;
+    throw failureOfOverwrite(error, headers);
   }
 
   /** Refreshes the credentials, and returns whether they now differ from the rejected ones. */

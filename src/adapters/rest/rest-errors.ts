@@ -81,11 +81,7 @@ export function failureOf(
   needs?: string,
 ): StoreError {
   const { status } = answer;
-  // A HEAD response has no body. OSS puts the error in a header instead, and S3 gives no details.
-  const text =
-    answer.body.length > 0
-      ? answer.body.toString()
-      : Buffer.from(headerOf(answer, 'x-oss-err') ?? '', 'base64').toString();
+  const text = errorTextOf(answer);
   const code = elementOf(text, 'Code');
   const ec = headerOf(answer, 'x-oss-ec') ?? elementOf(text, 'EC');
   const requestId = requestIdOf(answer);
@@ -105,20 +101,34 @@ export function failureOf(
     elementOf(text, 'Details') ?? elementOf(text, 'Message') ?? `the store responded with status ${status}`;
   const isFromOtherServer =
     code === undefined && requestId === undefined && method !== 'HEAD' && status < 500;
+  const remedy = adviceOn(code, elementOf(text, 'Endpoint'), said);
   const advice =
     mayHaveExpired && code === undefined && method === 'HEAD'
       ? unexplainedHead
       : isFromOtherServer
         ? otherServerAdvice
-        : adviceOn(code, elementOf(text, 'Endpoint'));
+        : remedy;
+  // A KMS error may also be about the bucket's own key, so it keeps the general advice.
+  const hasAdvice = remedy !== '' && code?.startsWith('KMS.') !== true;
   // On Cloud Storage, ExpiredToken means that a signed URL has expired. It never refers to the credentials.
   const isLate = code === 'ExpiredToken' && isGoogle;
   const kind = isLate ? 'access-denied' : (kindOfCode(code) ?? kindOfStatus(status));
   return new StoreError(
     mayHaveExpired ? 'expired-credentials' : kind,
     [`${said}${advice}`, ...facts].join(' '),
-    { status, ...(code !== undefined && { code }), ...(retryAfterMs !== undefined && { retryAfterMs }) },
+    {
+      status,
+      ...(code !== undefined && { code }),
+      ...(hasAdvice && { hasAdvice }),
+      ...(retryAfterMs !== undefined && { retryAfterMs }),
+    },
   );
+}
+
+/** A HEAD response has no body. OSS puts the error in a header instead, and S3 gives no details. */
+export function errorTextOf(answer: HttpAnswer): string {
+  const { body } = answer;
+  return (body.length > 0 ? body : Buffer.from(headerOf(answer, 'x-oss-err') ?? '', 'base64')).toString();
 }
 
 /** Whether a policy denied the request, as opposed to the key or the signature being invalid. */
@@ -194,12 +204,16 @@ const otherServerAdvice =
   ', but the response is not a store error (check stores.NAME.endpoint, and whether it needs https://)';
 
 /** Returns advice that names the setting to change, because the store's own message cannot name it. */
-function adviceOn(code: string | undefined, endpoint: string | undefined): string {
+function adviceOn(code: string | undefined, endpoint: string | undefined, said: string): string {
   // This is how OSS reports that the bucket is in another region.
   if (code === 'AccessDenied' && endpoint !== undefined)
     return ` (the bucket's endpoint is ${endpoint}: change stores.NAME.region, or the endpoint that you set)`;
   if (code?.startsWith('KMS.') === true) return ' (see stores.NAME.encryption)';
+  if (code === 'InvalidArgument' && said.includes('signing region'))
+    return " (set stores.NAME.region or OSS_REGION to the full ID of the bucket's region, such as cn-hangzhou)";
   switch (code) {
+    case 'InvalidObjectState':
+      return ' (the object is archived: restore it, and keep job state out of lifecycle rules that archive objects)';
     case 'InvalidStorageClass':
       return ' (set stores.NAME.storageClass to a class that the store supports)';
     case 'AccessControlListNotSupported':
@@ -208,7 +222,8 @@ function adviceOn(code: string | undefined, endpoint: string | undefined): strin
       return ' (set stores.NAME.userProject to the project that pays)';
     case 'RequestTimeTooSkewed':
       return " (correct this machine's clock)";
-    // Almost all OSS endpoints reject path-style requests with this code.
+    // Tencent COS and almost all OSS endpoints reject path-style requests.
+    case 'PathStyleDomainForbidden':
     case 'SecondLevelDomainForbidden':
       return ' (set stores.NAME.pathStyle to false: this endpoint accepts only virtual-hosted requests)';
     // OSS accounts that were opened after March 2025 cannot use the public endpoints in mainland China.

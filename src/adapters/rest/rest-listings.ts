@@ -43,10 +43,11 @@ export async function lifecycleOf(ask: Ask, bucket: string): Promise<readonly Li
       const filters = children(rule, 'Filter');
       const places = [...filters, ...filters.flatMap((filter) => children(filter, 'And')), rule];
       const [prefix = ''] = places.flatMap((place) => optionalText(place, 'Prefix') ?? []);
-      const daysAfterInitiation = daysOf(rule, ['AbortIncompleteMultipartUpload', 'AbortMultipartUpload']);
-      // Ignore expiration rules that filter by tag, because job state has no tags.
+      const daysAfterInitiation = daysOf(abortActions.flatMap((name) => children(rule, name)));
+      // Ignore rules that filter by tag, because job state has no tags.
       const isForTagged = places.some((place) => children(place, 'Tag').length > 0);
-      const expirationDays = isForTagged ? undefined : daysOf(rule, ['Expiration']);
+      const expirationDays = isForTagged ? undefined : daysOf(children(rule, 'Expiration'));
+      const archiveDays = isForTagged ? undefined : daysOf(children(rule, 'Transition').filter(isToArchive));
       const isForAll = !isForTagged && !places.some((place) => 'ObjectSizeGreaterThan' in place);
       const removesOldVersions =
         isForAll &&
@@ -59,6 +60,7 @@ export async function lifecycleOf(ask: Ask, bucket: string): Promise<readonly Li
       const actions = {
         ...(daysAfterInitiation !== undefined && { daysAfterInitiation }),
         ...(expirationDays !== undefined && { expirationDays }),
+        ...(archiveDays !== undefined && { archiveDays }),
         ...(removesOldVersions && { removesOldVersions }),
         ...(removesDeleteMarkers && { removesDeleteMarkers }),
       };
@@ -75,14 +77,23 @@ export async function lifecycleOf(ask: Ask, bucket: string): Promise<readonly Li
   }
 }
 
-/** Returns the number of days after which a rule's action applies. `names` holds the action's names in S3 and OSS. */
-function daysOf(rule: XmlElement, names: readonly string[]): number | undefined {
-  const [action] = names.flatMap((name) => children(rule, name));
-  if (action === undefined) return undefined;
-  const days = optionalText(action, 'DaysAfterInitiation') ?? optionalText(action, 'Days');
-  if (days !== undefined) return Number(days);
-  const date = optionalText(action, 'Date') ?? optionalText(action, 'CreatedBeforeDate');
-  return date === undefined ? undefined : 0;
+/** The action's names in S3 and OSS. */
+const abortActions = ['AbortIncompleteMultipartUpload', 'AbortMultipartUpload'];
+
+/** Whether objects must be restored after the transition. Those in GLACIER_IR stay readable. */
+function isToArchive(transition: XmlElement): boolean {
+  return /^GLACIER$|ARCHIVE$/i.test(optionalText(transition, 'StorageClass') ?? '');
+}
+
+/** Returns the number of days after which the first of these actions applies. */
+function daysOf(actions: readonly XmlElement[]): number | undefined {
+  const all = actions.flatMap((action) => {
+    const days = optionalText(action, 'DaysAfterInitiation') ?? optionalText(action, 'Days');
+    if (days !== undefined) return Number(days);
+    const date = optionalText(action, 'Date') ?? optionalText(action, 'CreatedBeforeDate');
+    return date === undefined ? [] : 0;
+  });
+  return all.length === 0 ? undefined : Math.min(...all);
 }
 
 export function isTruncated(answer: XmlElement): boolean {

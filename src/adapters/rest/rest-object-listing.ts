@@ -4,7 +4,15 @@ import {
   type ListPageOptions,
   type ObjectPage,
 } from '../../ports/object-store.js';
-import { children, dateOf, numberOf, optionalText, textOf, type XmlElement } from './rest-answers.js';
+import {
+  children,
+  dateOf,
+  numberOf,
+  optionalText,
+  strongEtag,
+  textOf,
+  type XmlElement,
+} from './rest-answers.js';
 import { given, isTruncated, keyOf, MAX_PAGE, type Ask } from './rest-listings.js';
 
 /** Asks for URL-encoded keys, because a key may contain characters that XML cannot represent. */
@@ -122,7 +130,7 @@ function listedObject(
   { directories, etagsOptional }: ListPageOptions,
 ): ListedObject[] {
   const key = keyOf(answer, entry, 'Key');
-  const etag = optionalText(entry, etagElement);
+  const etag = strongEtag(optionalText(entry, etagElement));
   const isDirectory = key.endsWith('/');
   if (etag === undefined && !isDirectory && etagsOptional !== true) {
     // The error is transient, because s3proxy lists the temporary file of an in-flight PUT without an ETag.

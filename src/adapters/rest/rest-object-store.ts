@@ -1,7 +1,6 @@
 import type { PartChecksum } from '../../core/uploads/part-checksum.js';
 import {
   isStoreError,
-  StoreError,
   type LifecycleRule,
   type CallOptions,
   type CompletedPart,
@@ -43,11 +42,11 @@ import { checksumHeaders } from '../requests/checksum-headers.js';
 import { requireCapability } from '../requests/require-capability.js';
 import { completeXml } from './complete-xml.js';
 import { conditionHeaders, creationHeaders, type Dialect } from './dialect.js';
-import { completedEtag, header, headOf, known, xmlOf } from './rest-answers.js';
+import { completedEtag, header, known, xmlOf } from './rest-answers.js';
 import type { RestConnection, RestRequest } from './rest-connection.js';
 import { conditionalDeletion, deleteObjects, fitsInBatch, goneKeys } from './rest-deletions.js';
-import { isNoSuchKey, requestIdOf } from './rest-errors.js';
-import { digestOf, partRequest, putResult } from './rest-puts.js';
+import { RestObjects } from './rest-objects.js';
+import { digestOf, partRequest } from './rest-puts.js';
 import { as, failureOfComplete, isThere } from './rest-refusals.js';
 import { neededAction } from './needed-action.js';
 import { lifecycleOf, listParts, type Ask } from './rest-listings.js';
@@ -60,11 +59,19 @@ const MAX_PART_URL_SECONDS = 900;
  * Base adapter for S3's REST API and its close variants in OSS and Cloud Storage. It does not retry failed requests.
  */
 export abstract class RestObjectStore implements ObjectStore {
+  readonly #objects: RestObjects;
+
   constructor(
     readonly capabilities: StoreCapabilities,
     private readonly dialect: Dialect,
     private readonly connection: RestConnection,
-  ) {}
+  ) {
+    this.#objects = new RestObjects(dialect, {
+      send: this.send.bind(this),
+      list: this.list.bind(this),
+      namesRequests: () => dialect.namesRequests || connection.namesRequests,
+    });
+  }
 
   async initiate(object: ObjectRef, options: InitiateOptions, call?: CallOptions): Promise<string> {
     checkKey(this.capabilities, object.key);
@@ -134,33 +141,16 @@ export abstract class RestObjectStore implements ObjectStore {
   ): Promise<PutResult> {
     checkPut(this.capabilities, object, options);
     const headers = Object.assign({}, creationHeaders(this.dialect, options), digestOf(body));
-    return putResult(
-      this.dialect,
-      object,
-      options,
-      this.send({ method: 'PUT', ...object, headers, body }, call),
-    );
+    const send = (): Promise<HttpAnswer> => this.send({ method: 'PUT', ...object, headers, body }, call);
+    return this.#objects.put({ object, options, body }, send, call);
   }
 
-  async get(object: ObjectRef, call?: CallOptions): Promise<ObjectBody | undefined> {
-    const answer = await this.send({ method: 'GET', ...object }, call, isNoSuchKey);
-    if (isNoSuchKey(answer)) return undefined;
-    const { body } = answer;
-    return { body, ...headOf(answer, this.dialect, body.byteLength) };
+  get(object: ObjectRef, call?: CallOptions): Promise<ObjectBody | undefined> {
+    return this.#objects.get(object, call);
   }
 
-  async head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
-    const answer = await this.send({ method: 'HEAD', ...object }, call, ({ status }) => status === 404);
-    if (answer.status !== 404) return headOf(answer, this.dialect);
-    // A HEAD response has no body, so this 404 may also mean a missing bucket or come from a proxy. A missing request
-    // ID is the only sign of a proxy.
-    const isNamed = this.dialect.namesRequests || this.connection.namesRequests;
-    if (!isNamed || requestIdOf(answer) !== undefined) return undefined;
-    throw new StoreError(
-      'unavailable',
-      'the response is a 404 without a request ID, so it probably came from a proxy and not from the store',
-      { status: 404 },
-    );
+  head(object: ObjectRef, call?: CallOptions): Promise<ObjectHead | undefined> {
+    return this.#objects.head(object, call);
   }
 
   async delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {
@@ -216,8 +206,8 @@ export abstract class RestObjectStore implements ObjectStore {
     body: Uint8Array,
     call?: CallOptions,
   ): Promise<PutResult> {
-    const sent = this.connection.sendPresigned('PUT', request, body, call?.signal);
-    return putResult(this.dialect, object, options, sent);
+    const send = (): Promise<HttpAnswer> => this.connection.sendPresigned('PUT', request, body, call?.signal);
+    return this.#objects.put({ object, options, body }, send, call);
   }
 
   async prepareDelete(

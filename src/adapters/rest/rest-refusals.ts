@@ -32,3 +32,17 @@ export function failureOfSignedUrl(error: unknown): unknown {
     error.details.code === 'AuthorizationHeaderMalformed' || error.message.includes('Date is too old');
   return isExpired ? as('access-denied', error) : error;
 }
+
+/** OSS reports a failed condition and a bucket's rule against overwrites with the same code. */
+export function failureOfOverwrite(
+  error: StoreError,
+  sent: Readonly<Record<string, string>> = {},
+): StoreError {
+  const isConditional = 'x-oss-forbid-overwrite' in sent || 'if-none-match' in sent;
+  if (error.details.code !== 'FileAlreadyExists' || isConditional) return error;
+  return new StoreError(
+    'immutable',
+    `${error.message} (a rule of the bucket prevents overwrites: exclude this path from that rule)`,
+    { ...error.details, hasAdvice: true },
+  );
+}

@@ -3,7 +3,7 @@ import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
-import { isRefusal } from '../support/refusals.js';
+import { isRefusal, throwUnlessOverruled } from '../support/refusals.js';
 
 /** The caller must make sure that these uploads may be aborted. The rules are in `src/core/uploads/abort-rule.ts`. */
 export async function abortUploads(
@@ -26,12 +26,9 @@ export async function revokeUploads(
   ctx: Pick<AppContext, 'roots' | 'options'>,
   uploads: readonly UploadIdentity[],
   limit = new Limit(ctx.options.recordConcurrency),
-  onRefusal?: (refusal: Error) => void,
+  overrule?: AppContext['overrule'],
 ): Promise<void> {
-  const report = (error: unknown): void => {
-    if (onRefusal === undefined || !isRefusal(error)) throw error;
-    onRefusal(error);
-  };
+  const report = (error: unknown): void => throwUnlessOverruled(overrule, error);
   await eachLimit(uploads, ctx.options.recordConcurrency, (upload) =>
     limit.run(() => revoke(ctx.roots.storeOf(upload), upload).catch(report)),
   );

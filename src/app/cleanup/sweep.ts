@@ -7,7 +7,7 @@ import {
 } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
-import { isRefusal, skipCleanup } from '../support/refusals.js';
+import { isRefusal, skipCleanup, throwUnlessOverruled } from '../support/refusals.js';
 import { readContent, scanRecords, type StagedObject } from '../task-records/scan.js';
 import { abortUploads } from './abort-uploads.js';
 import { leniently, type AppContext } from '../context.js';
@@ -77,7 +77,7 @@ export async function abortLosers(
   const keys = new PackedList<string>();
   let refusal: unknown;
   const keepRefusal = (error: unknown): void => {
-    if (!isRefusal(error)) throw error;
+    if (!isRefusal(error)) throwUnlessOverruled(ctx.overrule, error);
     refusal = error;
   };
   const visit = async (listed: StagedObject): Promise<void> => {

@@ -4,7 +4,7 @@ import { isStoreError } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
-import { isRefusal } from '../support/refusals.js';
+import { isRefusal, throwUnlessOverruled } from '../support/refusals.js';
 import { withoutNamesInUse } from './names-in-use.js';
 import { readNewDirectories } from './new-directories.js';
 import { distinct, parentsOf, partsCreateDirectories, withSlash } from './real-directories.js';
@@ -66,14 +66,15 @@ export async function thatCreateDirectories<T extends StoreUri>(
 
 /** A retry would be refused too, and an empty directory must not keep a job from ending. */
 async function unlessRefused(
-  { logger }: AppContext,
+  { logger, overrule }: AppContext,
   uri: StoreUri,
   removal: Promise<unknown> | undefined,
 ): Promise<void> {
   try {
     await removal;
   } catch (error) {
-    if (!isRefusal(error) && !isStoreError(error, 'precondition-failed')) throw error;
+    if (!isRefusal(error) && !isStoreError(error, 'precondition-failed'))
+      throwUnlessOverruled(overrule, error);
     logger.warn('could not clean up a directory that the job created', {
       path: formatUri(uri),
       error: error.message,

@@ -24,7 +24,7 @@ import { leftJobError, streamRestartReason } from '../records/left-job.js';
 import { overwroteObjects } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
-import { isRefusal } from '../support/refusals.js';
+import { isImpasse } from '../support/refusals.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
 import { isTokenSetUp, standInFor } from './early-abort.js';
 import { withAdvice } from './stuck-commit.js';
@@ -59,7 +59,7 @@ export async function abortJob(
         await refuseOthersJob(last, { principal });
         return await abortUpTo(ctx, last, reason);
       } catch (error) {
-        if (!isRefusal(error)) throw error;
+        if (!isImpasse(error)) throw error;
         const job = found instanceof Job && found.number === number ? found : await Job.read(last);
         throw job === undefined ? error : await withAdvice(ctx, job, 'abortJob', error);
       }

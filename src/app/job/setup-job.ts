@@ -212,7 +212,7 @@ function refuseUnfitStaging(root: Root): void {
   if (!root.store.capabilities.overwrite) {
     throw new CommitterError(
       'UNSUPPORTED',
-      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy prevents overwrites. Set ${settings.staging} to a bucket without a retention policy`,
+      `the store of ${formatUri(root.uri)} cannot hold staging data, because a retention policy or a rule of the bucket prevents overwrites. Set ${settings.staging} to a place without either`,
     );
   }
   if (!root.store.capabilities.conditionalPut) {

@@ -3,7 +3,7 @@ import { jobStep } from '../../core/job/job-rules.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
 import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
-import { isRefusal } from '../support/refusals.js';
+import { isImpasse } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
 import { toError } from '../support/store-errors.js';
 
@@ -14,7 +14,7 @@ export async function withAdvice(
   call: 'commitJob' | 'abortJob',
   thrown: unknown,
 ): Promise<unknown> {
-  if (!isRefusal(thrown) && !isCommitterError(thrown, 'FOREIGN_OBJECT', 'STORE_ACCESS_DENIED')) return thrown;
+  if (!isImpasse(thrown) && !isCommitterError(thrown, 'FOREIGN_OBJECT', 'STORE_ACCESS_DENIED')) return thrown;
   const state = await job.decidedBy.readState().catch(() => undefined);
   if (state !== undefined && !isOpenCommit(state)) return thrown;
   // A client aborts after a failed commit. If that rolls the job back, nothing is left to repair.

@@ -20,6 +20,7 @@ import { recordRepair } from '../reruns/record-repair.js';
 import { eachLimit } from '../support/map-limit.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
 import { lastSetUp, type JobAttempts } from './job-summary.js';
+import { Override } from './override.js';
 
 /** A final key of a job that was neither published nor cleanly rolled back. */
 export interface ReportedKey {
@@ -38,8 +39,6 @@ export interface ManualEnd {
   readonly refused: readonly string[];
 }
 
-const maxRefusals = 5;
-
 interface Request {
   readonly wish: Extract<Wish, 'repair' | 'abort' | 'force'>;
   readonly reason: string;
@@ -47,22 +46,21 @@ interface Request {
 
 /**
  * Implements `jobs repair` and `jobs abort`. Except for a plain abort, it also frees the table of a job that has
- * unreadable records, or whose requests to the table the store refuses.
+ * unreadable records, or that the store keeps from ending ({@link Override}).
  */
 export async function endByHand(
   strict: AppContext,
-  attempts: JobAttempts,
+  found: JobAttempts,
   request: Request,
 ): Promise<ManualEnd> {
   const unreadable = new Set<string>();
   const leaveOut = ({ message }: CommitterError): void => void unreadable.add(message);
-  const refused: string[] = [];
-  const overrule = ({ message }: Error): void => {
-    if (refused.length < maxRefusals) refused.push(message);
-  };
-  const ctx = request.wish === 'abort' ? strict : { ...strict, leaveOut, overrule };
+  const override = new Override();
+  const { refused } = override;
+  const [ctx, attempts] =
+    request.wish === 'abort' ? [strict, found] : override.applyTo({ ...strict, leaveOut }, found);
   try {
-    const ended = await endReadable(ctx, attempts, request);
+    const ended = await override.run(() => endReadable(ctx, attempts, request));
     return { ...ended, unreadable: [...unreadable].sort(), refused };
   } catch (error) {
     leaveOutUnreadable(ctx, error);

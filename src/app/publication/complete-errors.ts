@@ -42,8 +42,6 @@ export function completeError(
     case 'unavailable':
       return new StoreError('unavailable', cause.message, cause.details);
     case 'rethrow':
-      return cause.kind === 'conflict'
-        ? new StoreError(cause.kind, cause.message, { ...cause.details, isRepeated: true })
-        : cause;
+      return cause;
   }
 }

@@ -1,4 +1,4 @@
-import type { PendingFile } from '../../core/records/attempt-record.js';
+import { commitbridgeIdName, type PendingFile } from '../../core/records/attempt-record.js';
 import {
   completeVerdict,
   type CompleteError,
@@ -10,6 +10,7 @@ import {
   isStoreError,
   type CallOptions,
   type CompleteOptions,
+  type ObjectHead,
   type ObjectStore,
   type StoreError,
 } from '../../ports/object-store.js';
@@ -136,7 +137,7 @@ class Upload {
     const found = await headOrList(this.#store, this.file, call);
     // Without the metadata, only the ETag that the Complete returned can show whose object this is.
     if (found?.denial !== undefined && !sameEtag(this.#completedEtag, found.etag)) throw found.denial;
-    if (found?.denial !== undefined || isMadeBy(found, this.file)) this.facts.found = 'own';
+    if (found?.denial !== undefined || this.#isOwn(found)) this.facts.found = 'own';
     else this.facts.found = found === undefined || sameEtag(ignoredEtag, found.etag) ? 'nothing' : 'other';
   }
 
@@ -175,6 +176,12 @@ class Upload {
     if (kind === 'conflict') this.#conflict = error;
     const mayBeFromProxy = kind === 'invalid' && details.status !== undefined && details.code === undefined;
     this.#note(mayBeFromProxy ? 'proxy-error' : (responses[kind] ?? 'other-error'), error);
+  }
+
+  /** A gateway may drop the metadata. The object is still this upload if it has the new ETag that the Complete returned. */
+  #isOwn(found: ObjectHead | undefined): boolean {
+    if (found === undefined || commitbridgeIdName in found.metadata) return isMadeBy(found, this.file);
+    return this.facts.response === 'ok' && sameEtag(this.#completedEtag, found.etag);
   }
 
   #note(response: CompleteResponse, error?: StoreError): void {

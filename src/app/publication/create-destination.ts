@@ -22,7 +22,7 @@ export async function createDestination(commit: Commit): Promise<void> {
       fence: () => confirmPublished(commit),
     });
   } catch (error) {
-    if (isStoreError(error, 'precondition-failed', 'conflict')) return;
+    if (isStoreError(error, 'precondition-failed', 'conflict', 'immutable')) return;
     // A retry would be refused too, and the published job could never be finished.
     if (!isStoreError(error, 'access-denied', 'invalid', 'unsupported')) throw error;
     const fields = { job: job.token, destination: job.record.destination, error: error.message };

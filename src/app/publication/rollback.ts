@@ -2,7 +2,7 @@ import { isUndone } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingSet } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import { isForced } from '../../core/records/outcome.js';
+import { isByProtection, isForced } from '../../core/records/outcome.js';
 import {
   isStoreError,
   type DeleteOptions,
@@ -28,6 +28,7 @@ import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
 import { announcingDeletes, outwaitDeletes } from './announced-deletes.js';
+import { hasOverwritten } from './protected-objects.js';
 
 /** Writes the outcome `rollback`. Returns false if the job was published first. */
 export async function beginRollback(ctx: AppContext, deciding: JobAttempt, reason: string): Promise<boolean> {
@@ -75,7 +76,13 @@ export async function finishRollback(
     await revokeUploads(ctx, set.files, limit, ctx.overrule);
     for (const file of outputsOf([set])) if (await hasRealDirectories(ctx, file)) filesInDirectories++;
   });
-  const keepsFiles = stored.value.keepsFiles === true;
+  let keepsFiles = stored.value.keepsFiles === true;
+  if (isByProtection(stored.value)) {
+    // Another call, with an identity that the protection exempts, may have overwritten an object just before the rollback
+    // began. Deleting that file would empty its key. After the wait, every call finds the same.
+    await outwaitRequests(ctx, deciding);
+    keepsFiles ||= await hasOverwritten(ctx, deciding, decision);
+  }
   const removedEarly = new Set<string>();
   // Readers should not see the job's files during the wait below. A store with late Completes skips this pass, because
   // its adapter assembles the files itself and may be doing so right now.

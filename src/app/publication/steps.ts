@@ -1,4 +1,5 @@
-import type { Outcome } from '../../core/records/outcome.js';
+import { isUndone } from '../../core/job/job-state.js';
+import { isByProtection, type Outcome } from '../../core/records/outcome.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow, leniently } from '../context.js';
@@ -14,6 +15,7 @@ import { settleDirectories } from './emptied-directories.js';
 import { makeVisible, type Failure } from './make-visible.js';
 import { switchManifests } from './manifests.js';
 import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
+import { yieldToProtection } from './protected-objects.js';
 import { recordChanges } from './record-changes.js';
 import { beginRollback, finishRollback } from './rollback.js';
 import { signMarkerEarly, writeMarker } from './success-marker.js';
@@ -46,7 +48,7 @@ export async function runSteps(commit: Commit, knownMarker: OldMarker | undefine
     // 3 is the first to change data. It needs 1b and 2, or a reader would take a half-changed table for a whole one.
     await deleteBlockers(commit);
     // 4 needs 1b and 2 for the same reason. It needs 3, because a disk cannot create a directory where a file is.
-    const made = await makeVisible(commit);
+    const made = await makeVisible(commit).catch((error: unknown) => yieldToProtection(commit, error));
     if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
     if (isOrphanedAppend(commit)) {
       await beginRollback(ctx, commit.deciding, 'its driver died during the commit');
@@ -113,5 +115,6 @@ async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Pr
   if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
   await commit.queue.fallQuiet();
   await finishRollback(ctx, deciding, commit.decision);
-  return failure;
+  const mayBeLeft = isByProtection({ reason: failure.problem });
+  return mayBeLeft && !isUndone(await deciding.readState()) ? 'stopped' : failure;
 }

@@ -7,7 +7,7 @@ import { isStoreError, type ObjectRef, type PutOptions } from '../../ports/objec
 import { isDamaged } from '../damage/table-check.js';
 import { hasUnfinishedSibling } from '../queue/siblings.js';
 import type { Stored } from '../records/record-store.js';
-import { sendFenced, sign, type Signed, type Write } from '../support/fenced-requests.js';
+import { isSigningQuota, sendFenced, sign, type Signed, type Write } from '../support/fenced-requests.js';
 import { allDone } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
 import { publishOrRead, writePublished } from './published.js';
@@ -53,7 +53,12 @@ export async function signMarkerEarly(commit: Commit): Promise<EarlyMarker | und
   if (state === 'published' || record?.options.successMarker !== true) return undefined;
   if (!deciding.root.store.capabilities.presign) return undefined;
   const usableUntilMs = ctx.clock.monotonicMs() + earlyMarkerLifeMs;
-  return { send: await sign(markerWrite(commit, record, {})), usableUntilMs };
+  try {
+    return { send: await sign(markerWrite(commit, record, {})), usableUntilMs };
+  } catch (error) {
+    if (isSigningQuota(error)) return undefined;
+    throw error;
+  }
 }
 
 /** True if every other job with this destination waits for this job. The marker then needs no announcement. */
@@ -92,6 +97,12 @@ export async function writeMarker(
       return !(await hasUnfinishedSibling(ctx, queue)) && !(await isDamaged(ctx, queue));
     },
     async recover(error, tries) {
+      // The store protects the marker of a sibling, or of a try whose response was lost. The old one has been deleted.
+      if (
+        error.kind === 'immutable' &&
+        (await commit.deciding.root.store.head(markerOf(record))) !== undefined
+      )
+        return 'done';
       if (tries >= maxTries || !isStoreError(error, 'precondition-failed', 'conflict')) throw error;
       condition = {};
       // A resumed job finds either its own marker or that of a job that was published later. Keep the later one.

@@ -2,6 +2,7 @@ import { isStoreError, type CallOptions, type ObjectStore } from '../../ports/ob
 import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { fenceSeconds } from '../support/fenced-requests.js';
+import { withMethods } from '../support/with-methods.js';
 
 /**
  * Watches the requests with which one call changes a destination. The call reaches its stores only through
@@ -51,12 +52,7 @@ export class SentRequests {
       put: (object, body, options, call) => ifFenced(call, (at) => store.put(object, body, options, at)),
       delete: (object, options, call) => ifFenced(call, (at) => store.delete(object, options, at)),
     };
-    return new Proxy(store, {
-      get(target, name): unknown {
-        const member: unknown = Reflect.get(name in watched ? watched : target, name);
-        return typeof member === 'function' ? member.bind(target) : member;
-      },
-    });
+    return withMethods(store, watched);
   }
 
   async #signed<T>(signing: Promise<T>): Promise<T> {

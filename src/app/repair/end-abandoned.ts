@@ -15,7 +15,7 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
-import { isRefusal } from '../support/refusals.js';
+import { throwUnlessOverruled } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
 import { ignoring } from '../support/store-errors.js';
 import { leaveAsItIs } from './leave.js';
@@ -103,19 +103,8 @@ async function endDespiteRefusals(
 
 /** Describes a refusal that the operator overrules. Rethrows any other error. */
 function overruled({ overrule }: AppContext, thrown: unknown): string {
-  const isRefused = isRefusal(thrown) || isCommitterError(thrown, 'STORE_ACCESS_DENIED', 'UNSUPPORTED');
-  if (overrule === undefined || !(isRefused || isStandingConflict(thrown))) throw thrown;
-  overrule(thrown);
+  throwUnlessOverruled(overrule, thrown);
   return isStoreError(thrown) ? `the store refused a request: ${thrown.message}` : thrown.message;
-}
-
-/** A publication throws these only after several tries. The cause may be a directory with the name of a file. */
-function isStandingConflict(error: unknown): error is Error {
-  return (
-    isStoreError(error, 'precondition-failed') ||
-    isCommitterError(error, 'CONCURRENT_OPERATION') ||
-    (isStoreError(error, 'conflict') && error.details.isRepeated === true)
-  );
 }
 
 /** Returns `undefined` if another call changed the job's state first. */

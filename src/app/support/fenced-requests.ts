@@ -85,18 +85,14 @@ export interface Fenced<T> {
 export async function sendAllFenced<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
   const { concurrency = 1, limit, throttle } = how;
   let left = items.map((item): Pending<T> => ({ item, expiries: 0, delays: 0, sends: [] }));
-  const signAll = async (pending: Pending<T>): Promise<void> => {
-    pending.sends = [];
-    for (const write of await how.writes(pending.item))
-      pending.sends.push(typeof write === 'function' ? write : await sign(write));
-  };
   for (let round = 1; left.length > 0; round++) {
     const size = limit?.size ?? left.length;
-    const groups = groupsOf(left, size);
+    const groups = [...groupsOf(left, size)];
     left = [];
-    for (const group of groups) {
+    for (const wanted of groups) {
       const shrinks = limit?.watch(size);
-      await mapLimit(group, concurrency, signAll);
+      const group = await signSome(how, wanted);
+      if (group.length < wanted.length) groups.push(wanted.filter((each) => !group.includes(each)));
       if (!(await how.fence())) return false;
       const next = await mapLimit(throttle?.paced(group) ?? group, concurrency, (each) =>
         send(how, each, round, shrinks),
@@ -120,6 +116,36 @@ interface Pending<T> {
   /** How many of the expiries made the groups smaller. They do not count towards `maxExpiries`. */
   delays: number;
   sends: Signed[];
+}
+
+/** The adapter waits for about ten seconds each time, so these tries outlast several windows of a quota per minute. */
+const maxQuotaWaits = 30;
+
+export function isSigningQuota(error: unknown): boolean {
+  return isStoreError(error) && error.details.isSigningQuota === true;
+}
+
+/**
+ * Signs the writes of a group. If the quota for signatures runs out, it returns the items that are signed, because they
+ * would expire during a wait for the others.
+ */
+async function signSome<T>(how: Fenced<T>, group: readonly Pending<T>[]): Promise<readonly Pending<T>[]> {
+  const signed: Pending<T>[] = [];
+  const signAll = async (pending: Pending<T>): Promise<void> => {
+    pending.sends = [];
+    for (const write of await how.writes(pending.item))
+      pending.sends.push(typeof write === 'function' ? write : await sign(write));
+    signed.push(pending);
+  };
+  for (let waits = 1; signed.length === 0; waits++) {
+    try {
+      await mapLimit(group, how.concurrency ?? 1, signAll);
+      return group;
+    } catch (error) {
+      if (!isSigningQuota(error) || waits === maxQuotaWaits) throw error;
+    }
+  }
+  return signed;
 }
 
 async function send<T>(

@@ -7,9 +7,10 @@ import {
   type StoreError,
 } from '../../ports/object-store.js';
 import { listAll } from './list-all.js';
+import { isImpasse } from './refusals.js';
 
 export interface Sighting extends ObjectHead {
-  /** Set if the HEAD was denied. The metadata is then unknown, and so is the job that wrote the object. */
+  /** Set if the HEAD was denied, or its response was unusable. The metadata is then unknown, and so is the job that wrote the object. */
   readonly denial?: StoreError;
 }
 
@@ -22,7 +23,7 @@ export async function headOrList(
   try {
     return await store.head(object, call);
   } catch (denial) {
-    if (!isStoreError(denial, 'access-denied')) throw denial;
+    if (!isStoreError(denial) || !isImpasse(denial)) throw denial;
     for await (const listed of listAll(store, object.bucket, object.key, { delimiter: '/' }, call)) {
       if (listed.key === object.key)
         return { ...listed, lastModifiedMs: wholeSeconds(listed.lastModifiedMs), metadata: {}, denial };

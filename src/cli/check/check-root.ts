@@ -14,7 +14,7 @@ import { checkClock } from './clock-skew.js';
 import { explain, ok, subjectOf, type Finding, type Outcome } from './findings.js';
 import { checkJobOutput } from './job-output.js';
 import { checkLeftovers } from './leftovers.js';
-import { checkAbortRules, checkExpirationRules } from './lifecycle-rules.js';
+import { checkAbortRules, checkArchiveRules, checkExpirationRules, onMinio } from './lifecycle-rules.js';
 import { checkOldVersions } from './old-versions.js';
 import { conditionRaces } from './simultaneous-conditions.js';
 import { placeOfStaging, unfitStaging } from './staging-roots.js';
@@ -128,6 +128,11 @@ class RootProbe {
       ['listing of uploads', holdsFiles, () => this.capability('listUploadsByPrefix')],
       ['lifecycle rule', holdsFiles, () => checkAbortRules(root, store)],
       ['expiration rule', holdsState, () => checkExpirationRules(root, store)],
+      [
+        'archive rule',
+        holdsState && ['s3', 'oss'].includes(root.staging.scheme),
+        () => checkArchiveRules(root, store),
+      ],
       [
         'old versions',
         holdsState && root.staging.scheme === 's3',
@@ -285,8 +290,7 @@ const consequences = {
     'an object that another writer creates just before the daemon deletes its key may be lost',
   conditionalComplete:
     'if two writers use the same key, the conflict is detected only afterwards, or not at all',
-  listUploadsByPrefix:
-    '`uploads` and `gc --prefix` cannot find uploads; add a lifecycle rule to the bucket to abort untracked uploads',
+  listUploadsByPrefix: `\`uploads\` and \`gc --prefix\` cannot find uploads; add a lifecycle rule to the bucket to abort untracked uploads. ${onMinio}`,
 } as const;
 
 function dirPrefix(key: string): string {

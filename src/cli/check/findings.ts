@@ -33,6 +33,8 @@ export function explain(error: unknown, root: RootConfig): Outcome {
     const isTransient = error.isTransient || error.kind === 'cancelled';
     return { status: isTransient ? 'unreachable' : 'failed', message: `${cause}: see roots[${root.index}].` };
   }
+  if (error.details.hasAdvice === true && !error.isTransient)
+    return { status: 'failed', message: `${cause}.` };
   switch (error.kind) {
     case 'no-such-bucket': {
       const { location, staging } = root;

@@ -1,6 +1,7 @@
 import { writeParts } from '../../adapters/probe/capability-probes.js';
 import { probeKey } from '../../adapters/probe/probe-key.js';
 import type { RootConfig } from '../../config/config.js';
+import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import type { Random } from '../../ports/clock.js';
 import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
 import { ok, messageWithStoreName, type Outcome } from './findings.js';
@@ -29,6 +30,8 @@ export async function checkJobOutput(
       await writeParts(store, object, [last], {});
     } catch (error) {
       if (!isStoreError(error, 'immutable')) throw error;
+      if (error.details.code === 'FileAlreadyExists')
+        return { status: 'warn', message: `a job fails if it reuses the name of a file: ${error.message}.` };
       return {
         status: 'warn',
         message:
@@ -37,14 +40,23 @@ export async function checkJobOutput(
           'use a bucket without a retention policy.',
       };
     }
+    const { metadata = {} } = (await store.head(object)) ?? {};
     await store.get(object);
     await store.delete(object, {});
+    if (!store.capabilities.metadataInStaging && !(commitbridgeIdName in metadata)) {
+      return {
+        status: 'warn',
+        message:
+          `a HEAD does not return the metadata ${commitbridgeIdName}, so a commit that fails cannot remove its files, and a ` +
+          'rerun may double their rows. Make the store and any gateway pass on user metadata.',
+      };
+    }
     return ok('a file of two parts was written, replaced, read and deleted');
   } catch (error) {
     if (isStoreError(error) && error.details.code === 'InvalidObjectState') {
       return {
         status: 'warn',
-        message: `files cannot be read until they are restored (${error.message}): stores.${name}.storageClass is an archive class.`,
+        message: `files cannot be read until they are restored (InvalidObjectState): the bucket's storage class or stores.${name}.storageClass is an archive class.`,
       };
     }
     if (!isStoreError(error, 'invalid')) throw error;

@@ -3,6 +3,9 @@ import type { LifecycleRule, ObjectStore } from '../../ports/object-store.js';
 import { ok, type Outcome } from './findings.js';
 
 const minDays = 7;
+/** MinIO rejects or drops a lifecycle rule that aborts uploads. */
+export const onMinio =
+  'MinIO has no such rule, so set MINIO_API_STALE_UPLOADS_EXPIRY there to more than your longest job takes';
 const rulesUnavailable: Outcome = {
   status: 'skipped',
   message: "the bucket's lifecycle rules are not available.",
@@ -15,7 +18,9 @@ export async function checkAbortRules({ location }: RootConfig, store: ObjectSto
   const found = await shortest(store, location, ({ daysAfterInitiation }) => daysAfterInitiation);
   if (found === undefined) return rulesUnavailable;
   if (found === 'none')
-    return ok('no rule aborts uploads; a rule of 7 days or more would clean up untracked uploads');
+    return ok(
+      `no rule aborts uploads; a rule of 7 days or more would clean up untracked uploads${location.scheme === 's3' ? `. ${onMinio}` : ''}`,
+    );
   const { days, prefix } = found;
   const text = `a rule on bucket ${location.bucket} aborts uploads under "${prefix}" after ${days} days`;
   if (days >= minDays) return ok(`${text}; every job must finish within that time`);
@@ -40,6 +45,23 @@ export async function checkExpirationRules(
     message:
       `a rule on bucket ${staging.bucket} deletes objects under "${prefix}" ${when}, including job state. A ` +
       'job that is still running then is lost or only partly published. Limit the rule to other prefixes, or ' +
+      `move roots[${index}].staging.`,
+  };
+}
+
+/** Warns about a lifecycle rule that archives objects in the staging root. */
+export async function checkArchiveRules(
+  { index, staging }: RootConfig,
+  store: ObjectStore,
+): Promise<Outcome> {
+  const found = await shortest(store, staging, ({ archiveDays }) => archiveDays);
+  if (found === undefined) return rulesUnavailable;
+  if (found === 'none') return ok('no rule archives job state');
+  return {
+    status: 'warn',
+    message:
+      `a rule on bucket ${staging.bucket} archives objects under "${found.prefix}", including job state. Jobs and ` +
+      'repairs that need an archived record fail until it is restored. Limit the rule to other prefixes, or ' +
       `move roots[${index}].staging.`,
   };
 }

@@ -11,8 +11,10 @@ export async function checkOldVersions(
   store: ObjectStore,
   object: ObjectRef,
 ): Promise<Outcome> {
-  const { isVersioned = false } = await store.put(object, Buffer.from('version'), {});
-  if (!isVersioned) return ok('the store reports no versions of job state');
+  await store.put(object, Buffer.from('version'), {});
+  // Cloudflare R2 has no versioning, but gives a version ID in its response to a PUT.
+  if ((await store.get(object))?.isVersioned !== true)
+    return ok('the store reports no versions of job state');
   const prefix = staging.key === '' ? '' : `${staging.key}/`;
   const rules = await store.lifecycle(staging.bucket);
   const covering = (rules ?? []).filter((rule) => prefix.startsWith(rule.prefix));

@@ -13,7 +13,7 @@ import { ok, type Outcome } from './findings.js';
 const needs = {
   overwrite: {
     risk: 'the daemon could not update job state',
-    instead: 'a bucket that has no retention policy',
+    instead: 'a bucket that has no retention policy and no rule against overwrites',
   },
   conditionalPut: {
     risk: 'two daemons could make different decisions for the same job',

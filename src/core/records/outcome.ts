@@ -63,3 +63,10 @@ export function decodeOutcome(body: Uint8Array, where: string): Outcome {
   const { format: _, ...outcome } = decodeJson(schema, body, where);
   return outcome;
 }
+
+/** Begins the reason of a rollback whose cause is that the store forbids the job's overwrites. */
+export const byProtection = 'the store refuses to replace existing files';
+
+export function isByProtection({ reason }: Pick<Rollback, 'reason'>): boolean {
+  return reason.startsWith(byProtection);
+}

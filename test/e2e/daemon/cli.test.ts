@@ -193,6 +193,7 @@ describe('check', () => {
       'listing of uploads ok',
       'lifecycle rule skipped',
       'expiration rule skipped',
+      'archive rule skipped',
       'old versions ok',
       'place of staging ok',
       'clean-up ok',

@@ -46,5 +46,5 @@ export const denialMutations: readonly Mutation[] = caughtBy(
     'found?.denial !== undefined',
     'false',
   ],
-  ['a denial names no way out', 'app/job/stuck-commit.ts', '!isRefusal(thrown)', 'true'],
+  ['a denial names no way out', 'app/job/stuck-commit.ts', '!isImpasse(thrown)', 'true'],
 );

@@ -284,12 +284,8 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'inline files are signed after the outcome is read',
     edits: [
-      edit('app/support/fenced-requests.ts', 'await mapLimit(group, concurrency, signAll);', ''),
-      edit(
-        'app/support/fenced-requests.ts',
-        'const next =',
-        'await mapLimit(group, concurrency, signAll);\n    const next =',
-      ),
+      edit('app/support/fenced-requests.ts', 'await signSome(how, wanted)', 'wanted'),
+      edit('app/support/fenced-requests.ts', 'const next =', 'await signSome(how, group);\n    const next ='),
     ],
     tryFirst: ['inline, abortJob right after the decision'],
   },

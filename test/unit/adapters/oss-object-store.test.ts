@@ -67,7 +67,7 @@ describe('OssObjectStore: failures', () => {
     [418, 'Teapot', 'invalid'],
   ])('the OSS adapter classifies status %i with error code %s as %s', async (status, code, kind) => {
     const { store } = await against([{ status, body: errorXml(code) }]);
-    await expect(store.complete(upload, parts, {})).rejects.toMatchObject({
+    await expect(store.complete(upload, parts, { ifNoneMatch: '*' })).rejects.toMatchObject({
       kind,
       message: expect.stringMatching(`^words.* code=${code} ec=0001-00000001 status=${status}$`) as string,
       details: { status, code },
@@ -136,7 +136,8 @@ describe('OssObjectStore: failures', () => {
 
   it('a PUT that must not overwrite fails if a versioned OSS bucket ignores that condition, while other PUTs succeed', async () => {
     const headers = { etag: '"E"', 'x-oss-version-id': 'null' };
-    const { store } = await against([{ status: 200, headers }]);
+    // Once the adapter has seen a version ID, it checks that the key is free.
+    const { store } = await against([{ status: 200, headers }, absent, { status: 200, headers }]);
     const body = Buffer.from('x');
     const ignored = { kind: 'unsupported', message: expect.stringContaining('versioning') as string };
     const writeOnce = { ifNoneMatch: '*', oneShot: true } as const;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { GroupLimit, sendAllFenced, type Fenced } from '../../../src/app/support/fenced-requests.js';
 import { StoreError, type ObjectRef, type ObjectStore } from '../../../src/ports/object-store.js';
 
@@ -7,11 +7,13 @@ async function run(
   failures: Record<string, StoreError['kind'][]>,
   how: Partial<Fenced<string>> = {},
   openFor = Infinity,
+  beforeSigning?: (key: string) => void,
 ): Promise<string> {
   const events: string[] = [];
   const store = {
     capabilities: { presign: true },
     async prepareDelete({ key }: ObjectRef) {
+      beforeSigning?.(key);
       events.push(`sign ${key}`);
       return key;
     },
@@ -51,6 +53,22 @@ it('sendAllFenced throws the third denial, or the first one if no expiry is allo
     `${once.repeat(3)}access-denied`,
   );
   expect(await run({ a: ['access-denied'] }, { maxExpiries: 0 })).toBe(`${once}access-denied`);
+});
+
+describe('a quota of signatures that is used up', () => {
+  const refusing = (times: number) => (key: string) => {
+    if (key === 'b' && times-- > 0) throw new StoreError('throttled', 'no quota', { isSigningQuota: true });
+  };
+
+  it('sendAllFenced first sends what is signed, and checks the fence again for the rest', async () => {
+    expect(await run({ a: [], b: [], c: [] }, {}, Infinity, refusing(5))).toBe(
+      'sign a, fence, send a, sign b, sign c, fence, send b, send c, true',
+    );
+  });
+
+  it('sendAllFenced fails if the quota never returns', async () => {
+    expect(await run({ b: [] }, {}, Infinity, refusing(Infinity))).toBe('no quota');
+  });
 });
 
 /** Deletes 128 keys from a store that handles one request after the other, and checks a signature only then. */

@@ -1,0 +1,73 @@
+import { isCommitterError } from '../../core/errors.js';
+import { isStoreError, StoreError, type ObjectStore } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import { JobAttempt } from '../records/job-attempt.js';
+import { Roots, stagingName, type Root } from '../records/roots.js';
+import { isImpasse } from '../support/refusals.js';
+import { withMethods } from '../support/with-methods.js';
+import type { JobAttempts } from './job-summary.js';
+
+const maxRefusals = 5;
+
+/**
+ * The rule by which an operator frees a table: the command does without whatever the store will not do, and reports it.
+ * An outage still fails the command, because the job can be ended properly afterwards (docs/decisions/0071).
+ */
+export class Override {
+  /** The first failures that were overruled. */
+  readonly refused: string[] = [];
+  #isSecondTry = false;
+
+  /** Returns the context and the job with which the command must work. The staging root must have been probed. */
+  applyTo(ctx: AppContext, [first, ...later]: JobAttempts): [AppContext, JobAttempts] {
+    const overrule = (failure: unknown): boolean => this.#overrule(failure);
+    if (first.root.store.capabilities.conditionalPut) return [{ ...ctx, overrule }, [first, ...later]];
+    this.refused.push(
+      `${stagingName(first.root)} no longer supports conditional PUT, so new jobs need another staging root`,
+    );
+    const store = withoutConditionalPut(first.root.store);
+    const adapted = (root: Root): Root => (root.store === first.root.store ? { ...root, store } : root);
+    const attempt = new JobAttempt(adapted(first.root), first.token, first.number);
+    return [
+      { ...ctx, overrule, roots: new Roots(ctx.roots.all.map(adapted)) },
+      [attempt, ...later.map(({ number }) => attempt.at(number))],
+    ];
+  }
+
+  /** Tries the work a second time before it overrules a failure that may pass. */
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!mayPass(error)) throw error;
+      this.#isSecondTry = true;
+      return work();
+    }
+  }
+
+  #overrule(failure: unknown): boolean {
+    const isOverruled = isStoreError(failure)
+      ? isImpasse(failure) && (!mayPass(failure) || this.#isSecondTry)
+      : isCommitterError(failure, 'STORE_ACCESS_DENIED', 'UNSUPPORTED', 'CONCURRENT_OPERATION');
+    if (isOverruled && this.refused.length < maxRefusals) this.refused.push((failure as Error).message);
+    return isOverruled;
+  }
+}
+
+/** A 409 may come from a race, and a garbled response from a gateway that restarts. */
+function mayPass(error: unknown): boolean {
+  return isStoreError(error) && (error.kind === 'conflict' || error.isGarbled);
+}
+
+/** Checks a key and then writes it. A daemon could write in between, so the operator must have stopped the job. */
+function withoutConditionalPut(store: ObjectStore): ObjectStore {
+  return withMethods(store, {
+    async put(object, body, { ifNoneMatch, oneShot: _oneShot, ...options }, call) {
+      if (ifNoneMatch !== undefined && (await store.head(object, call)) !== undefined)
+        throw new StoreError('precondition-failed', `${object.key} already exists`);
+      return store.put(object, body, options, call);
+    },
+    preparePut: (object, { ifNoneMatch: _ifNoneMatch, ...options }, seconds) =>
+      store.preparePut(object, options, seconds),
+  });
+}

@@ -1,0 +1,68 @@
+import { afterEach, expect, it } from 'vitest';
+import { CrashedTable } from '../support/memory-daemon/crashed-table.js';
+import {
+  bucket,
+  closeAllDaemons,
+  expectError,
+  startMemoryDaemon,
+  type StoreCall,
+} from '../support/memory-daemon/index.js';
+import { replace, type ReadyJob } from '../support/memory-daemon/shared-table.js';
+
+afterEach(closeAllDaemons);
+
+const refusal = { fail: 'before', kind: 'immutable' } as const;
+const isOverwrite = ({ op, key }: StoreCall): boolean => op === 'complete' && key === 't/same';
+
+async function ready(): Promise<[CrashedTable, ReadyJob]> {
+  const table = await new CrashedTable().start();
+  await table.put('same', 'gone');
+  return [table, await table.shared.job(['new', 'same'], replace, { token: 'job', on: table.daemon })];
+}
+
+it('the rollback after a forbidden overwrite keeps a file that another call has overwritten meanwhile', async () => {
+  const [{ memory }, { job, daemon }] = await ready();
+  const overwrite = async (): Promise<unknown> => {
+    const upload = { ...memory.uploads(bucket)[0]!, bucket };
+    return memory.complete(upload, (await memory.listParts(upload, {})).parts, {});
+  };
+  let until: Promise<unknown> | undefined;
+  daemon.faults.watch((call) => {
+    if (call.op === 'put' && call.key.endsWith('outcome.json'))
+      return { hold: 'before', until: (until ??= overwrite()) };
+    return isOverwrite(call) ? refusal : undefined;
+  });
+  await expectError(job.commit(), 'TABLE_DAMAGED');
+  expect(job.visible()).toEqual({ new: 'job', same: 'job', gone: 'other' });
+});
+
+it.each(['before', 'after'] as const)(
+  'if any request of that rollback fails %s its effect, a repair restores the table',
+  async (fail) => {
+    for (let failed = 1, hasFailed = true; hasFailed; failed++) {
+      const [, { job, daemon }] = await ready();
+      let sinceRefusal = 0;
+      daemon.faults.watch((call) => {
+        if (isOverwrite(call)) return refusal;
+        return daemon.faults.calls.some(isOverwrite) && ++sinceRefusal === failed ? { fail } : undefined;
+      });
+      await expect(job.commit()).rejects.toThrow(/fault/);
+      hasFailed = sinceRefusal >= failed;
+      daemon.faults.watch((call) => (isOverwrite(call) ? refusal : undefined));
+      await daemon.app.admin.repair('job', 'by hand');
+      expect([job.visible(), job.openUploads()]).toEqual([{ same: 'other', gone: 'other' }, []]);
+    }
+  },
+);
+
+it('an AbortJob on another daemon finishes that rollback while the first daemon stalls', async () => {
+  const [{ memory }, { job, daemon }] = await ready();
+  const other = job.through((await startMemoryDaemon({ memory })).client);
+  let until: Promise<unknown> | undefined;
+  daemon.faults.watch((call) => {
+    if (call.op === 'abort') return { hold: 'before', until: (until ??= other.abort()) };
+    return isOverwrite(call) ? refusal : undefined;
+  });
+  await expectError(job.commit(), 'DESTINATION_EXISTS');
+  expect([await until, job.visible()]).toEqual([{ published: false }, { same: 'other', gone: 'other' }]);
+});
