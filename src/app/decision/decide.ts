@@ -21,6 +21,7 @@ import { findWinners, type Winners } from './find-winners.js';
 import { planDirectories } from './needed-directories.js';
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
 import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
+import { checkPartitionSpellings } from './partition-spellings.js';
 import { passGates } from './pass-gates.js';
 import { PlanWriter, type Affected } from './plan-writer.js';
 import { waitInQueue, whileUndecided } from './wait-in-queue.js';
@@ -43,6 +44,13 @@ const refusals = [
 export interface Decided extends Known {
   /** The job's state right after the decision, whether this call or another one made it. */
   readonly state: JobState;
+  /** They are not stored, so only the call that made the plan has them. */
+  readonly warnings?: readonly string[];
+}
+
+interface Judged {
+  readonly affected: Affected;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -65,19 +73,19 @@ export async function decide(
   }
   const { list, files, bytes, sets, keys, records } = winners;
   const plans = new PlanWriter(job, winners);
-  let affected: Affected | Repeated | undefined;
+  let judged: Judged | Repeated | undefined;
   try {
     // B waits for the job's turn. It needs A, because the winners' directories determine which commits conflict.
     // C reads the destination, the receipt and the notes. It needs B, or it could miss what an earlier job writes.
-    affected = await queueAndJudge(ctx, job, queue, winners, named, plans);
+    judged = await queueAndJudge(ctx, job, queue, winners, named, plans);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
     if (!isCommitterError(error, ...refusals)) throw error;
     return refuse(ctx, job, error);
   }
-  if (affected === undefined) return { state: await job.readState(), decidedHere: false };
-  if ('committedBy' in affected) return abortRepeated(ctx, job, affected);
-  const plan = plans.planFor(affected);
+  if (judged === undefined) return { state: await job.readState(), decidedHere: false };
+  if ('committedBy' in judged) return abortRepeated(ctx, job, judged);
+  const plan = plans.planFor(judged.affected);
   // Free the keys first, because writing the plan is a large job's peak in memory use.
   keys.clear();
   // This precedes E, or a concurrent job could take the first files of this job for existing data.
@@ -112,7 +120,9 @@ export async function decide(
   // the claims before this call stored them, and then only the ledger knows these uploads.
   if (named.submitted !== undefined)
     ctx.ledger.remove(job, [...filesOf(named.submitted.flatMap(({ set }) => set ?? []))]);
-  return { state, decidedHere, planned: { plan, sets, records }, oldMarker };
+  const { warnings } = judged;
+  for (const why of warnings) ctx.logger.info('job decided with a warning', { job: job.token, why });
+  return { state, decidedHere, planned: { plan, sets, records }, oldMarker, warnings };
 }
 
 /** Another call may have decided the job and deleted its records meanwhile. Rethrows only if there is no decision. */
@@ -135,7 +145,7 @@ async function queueAndJudge(
   winners: Winners,
   named: CommitRequest,
   plans: PlanWriter,
-): Promise<Affected | Repeated | undefined> {
+): Promise<Judged | Repeated | undefined> {
   if (job.record.committedBy !== undefined) return { committedBy: job.record.committedBy };
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
@@ -157,12 +167,16 @@ async function queueAndJudge(
   });
 }
 
-async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Winners): Promise<Affected> {
+async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Winners): Promise<Judged> {
   const { keys } = winners;
   const judged = judgeConflicts(ctx, job, keys);
   // In mode `fail`, wait for this check first. It may fail quickly, and the next check can cost one request per key.
   if (job.record.options.conflictMode === 'fail') await judged;
-  const [{ deletions, blockers }, found] = await allDone(judged, findOverwrites(ctx, keys));
+  const [{ deletions, blockers }, found, warnings] = await allDone(
+    judged,
+    findOverwrites(ctx, keys),
+    checkPartitionSpellings(ctx, job, keys),
+  );
   refuseOverwrites(job, [...found.keys()].sort());
   const [trial] = await allDone(
     chooseTrialUpload(ctx, queue, winners.sets, found),
@@ -174,7 +188,8 @@ async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Win
   for (const [uri, { etag }] of found) overwrittenEtags.set(uri, etag);
   await planDirectories(ctx, job, keys, overwrittenEtags);
   const others = [...overwrittenEtags.keys()].filter((uri) => uri !== trial).sort();
-  return { deletions, overwrites: trial === undefined ? others : [trial, ...others], overwrittenEtags };
+  const overwrites = trial === undefined ? others : [trial, ...others];
+  return { affected: { deletions, overwrites, overwrittenEtags }, warnings };
 }
 
 /** Aborts the job because of a permanent error. If another call has already decided, that decision applies. */

@@ -35,7 +35,7 @@ interface Emptying {
 }
 
 /** A page of a listing can take most of a megabyte, so fewer listings than Completes are in flight. */
-const maxListings = 128;
+export const maxListings = 128;
 
 /**
  * Lists the directories concurrently, and yields what emptying them deletes: data files, the success markers that vouch

@@ -128,7 +128,7 @@ async function publishInQueue(
     const isCurrent =
       job.record.hmacKey === found.record.hmacKey && isExclusive(job.record) === isExclusive(found.record);
     if (!isCurrent) return job;
-    const { publication, state, isOwnPlan } = await beginPublication(ctx, job, queue, seen, named);
+    const { publication, state, isOwnPlan, warnings } = await beginPublication(ctx, job, queue, seen, named);
     if (state.state === 'aborted' && state.committedBy !== undefined) {
       // The call succeeds, so no AbortJob follows.
       abortLeftovers(ctx, job);
@@ -138,7 +138,7 @@ async function publishInQueue(
       job,
       decision: await publication.run(state),
       isOwnPlan,
-      warnings: await tableWarnings(ctx, queue),
+      warnings: [...warnings, ...(await tableWarnings(ctx, queue))],
     };
   });
   return result instanceof Job ? publishInQueue(ctx, result, named) : result;
@@ -151,7 +151,12 @@ async function beginPublication(
   queue: CommitQueue,
   seen: JobState,
   named: CommitRequest,
-): Promise<{ readonly publication: Publication; readonly state: JobState; readonly isOwnPlan: boolean }> {
+): Promise<{
+  readonly publication: Publication;
+  readonly state: JobState;
+  readonly isOwnPlan: boolean;
+  readonly warnings: readonly string[];
+}> {
   // A job attempt that adopted a commit never writes its own decision, even if the adopted decision is gone.
   const mayDecide = jobStep('commitJob', seen).step === 'decide' && job.decidedBy.number === job.number;
   // List the queue while the winners are read.
@@ -163,7 +168,12 @@ async function beginPublication(
   const isLate = taskRecordsOf(ctx, job).writesAtJobCommit && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
   const isOwnPlan = decided?.planned !== undefined;
-  return { publication: new Publication(ctx, job, queue, decided, named.byHand !== true), state, isOwnPlan };
+  return {
+    publication: new Publication(ctx, job, queue, decided, named.byHand !== true),
+    state,
+    isOwnPlan,
+    warnings: decided?.warnings ?? [],
+  };
 }
 
 /**
