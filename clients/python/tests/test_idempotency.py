@@ -17,6 +17,7 @@ import pyarrow as pa
 import pyarrow.dataset as ds
 import pytest
 from conftest import Lake, files_in
+from fake_airflow import run_task
 from faults import OutdatedDaemon
 from ray.data.datasource import WriteResult
 from servers import REPOSITORY
@@ -118,19 +119,9 @@ def example(heading: str, directory: Path) -> str:
     return code.replace("s3://lake", f"{directory}/lake")
 
 
-def test_the_airflow_example_publishes_each_dag_run_once(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Airflow is too large for the tests, so fake decorators collect the task's function."""
-    tasks: list[Callable[..., None]] = []
-    sdk = SimpleNamespace(
-        dag=lambda **_: lambda function: function,
-        task=lambda **_: lambda function: lambda: tasks.append(function),
-    )
-    monkeypatch.setitem(sys.modules, "airflow.sdk", sdk)
-    exec(example("Airflow", tmp_path), {})
+def test_the_airflow_example_publishes_each_dag_run_once(tmp_path: Path) -> None:
     for run in ("monday", "monday", "tuesday"):
-        tasks[0](SimpleNamespace(dag_id="orders", task_id="load", run_id=run, map_index=-1))
+        run_task(example("Airflow", tmp_path), run)
     assert len(files_in(tmp_path / "lake/orders")) == 2
 
 

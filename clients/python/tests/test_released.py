@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import glob
-import sys
-from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
 
 import duckdb
 import pandas as pd
@@ -16,6 +13,7 @@ import pyarrow.dataset
 import pytest
 import s3fs
 from conftest import files_in
+from fake_airflow import run_task
 from servers import REPOSITORY
 
 import commitbridge
@@ -76,17 +74,8 @@ def test_the_released_readers_read_the_committed_files(destination: str) -> None
         assert dataset.to_table().to_pylist() == rows
 
 
-def test_the_released_airflow_task_publishes_only_in_its_first_try(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Airflow is too large for the tests, so fake decorators collect the task's function."""
-    tasks: list[Callable[..., None]] = []
-    sdk = SimpleNamespace(
-        dag=lambda **_: lambda function: function,
-        task=lambda **_: lambda function: lambda: tasks.append(function),
-    )
-    monkeypatch.setitem(sys.modules, "airflow.sdk", sdk)
-    exec((EXAMPLES / "86516a3/airflow.py").read_text().replace("s3://lake", str(tmp_path)), {})
+def test_the_released_airflow_task_publishes_only_in_its_first_try(tmp_path: Path) -> None:
+    dag = (EXAMPLES / "86516a3/airflow.py").read_text().replace("s3://lake", str(tmp_path))
     for _ in range(2):
-        tasks[0](SimpleNamespace(dag_id="orders", task_id="load", run_id="monday", map_index=-1))
+        run_task(dag, "monday")
         assert list(files_in(tmp_path / "orders").values()) == [b"id,total\n1,9.90\n"]
