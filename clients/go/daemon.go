@@ -146,5 +146,7 @@ func (d Daemon) identify(ctx context.Context) (context.Context, error) {
 	if err != nil {
 		return nil, err
 	}
-	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+strings.TrimSpace(string(token))), nil
+	// Some editors begin a file with a byte order mark.
+	text := strings.TrimSpace(strings.TrimPrefix(string(token), "\ufeff"))
+	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+text), nil
 }

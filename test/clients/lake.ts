@@ -30,7 +30,8 @@ const dir = await mkdtemp(join(tmpdir(), 'commitbridge-lake-'));
 const tls = join(repoRoot, 'test/e2e/daemon/tls');
 const token = 'a-token-of-the-tests';
 await writeFile(join(dir, 'tokens'), `etl ${token}\n`, { mode: 0o600 });
-await writeFile(join(dir, 'token'), `${token}\n`, { mode: 0o600 });
+// A client must ignore the byte order mark and the line break.
+await writeFile(join(dir, 'token'), `\ufeff${token}\n`, { mode: 0o600 });
 const address = `127.0.0.1:${await freePort()}`;
 const socket = `unix://${join(dir, 'daemon.sock')}`;
 const daemon = await Daemon.startOnTables({

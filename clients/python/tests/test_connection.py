@@ -31,10 +31,14 @@ def test_a_job_connects_over_tls_and_is_denied_without_a_token(
     monkeypatch.setenv("COMMITBRIDGE_TLS_CA_FILE", f"{CERTIFICATES}/ca.pem")
     with pytest.raises(commitbridge.AccessDeniedError, match="set COMMITBRIDGE_AUTH_TOKEN_FILE"):
         commitbridge.job(destination)
-    (tmp_path / "token").write_text(f"{TOKEN}\n")
     monkeypatch.setenv("COMMITBRIDGE_AUTH_TOKEN_FILE", str(tmp_path / "token"))
-    with commitbridge.job(destination, success_marker=False) as job:
-        with job.open("file") as file:
-            file.write(b"x")
+    for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+        (tmp_path / "token").write_text(f"{TOKEN}\r\n", encoding)
+        authority = tmp_path / f"{encoding}.pem"
+        authority.write_text((CERTIFICATES / "ca.pem").read_text(), encoding)
+        monkeypatch.setenv("COMMITBRIDGE_TLS_CA_FILE", str(authority))
+        with commitbridge.job(destination, success_marker=False) as job:
+            with job.open("file") as file:
+                file.write(b"x")
     shared.remove()
     assert lake.read(destination) == {"file": b"x"}

@@ -103,6 +103,8 @@ impl Connection {
         if let Some(file) = &self.token_file {
             let refuse = |why: String| Status::invalid_argument(format!("cannot use the token in {file}: {why}"));
             let token = tokio::fs::read_to_string(file).await.map_err(|error| refuse(error.to_string()))?;
+            // Some editors begin a file with a byte order mark.
+            let token = token.trim_start_matches('\u{feff}');
             let value =
                 format!("Bearer {}", token.trim()).parse().map_err(|_| refuse("it has invalid characters".into()))?;
             request.metadata_mut().insert("authorization", value);

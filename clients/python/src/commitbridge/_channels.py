@@ -7,11 +7,10 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 
 import grpc
 
-from commitbridge._daemon import Daemon
+from commitbridge._daemon import Daemon, read_text
 
 _OPTIONS = (
     # `_rpc` does the retries, because it knows the error reasons and the other endpoints.
@@ -98,4 +97,4 @@ def _open(daemon: Daemon, address: str) -> grpc.Channel:
 
 
 def _read(path: str | None) -> bytes | None:
-    return None if path is None else Path(path).read_bytes()
+    return None if path is None else read_text(path).encode()

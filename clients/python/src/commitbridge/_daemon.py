@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from pathlib import Path
 
 ENDPOINTS = "COMMITBRIDGE_ENDPOINTS"
 VARIABLES = (
@@ -68,3 +70,9 @@ class Daemon:
 
 class PrivateAddress(Daemon):
     """The address of a private daemon, whose settings come from the arguments of a job."""
+
+
+def read_text(path: str) -> str:
+    """Reads UTF-8, UTF-16 or UTF-32 and drops a byte order mark, as the daemon does."""
+    content = Path(path).read_bytes()
+    return content.decode(json.detect_encoding(content), errors="replace")

@@ -8,7 +8,6 @@ import re
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TypeVar, cast
 
 import grpc
@@ -18,7 +17,7 @@ from google.rpc.status_pb2 import Status
 from commitbridge._advice import reword
 from commitbridge._backoff import Backoff
 from commitbridge._channels import channels
-from commitbridge._daemon import ENDPOINTS, Daemon, PrivateAddress
+from commitbridge._daemon import ENDPOINTS, Daemon, PrivateAddress, read_text
 from commitbridge._errors import (
     AccessDeniedError,
     CommitbridgeError,
@@ -152,4 +151,4 @@ class Failure:
 def _identity(daemon: Daemon) -> Metadata:
     if daemon.token_file is None:
         return ()
-    return (("authorization", f"Bearer {Path(daemon.token_file).read_text().strip()}"),)
+    return (("authorization", f"Bearer {read_text(daemon.token_file).strip()}"),)
