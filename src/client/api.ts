@@ -68,9 +68,9 @@ export interface JobOptions extends TaskOptions {
   readonly staging?: string | undefined;
   /**
    * What the commit does with existing data. `append` (the default) keeps it, except for files with the same names.
-   * `replace` deletes it. `fail` rejects the job.
+   * `replace` or `overwrite` deletes it. `fail` rejects the job.
    */
-  readonly conflictMode?: 'append' | 'replace' | 'fail' | undefined;
+  readonly conflictMode?: 'append' | 'replace' | 'overwrite' | 'fail' | undefined;
   /** Whether the mode applies to the whole destination (the default), or only to directories that get new files. */
   readonly conflictScope?: 'destination' | 'partitions' | undefined;
   /**

@@ -12,7 +12,7 @@ const flag = [true, false];
 
 /** The values that each option takes. `undefined` stands for values that are checked where they are used. */
 const choices: Readonly<Record<keyof JobOptions, readonly unknown[] | undefined>> = {
-  conflictMode: ['append', 'replace', 'fail'],
+  conflictMode: ['append', 'replace', 'overwrite', 'fail'],
   conflictScope: ['destination', 'partitions'],
   successMarker: [...flag, 'json'],
   publishManifest: flag,
@@ -51,12 +51,16 @@ export function checkJobOptions(options: JobOptions): void {
   }
 }
 
+export function conflictModeOf({ conflictMode = 'append' }: JobOptions): JobSetup['options']['conflictMode'] {
+  return conflictMode === 'overwrite' ? 'replace' : conflictMode;
+}
+
 export function setupOf(options: JobOptions): JobSetup {
-  const { conflictMode = 'append', conflictScope = 'destination', successMarker = true } = options;
+  const { conflictScope = 'destination', successMarker = true } = options;
   const { idempotencyKey } = options;
   const attributes = attributesOf(options);
   const parsed: JobSetup['options'] = {
-    conflictMode,
+    conflictMode: conflictModeOf(options),
     conflictScope,
     conflictPaths: [],
     allowOtherLocations: false,

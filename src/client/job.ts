@@ -6,7 +6,7 @@ import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
 import type { Committed, Connection } from './connection.js';
 import { emitWarnings, failure, hasReason, messageOf } from './errors.js';
 import { fileWriter } from './file-writer.js';
-import { setupOf, shortened } from './job-options.js';
+import { conflictModeOf, setupOf, shortened } from './job-options.js';
 import { JobOutput } from './job-output.js';
 import { watchForOtherWriters } from './other-writers.js';
 import { retry } from './retry.js';
@@ -142,7 +142,7 @@ async function write(
     skip: (task) => output.skip(task),
   };
   try {
-    const replacesAll = options.conflictMode === 'replace' && options.conflictScope !== 'partitions';
+    const replacesAll = conflictModeOf(options) === 'replace' && options.conflictScope !== 'partitions';
     const checkOtherWriters =
       replacesAll && options.ignoreOtherWriters !== true ? await watchForOtherWriters(session) : undefined;
     await session.run(() => work(job));

@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { JobRef } from '../app/records/job-directory.js';
 import type { Connection, Limits } from './connection.js';
+import { watchForEarlyExit } from './early-exit.js';
 import { failure } from './errors.js';
 import { PartBuffers } from './part-buffers.js';
 import { retry } from './retry.js';
-import { watchForStall } from './stall.js';
 
 /** If nothing answers the first calls, the address is probably wrong and a long wait would not help. */
 const firstPatienceMs = 5_000;
@@ -19,7 +19,7 @@ export class Session {
   readonly job: JobRef;
   readonly #cancelled = new AbortController();
   readonly #onCancel = (): void => this.#stop(this.cancel?.reason);
-  readonly #stopWatching = watchForStall((error) => this.#stop(error));
+  readonly #stopWatching: () => void;
 
   private constructor(
     readonly connection: Connection,
@@ -29,6 +29,7 @@ export class Session {
     private readonly cancel: AbortSignal | undefined,
   ) {
     this.job = { tokens: [token], jobAttempt: 0, destination };
+    this.#stopWatching = watchForEarlyExit(token, (error) => this.#stop(error));
     // Every request that is in flight or waits for a retry listens to this signal.
     setMaxListeners(0, this.signal);
     cancel?.addEventListener('abort', this.#onCancel);

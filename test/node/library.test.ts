@@ -285,7 +285,14 @@ describe('a mistake in the program', () => {
     );
   });
 
-  it.each([{ mode: 'replace' }, { conflictMode: 'overwrite' }])(
+  it('the conflict mode overwrite means replace', async () => {
+    const table = disk.newTable();
+    for (const name of ['old', 'new'])
+      await runJob(table, { conflictMode: 'overwrite' }, (job) => job.writeFile(name, name));
+    expect(await disk.read(table)).toEqual({ new: 'new', _SUCCESS: '' });
+  });
+
+  it.each([{ mode: 'replace' }, { conflictMode: 'truncate' }])(
     'runJob rejects the options %j',
     async (options) => {
       await expect(runJob(disk.newTable(), options as JobOptions, () => undefined)).rejects.toMatchObject({

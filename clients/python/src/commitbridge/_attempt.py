@@ -22,6 +22,7 @@ from commitbridge._opening import OpensFiles
 from commitbridge._owner import Owner
 from commitbridge._paths import Paths
 from commitbridge._receipt import Receipt
+from commitbridge._unpublished import is_silent, warn_of_exit
 from commitbridge._upload import Upload
 from commitbridge._view import View, error_of
 from commitbridge.v1.common_pb2 import ClosedFile, TaskAttemptRef
@@ -243,6 +244,8 @@ class TaskAttempt(OpensFiles):
         traceback: TracebackType | None,
     ) -> None:
         if error is not None:
+            if self._owner.is_current and not self.has_ended and self.files and is_silent(error):
+                warn_of_exit(f"task {self._ref.task}", self.destination, error)
             self.abort()
             return
         try:

@@ -17,6 +17,11 @@ from commitbridge._output import AttemptOutput
 PROTOCOL = "commitbridge"
 
 
+def is_export_script(path: str) -> bool:
+    """`EXPORT DATABASE` writes each of these files in a single call, and never closes it."""
+    return path.startswith(f"{PROTOCOL}://") and path.endswith(("/schema.sql", "/load.sql"))
+
+
 class Binding:
     """The task attempt behind one filesystem object. It lives as long as that object."""
 

@@ -72,6 +72,8 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         """The text or compression layer that the program writes to, if there is one."""
         self.holds_earlier_writes = False
         """Whether this file appends to, and has replaced, a file that the job wrote earlier."""
+        self.is_written_at_once = False
+        """Whether the writer passes all content in one call, and does not close the file."""
         self.before_close: Callable[[], None] = lambda: None
         self._copy = copy
         self._owner = owner
@@ -193,8 +195,9 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
             self._claims_to_seek = False
 
     def require_closed(self) -> None:
-        """Closes the file on behalf of Polars, which never does so itself."""
-        if not self.closed and self._polars is not None and self._polars.has_returned:
+        """Closes the file on behalf of Polars or DuckDB, which leave some files open."""
+        is_done = self.is_written_at_once or (self._polars and self._polars.has_returned)
+        if not self.closed and is_done:
             (self.wrapper or self).close()
         if not self.closed:
             raise CommitbridgeError(

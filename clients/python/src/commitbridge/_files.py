@@ -11,6 +11,7 @@ from commitbridge._client import FIRST_PATIENCE_SECONDS
 from commitbridge._daemon import Daemon
 from commitbridge._destination import shared_daemon, uri_for_shared_daemon
 from commitbridge._paths import StrPath
+from commitbridge._polars_options import as_fsspec_options
 from commitbridge._root import list_without_daemon, refuse_private_settings
 from commitbridge._rpc import Metadata, call
 from commitbridge._stores import Options
@@ -42,11 +43,12 @@ def files(
         store: keys of `stores.NAME`, as for `job`.
     """
     text = os.path.expanduser(directory)
+    storage_options = as_fsspec_options(text, storage_options)
     shared = shared_daemon(text, daemon)
     if shared is None:
-        return sorted(list_without_daemon(text, storage_options or {}, staging, store))
+        return sorted(list_without_daemon(text, storage_options, staging, store))
     refuse_private_settings(shared, staging, store)
-    uri = uri_for_shared_daemon(text, storage_options or {})
+    uri = uri_for_shared_daemon(text, storage_options)
     path = uri.removeprefix("file://").removeprefix("localhost")
     base = path if uri.startswith("file://") else text.rstrip("/")
 

@@ -13,8 +13,9 @@ from fsspec.compression import compr
 from fsspec.core import get_compression
 from fsspec.spec import AbstractFileSystem
 
-from commitbridge._duckdb import PROTOCOL, Binding
+from commitbridge._duckdb import PROTOCOL, Binding, is_export_script
 from commitbridge._existing import parents
+from commitbridge._file import OutputFile
 from commitbridge._layers import parse_mode
 from commitbridge._move import MovePlan
 from commitbridge._output import AttemptOutput
@@ -72,7 +73,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         if access == "w" and forbids_replacing(self, os.fspath(path)):
             self._refuse_replacement(name)
         codec = get_compression(name, compression)
-        return self._binding.attempt.open_resolved(
+        file = self._binding.attempt.open_resolved(
             name,
             access,
             text,
@@ -80,6 +81,9 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
             content_type=kwargs.get("ContentType", ""),
             part_bytes=block_size,
         )
+        if isinstance(file, OutputFile) and is_export_script(os.fspath(path)):
+            file.is_written_at_once = True
+        return file
 
     def info(self, path: Any, **kwargs: Any) -> dict[str, Any]:
         name = self._relative(path)

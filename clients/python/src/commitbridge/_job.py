@@ -28,10 +28,12 @@ from commitbridge._opening import OpensFiles
 from commitbridge._outcome import Ending, Outcome, Published
 from commitbridge._owner import Owner
 from commitbridge._paths import Paths, StrPath
+from commitbridge._polars_options import as_fsspec_options
 from commitbridge._private import lease
 from commitbridge._receipt import Receipt
 from commitbridge._root import find_root, refuse_private_settings
 from commitbridge._task import Task, task_name
+from commitbridge._unpublished import is_silent, warn_if_dropped, warn_of_exit
 from commitbridge.v1.common_pb2 import TaskAttemptRef
 from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_APPEND,
@@ -46,10 +48,11 @@ from commitbridge.v1.job_service_pb2 import (
 PROTOCOL_VERSION = 1
 _KEY_VERSION = 3
 """An older daemon rejects this version, so it cannot ignore an idempotency key."""
-_MODES = {
+MODES = {
     "append": CONFLICT_MODE_APPEND,
     "fail": CONFLICT_MODE_FAIL,
     "replace": CONFLICT_MODE_REPLACE,
+    "overwrite": CONFLICT_MODE_REPLACE,
 }
 _SCOPES = {
     "destination": CONFLICT_SCOPE_DESTINATION,
@@ -62,7 +65,7 @@ _log = logging.getLogger("commitbridge")
 def job(
     destination: StrPath,
     *,
-    conflict_mode: Literal["append", "fail", "replace"] = "append",
+    conflict_mode: Literal["append", "fail", "replace", "overwrite"] = "append",
     conflict_scope: Literal["destination", "partitions"] = "destination",
     idempotency_key: str | None = None,
     success_marker: bool | Literal["json"] = True,
@@ -84,7 +87,7 @@ def job(
     Args:
         destination: a local directory, or an `s3://`, `gs://`, `abfs://` or `oss://` URI.
         conflict_mode: what the commit does with existing data. `append` keeps it, except for files
-            with the same names. `fail` refuses to commit. `replace` deletes it.
+            with the same names. `fail` refuses to commit. `replace` or `overwrite` deletes it.
         conflict_scope: whether `conflict_mode` applies to the whole destination, or only to the
             directories that the job writes files into.
         idempotency_key: names the work, such as `orders/2026-03-01`. Of all runs with this key and
@@ -97,7 +100,7 @@ def job(
             `COMMITBRIDGE_ENDPOINTS`. If that is unset, or if the destination is a plain local
             path, the process starts a private daemon.
         description: free text that is shown to operators who inspect the job.
-        storage_options: credentials and settings of the store, as for s3fs, gcsfs, adlfs or ossfs.
+        storage_options: credentials and settings of the store, as for fsspec or Polars.
         store: any keys of `stores.NAME` for the private daemon, such as `{"client": "sdk"}`. They
             take precedence over `storage_options`.
         staging: where the private daemon keeps job state. The default is the nearest staging root
@@ -110,7 +113,7 @@ def job(
         tags: the object tags of every file.
         metadata: the user metadata of every file, without a prefix such as `x-amz-meta-`.
     """
-    for value, known in ((conflict_mode, _MODES), (conflict_scope, _SCOPES)):
+    for value, known in ((conflict_mode, MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
     _require_text(
@@ -121,7 +124,7 @@ def job(
         cache_control=cache_control,
     )
     options = JobOptions(
-        conflict_mode=_MODES[conflict_mode],
+        conflict_mode=MODES[conflict_mode],
         conflict_scope=_SCOPES[conflict_scope],
         idempotency_key=idempotency_key,
         skip_success_marker=not success_marker,
@@ -132,17 +135,18 @@ def job(
         ),
     )
     text = os.fspath(destination)
+    storage_options = as_fsspec_options(text, storage_options)
     is_local = is_plain_path(text)
     daemon = shared_daemon(text, daemon)
     release: Callable[[], object] = _nothing
     if daemon is None:
-        uri, root = find_root(text, storage_options or {}, staging, store)
+        uri, root = find_root(text, storage_options, staging, store)
         is_local = uri.startswith("file:")
         private = lease(root)
         daemon, release = private.daemon, private.release
     else:
         refuse_private_settings(daemon, staging, store)
-        uri = uri_for_shared_daemon(text, storage_options or {})
+        uri = uri_for_shared_daemon(text, storage_options)
         if storage_options:
             _log.warning(
                 "storage_options apply only to reads. The daemon from `daemon` or %s writes with"
@@ -218,6 +222,7 @@ class Job(OpensFiles):
         self._is_sealed = False
         """Whether the daemon may already have decided the job. It would ignore later changes."""
         self._has_ended = False
+        self._cancel_warning: Callable[[], object] = _nothing
         version = _protocol_version(options)
         self._check_daemon(version)
         answer = self._client.setup_job(
@@ -265,6 +270,7 @@ class Job(OpensFiles):
                 self._require_open()
                 self._existing.send_removals()
                 self._tasks.add(task.name)
+                self._expect_commit()
         return task
 
     def add(self, receipt: Receipt) -> None:
@@ -296,6 +302,7 @@ class Job(OpensFiles):
             return self._commit()
 
     def _commit(self) -> Published:
+        self._cancel_warning()
         self._owner.refuse_if_misused()
         with self._lock:
             if self.published is not None:
@@ -345,7 +352,12 @@ class Job(OpensFiles):
         self._on_exit()
         return True
 
+    def _expect_commit(self) -> None:
+        if self._cancel_warning is _nothing and not self.already_committed:
+            self._cancel_warning = warn_if_dropped(self, self._owner, self.token, self.destination)
+
     def _discard_output(self) -> None:
+        self._cancel_warning()
         self._is_sealed = True
         if self._own is not None:
             self._own.abort()
@@ -400,6 +412,9 @@ class Job(OpensFiles):
 
     def _end(self, error: BaseException | None) -> None:
         if error is not None:
+            has_output = self._tasks or (self._own is not None and self._own.files)
+            if has_output and is_silent(error) and not (self._is_sealed or self.already_committed):
+                warn_of_exit(f"job {self.token}", self.destination, error)
             self._end_after(error)
             return
         if self._has_ended:
@@ -436,6 +451,7 @@ class Job(OpensFiles):
                     existing=self._existing,
                     owner=self._owner,
                 )
+                self._expect_commit()
             return self._own
 
     def _check_daemon(self, version: int) -> None:

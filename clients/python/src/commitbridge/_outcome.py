@@ -10,6 +10,7 @@ from typing import Literal, NamedTuple
 
 from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError
+from commitbridge._unpublished import is_silent
 from commitbridge.v1.common_pb2 import TaskAttemptRef
 
 Outcome = Literal["published", "not published", "unknown"]
@@ -104,8 +105,8 @@ class Ending:
             notes = [note for note in getattr(error, "__notes__", ()) if note != outdated]
             with suppress(AttributeError):  # The exception may be a frozen dataclass.
                 error.__notes__ = [*notes, self._last_note]
-            if self.outcome == "not published":
-                return
+        if self.outcome == "not published" and (sys.version_info >= (3, 11) or is_silent(error)):
+            return
         # A program that catches the exception shows no note, and assumes that the job has failed.
         _log.warning("%s", self._last_note)
 

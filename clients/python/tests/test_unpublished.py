@@ -1,0 +1,59 @@
+"""A program that drops written files without a traceback gets one warning."""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import sys
+from contextlib import suppress
+
+import pytest
+from click.exceptions import Exit
+from conftest import Lake
+
+import commitbridge
+
+
+@pytest.mark.parametrize(
+    ("program", "warnings"),
+    [
+        ("with job: job.open('a').close(); sys.exit(0)", 1),
+        ("with job, job.open('a'): sys.exit(0)", 1),
+        ("job.open('a').close()", 1),
+        ("job.open('a').close(); del job", 1),
+        ("job.open('a').close(); job.abort()", 0),
+        ("with job: sys.exit(0)", 0),
+    ],
+)
+def test_a_program_that_ends_without_a_commit_warns_once_if_it_has_files(
+    lake: Lake, destination: str, program: str, warnings: int
+) -> None:
+    code = f"import sys, commitbridge\njob = commitbridge.job({destination!r})\n{program}"
+    ended = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
+    assert ended.stderr.count(destination) == warnings
+    assert lake.read(destination) == {}
+
+
+@pytest.mark.usefixtures("lake")
+@pytest.mark.parametrize(
+    "kind", [SystemExit, GeneratorExit, asyncio.CancelledError, Exit, KeyError]
+)
+def test_only_an_exception_without_a_traceback_is_logged(
+    destination: str, kind: type[BaseException], caplog: pytest.LogCaptureFixture
+) -> None:
+    with suppress(kind), commitbridge.job(destination) as job, job.task(0).attempt() as attempt:
+        attempt.open("a").close()
+        raise kind
+    for what in (f"job {job.token}", "task m-000000"):
+        assert (f"{what} are not published" in caplog.text) == (kind is not KeyError)
+
+
+def test_an_exit_after_the_commit_is_not_called_unpublished(
+    lake: Lake, destination: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    with suppress(SystemExit), commitbridge.job(destination) as job:
+        job.open("a").close()
+        job.commit()
+        sys.exit(0)
+    assert f"not published to {destination}" not in caplog.text
+    assert "a" in lake.read(destination)
