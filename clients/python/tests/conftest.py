@@ -81,6 +81,11 @@ def reader(store: Store) -> S3FileSystem:
     )
 
 
+def pytest_pyfunc_call() -> None:
+    """A changed environment restarts the process that resolves local paths, which is slow."""
+    del os.environ["PYTEST_CURRENT_TEST"]
+
+
 @pytest.fixture(scope="session", autouse=True)
 def _isolated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Keeps private daemons out of the home directory and away from instance metadata."""
@@ -105,6 +110,8 @@ def _lake(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lake]:
 @pytest.fixture
 def lake(_lake: Lake, monkeypatch: pytest.MonkeyPatch) -> Iterator[Lake]:
     monkeypatch.setenv("COMMITBRIDGE_ENDPOINTS", _lake.daemon.endpoint)
+    # A read of an existing file without storage_options must not go to AWS.
+    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{_lake.store.address}")
     yield _lake
     _lake.faults.answer = pass_on
 
@@ -122,4 +129,3 @@ def aws(lake: Lake, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", lake.store.access_key)
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", lake.store.secret_key)
     monkeypatch.setenv("AWS_REGION", lake.store.region)
-    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{lake.store.address}")

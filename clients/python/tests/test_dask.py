@@ -8,6 +8,7 @@ import dask
 import dask.dataframe as dd
 import pandas as pd
 import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 from conftest import Lake
 
@@ -51,3 +52,16 @@ def test_object_columns_require_an_explicit_schema(lake: Lake, destination: str)
         schema = pa.schema({"tags": pa.list_(pa.string())})
         commitbridge.dask.to_parquet(frame, destination, write_index=False, schema=schema)
     assert lake.query(destination, "SELECT tags FROM rows") == [(["a"],), (["b", "c"],)]
+
+
+def test_other_processes_write_the_files_and_their_summary(lake: Lake, destination: str) -> None:
+    commitbridge.dask.to_parquet(
+        dd.from_pandas(pd.DataFrame({"day": [1, 2], "n": [10, 20]}), npartitions=2),
+        destination,
+        partition_on="day",
+        write_metadata_file=True,
+        compute_kwargs={"scheduler": "processes", "num_workers": 1},
+    )
+    files = lake.read(destination)
+    assert pq.read_metadata(pa.BufferReader(files["_metadata"])).num_rows == 2
+    assert pq.read_schema(pa.BufferReader(files["_common_metadata"])).field("day").type == "int64"

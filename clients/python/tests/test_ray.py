@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 import pickle
+from pathlib import Path
 from types import SimpleNamespace
+from typing import Any
 
 import numpy as np
+import pandas as pd
 import pyarrow as pa
 import pytest
-from conftest import Lake
+from conftest import Lake, files_in
 from faults import FaultyStore
-from ray.data.datasource import WriteResult
+from ray.data import SaveMode
+from ray.data._internal.datasource.parquet_datasink import ParquetDatasink as RaySink
+from ray.data.datasource import FilenameProvider, WriteResult
 from servers import DaemonProcess
+from tables import run_sink
 
 from commitbridge.ray import ParquetDatasink
 
@@ -78,3 +84,28 @@ def test_the_sink_works_on_a_store_that_requires_equal_parts(lake: Lake, destina
     daemon.remove()
     strict.close()
     assert lake.query(destination, "SELECT count(*) FROM rows") == [(len(noise),)]
+
+
+@pytest.mark.parametrize("columns", [None, ["p"]])
+def test_the_options_of_ray_give_the_files_of_ray(
+    tmp_path: Path, columns: list[str] | None
+) -> None:
+    rows = pd.DataFrame({"p": ["a b", "a b", "c"], "n": [1, 2, 3]})
+    options: dict[str, Any] = {
+        "partition_cols": columns,
+        "mode": SaveMode.OVERWRITE,
+        "max_rows_per_file": 1,
+        "filename_provider": FilenameProvider(dataset_uuid="sales", file_format="parquet"),
+        "arrow_parquet_args_fn": lambda: {"compression": "zstd"},
+    }
+    for name, sink in (("ours", ParquetDatasink), ("plain", RaySink)):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "old").touch()
+        run_sink(sink(str(tmp_path / name), **options), rows)
+    assert len(files_in(tmp_path / "ours")) == 3
+    assert files_in(tmp_path / "ours") == files_in(tmp_path / "plain")
+
+
+def test_the_mode_ignore_is_refused(tmp_path: Path) -> None:
+    with pytest.raises(ValueError, match="is not supported"):
+        ParquetDatasink(tmp_path, mode="ignore")

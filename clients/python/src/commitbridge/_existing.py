@@ -104,6 +104,10 @@ class ExistingFiles:
             if path != directory and path not in self.deletions:
                 yield entry
 
+    def list_all(self) -> Iterator[ListedFile]:
+        """Lists the whole destination, including what the commit will delete."""
+        return self._client.list_files("", recursive=True)
+
     def read(self, file: ListedFile) -> BinaryIO:
         uri = f"{self._destination}/{file.path}"
         scheme, place = split_uri(uri) or ("file", uri)

@@ -1,4 +1,4 @@
-"""Writes the table of one task as Parquet files. The Dask and Ray integrations use this."""
+"""The options, file names and PyArrow writer that the Dask and Ray integrations share."""
 
 from __future__ import annotations
 
@@ -6,9 +6,10 @@ import inspect
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+import pyarrow.dataset as ds
 import pyarrow.parquet as pq
 
-from commitbridge._job import job
+from commitbridge._job import MODES, job
 from commitbridge._receipt import Receipt
 from commitbridge._task import Task
 
@@ -16,22 +17,39 @@ if TYPE_CHECKING:
     import pyarrow as pa
 
 _JOB_PARAMETERS = frozenset(inspect.signature(job).parameters)
+DATASET_OPTIONS = frozenset(inspect.signature(ds.write_dataset).parameters) - {"filesystem"}
+"""`write_table` accepts these for a partitioned table, besides the options of a single file."""
 
 
 def split_options(options: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Splits options into those for `commitbridge.job` and those for PyArrow's writer."""
+    """Splits options into those for `commitbridge.job` and those for the library's writer."""
     job_options = {name: value for name, value in options.items() if name in _JOB_PARAMETERS}
     return job_options, {
         name: value for name, value in options.items() if name not in _JOB_PARAMETERS
     }
 
 
+def set_mode(job_options: dict[str, Any], mode: str, argument: str) -> None:
+    """Sets the conflict mode that an argument of the library stands for."""
+    chosen = job_options.setdefault("conflict_mode", mode)
+    if MODES.get(chosen) != MODES[mode]:
+        raise ValueError(f"{argument} contradicts the conflict mode {chosen!r}: pass only one mode")
+
+
+def unique_id(task: Task) -> str:
+    """File names contain this, so an append never replaces a file of another job."""
+    return task.token.removeprefix("python-")
+
+
+def file_stem(task: Task) -> str:
+    return f"part-{task.name.removeprefix('m-')}-{unique_id(task)}"
+
+
 def write_table(
     task: Task, table: pa.Table, partition_cols: Sequence[str], options: Mapping[str, Any]
 ) -> Receipt:
     """Runs a task that writes a table to one file, or to one file per partition."""
-    # The name contains the job token, so an append never replaces a file of an earlier job.
-    name = f"part-{task.name.removeprefix('m-')}-{task.token.removeprefix('python-')}"
+    name = file_stem(task)
     with task.attempt() as attempt:
         if partition_cols:
             pq.write_to_dataset(

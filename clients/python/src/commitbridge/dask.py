@@ -2,95 +2,177 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+import logging
+from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal
 
-import dask
 import pyarrow as pa
+from dask.dataframe.io.parquet.core import get_engine
+from pandas.api.types import is_integer_dtype
 
+from commitbridge._dask_engine import JobEngine, Written
+from commitbridge._dask_table import DASK_INDEX, SUMMARY, ExistingTable
 from commitbridge._job import job
 from commitbridge._outcome import Published
-from commitbridge._parquet import split_options, write_table
+from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options
 from commitbridge._paths import StrPath
-from commitbridge._receipt import Receipt
-from commitbridge._task import Task
 
 if TYPE_CHECKING:
     import pandas as pd
     from dask.dataframe import DataFrame
+
+_log = logging.getLogger("commitbridge")
 
 
 def to_parquet(
     frame: DataFrame,
     destination: StrPath,
     *,
-    partition_on: str | Sequence[str] = (),
-    write_index: bool = True,
+    partition_on: str | Sequence[str] | None = (),
+    write_index: bool | None = None,
     overwrite: bool = False,
     append: bool = False,
-    schema: pa.Schema | None = None,
+    schema: pa.Schema | dict[str, pa.DataType] | Literal["infer"] | None = None,
     compute_kwargs: Mapping[str, Any] | None = None,
+    ignore_divisions: bool = True,
+    name_function: Callable[[int], str] | None = None,
+    write_metadata_file: bool | None = None,
+    engine: str | type | None = None,
     **options: Any,
 ) -> Published:
-    """Writes each partition in a task of one job, and commits it.
+    """Runs Dask's `to_parquet` with each partition in a task of one job, and commits it.
 
     Each partition is published once, even if Dask computes it again, for example after a worker
     has died. If an earlier run with the same `idempotency_key` was published, nothing is computed.
+    The new files get the index column and the directory names of the existing table.
 
     Args:
         frame: the DataFrame to write.
         destination: a directory, such as `s3://lake/events`.
         partition_on: columns whose values become directories, such as `day=1`.
-        write_index: whether to write the index to the files.
+        write_index: whether to write the index to the files. By default it is written, unless it
+            is an unnamed integer index that the existing table does not have.
         overwrite: as in Dask; the same as `conflict_mode="replace"`.
         append: as in Dask. Appending is the default, because each job has its own file names.
-        schema: the schema of all files. By default it is inferred from the frame, which fails if
-            the frame has columns of dtype `object`.
+        schema: the schema of all files, or the types of some columns. By default it is inferred
+            from the frame, which fails if the frame has columns of dtype `object`.
         compute_kwargs: arguments for `dask.compute`, such as `scheduler`.
+        ignore_divisions: as in Dask, but true by default.
+        name_function: as in Dask. A file replaces an existing one of the same name.
+        write_metadata_file: as in Dask. An existing `_metadata` that is not updated is deleted.
+        engine: as in Dask.
         options: arguments of `commitbridge.job`, such as `conflict_mode`. All others are passed to
-            `pyarrow.parquet.write_table`, such as `compression`.
+            Dask, such as `compression`.
     """
-    partition_cols = [partition_on] if isinstance(partition_on, str) else list(partition_on)
-    job_options, file_options = split_options(options)
-    if overwrite or append:
-        mode = "replace" if overwrite else "append"
-        if (overwrite and append) or job_options.setdefault("conflict_mode", mode) != mode:
-            raise ValueError("overwrite, append and conflict_mode contradict each other: pass one")
-    if schema is None:
-        schema = _schema_of(frame, write_index)
-    write = dask.delayed(_write, pure=False)
+    columns = [partition_on] if isinstance(partition_on, str) else list(partition_on or ())
+    job_options, dask_options = split_options(options)
+    if overwrite:
+        set_mode(job_options, "replace", "overwrite")
+    if append:
+        set_mode(job_options, "append", "append")
+    if not dask_options.get("compute", True) or dask_options.get("filesystem") is not None:
+        raise ValueError(
+            "compute=False and filesystem are not supported, because the call runs a whole job:"
+            " remove them, and pass the store's settings as storage_options"
+        )
+    writer = get_engine(engine or "auto")
     with job(destination, **job_options) as running:
         if running.already_committed:
             return running.commit()
-        receipts = [
-            write(
-                partition, running.task(number), schema, write_index, partition_cols, file_options
+        deletions = running._existing.deletions
+        is_append = not deletions.is_destructive
+        is_kept = is_append or (deletions.replaces_partitions and bool(columns))
+        table = ExistingTable(running._existing, running.destination, is_kept=is_kept)
+        writes_summary = _writes_summary(table, write_metadata_file, is_append)
+        if writes_summary or name_function or dask_options.get("custom_metadata"):
+            _refuse_dataset_options(dask_options)
+        frame, write_index = _match_index(frame, write_index, columns, table, schema)
+        written: list[Written] = frame.to_parquet(
+            ".",
+            engine=JobEngine(
+                *(writer, running, table, running.task(0), table.partition_names),
+                first_number=table.file_count if is_append else 0,
+                name_function=name_function,
+                writes_summary=writes_summary,
+                is_append=is_append,
+            ),
+            name_function=str,
+            write_metadata_file=True,
+            partition_on=columns,
+            write_index=write_index,
+            schema="infer" if schema is None else schema,
+            ignore_divisions=ignore_divisions,
+            compute_kwargs=compute_kwargs,
+            **dask_options,
+        )
+        for task in written:
+            running.add(task.receipt)
+        if writes_summary:
+            # This read comes last, because another append may have committed during the tasks.
+            old = table.read_summary() if table.has_summary and table.file_count else None
+            parts = [task.metadata for task in written]
+            writer.write_metadata(parts, old, running.filesystem, ".", append=old is not None)
+        elif table.has_summary:
+            running.filesystem.rm(SUMMARY)
+            _log.warning(
+                "The job deletes %s/%s, which would hide the new files from Dask",
+                *(running.destination, SUMMARY),
             )
-            for number, partition in enumerate(frame.to_delayed())
-        ]
-        for receipt in dask.compute(*receipts, **(compute_kwargs or {})):
-            running.add(receipt)
     assert running.published is not None
     return running.published
 
 
-def _schema_of(frame: DataFrame, write_index: bool) -> pa.Schema:
-    """Infers one schema for all partitions, because a single partition may hold only nulls."""
-    try:
-        return pa.Schema.from_pandas(frame._meta_nonempty, preserve_index=write_index)
-    except pa.ArrowInvalid as error:
+def _writes_summary(table: ExistingTable, requested: bool | None, is_append: bool) -> bool:
+    """PyArrow can add files to a summary, but cannot remove any."""
+    can_extend = table.has_summary and is_append
+    if requested and table.file_count and not can_extend:
         raise ValueError(
-            f"cannot infer the type of an object column ({error}): pass `schema` to to_parquet"
-        ) from error
+            f"cannot write {SUMMARY}, because it would hide the table's other files from Dask:"
+            " remove write_metadata_file, or overwrite the whole table"
+        )
+    if can_extend and requested is not False and table.schema is None:
+        table.read_summary()  # If the job cannot read the table, it should fail before its work.
+    return can_extend if requested is None else requested
 
 
-def _write(
-    partition: pd.DataFrame,
-    task: Task,
-    schema: pa.Schema,
-    write_index: bool,
-    partition_cols: Sequence[str],
-    options: Mapping[str, Any],
-) -> Receipt:
-    table = pa.Table.from_pandas(partition, schema=schema, preserve_index=write_index)
-    return write_table(task, table, partition_cols, options)
+def _refuse_dataset_options(options: Mapping[str, Any]) -> None:
+    if names := ", ".join(sorted(DATASET_OPTIONS & options.keys())):
+        raise ValueError(
+            f"{SUMMARY}, name_function and custom_metadata need Dask's writer, which has fewer"
+            f" options than PyArrow's: remove {names}"
+        )
+
+
+def _match_index(
+    frame: DataFrame,
+    write_index: bool | None,
+    partition_on: list[str],
+    table: ExistingTable,
+    schema: object,
+) -> tuple[DataFrame, bool]:
+    """Gives an unnamed index the table's column name. Also returns whether to write the index."""
+    if write_index is not None and not write_index:
+        return frame, False
+    index = frame._meta.index
+    # These are PyArrow's names for a level that has no name, or the name of a column.
+    names = [
+        f"__index_level_{level}__" if name is None or name in frame.columns else name
+        for level, name in enumerate(index.names)
+    ]
+    if index.names == [None]:
+        stored = schema if isinstance(schema, pa.Schema) else table.schema
+        if table.is_from_dask if stored is None else DASK_INDEX in stored.names:
+            return frame, True
+        is_absent = stored is not None and names[0] not in stored.names
+        if is_absent and write_index is None and is_integer_dtype(index):
+            return frame, False
+    levels = [name for name in names if name in partition_on]  # Dask partitions only on columns.
+    if levels or names != index.names:
+        meta = _rename_index(frame._meta, names, levels)
+        frame = frame.map_partitions(_rename_index, names, levels, meta=meta)
+    return frame, levels != names
+
+
+def _rename_index(rows: pd.DataFrame, names: list[str], to_columns: list[str]) -> pd.DataFrame:
+    renamed = rows.rename_axis(index=names)
+    return renamed.reset_index(to_columns) if to_columns else renamed

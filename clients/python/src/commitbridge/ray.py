@@ -11,7 +11,7 @@ from ray.data.block import BlockAccessor
 
 from commitbridge._job import Job, job
 from commitbridge._outcome import Outcome, Published
-from commitbridge._parquet import split_options, write_table
+from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options, write_table
 from commitbridge._paths import StrPath
 from commitbridge._receipt import Receipt
 from commitbridge._task import Task
@@ -19,6 +19,14 @@ from commitbridge._task import Task
 if TYPE_CHECKING:
     from ray.data.block import Block
     from ray.data.datasource import WriteResult
+
+_MODES = {"append": "append", "overwrite": "replace", "error": "fail", "create": "fail"}
+_SINK_OPTIONS = {
+    *("arrow_parquet_args_fn", "filename_provider", "max_rows_per_file", "min_bytes_per_file"),
+    "try_create_dir",
+}
+_RAY_OPTIONS = {*_SINK_OPTIONS, "partitioning_flavor", "schema"}
+"""These select Ray's own writer. It is not the default, because it is private to Ray."""
 
 
 class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
@@ -31,8 +39,9 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
         self,
         destination: StrPath,
         *,
-        partition_cols: Sequence[str] = (),
+        partition_cols: Sequence[str] | None = (),
         min_rows_per_file: int | None = None,
+        mode: str | None = None,
         **options: Any,
     ) -> None:
         """Stores the settings. The job begins when Ray starts the write.
@@ -41,17 +50,23 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
             destination: a directory, such as `s3://lake/events`.
             partition_cols: columns whose values become directories, such as `day=1`.
             min_rows_per_file: the minimum number of rows per task. By default Ray decides.
-            options: arguments of `commitbridge.job`, such as `conflict_mode`. All others are passed
-                to `pyarrow.parquet.write_table`, such as `compression`.
+            mode: Ray's name for the conflict mode: `append`, `overwrite` or `error`.
+            options: arguments of `commitbridge.job`, such as `conflict_mode`, of Ray's
+                `write_parquet`, such as `max_rows_per_file`, or of PyArrow's writer, such as
+                `compression`.
         """
         self.published: Published | None = None
         """What the commit published, or None before the commit."""
         self.outcome: Outcome = "not published"
         """The `outcome` of the job, once the write has ended."""
         self._destination = destination
-        self._partition_cols = partition_cols
+        self._partition_cols = list(partition_cols or ())
         self._min_rows = min_rows_per_file
         self._job_options, self._file_options = split_options(options)
+        if mode is not None:
+            if mode not in _MODES:
+                raise ValueError(f"mode {mode!r} is not supported: use one of {', '.join(_MODES)}")
+            set_mode(self._job_options, _MODES[mode], "mode")
         self._job: Job | None = None
         self._first_task: Task | None = None
 
@@ -62,6 +77,10 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
     @property
     def min_rows_per_write(self) -> int | None:
         return self._min_rows
+
+    @property
+    def min_bytes_per_write(self) -> int | None:
+        return self._file_options.get("min_bytes_per_file")
 
     def on_write_start(self, schema: pa.Schema | None = None) -> None:
         self._job = job(self._destination, **self._job_options)
@@ -77,7 +96,29 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
         if table is None or table.num_rows == 0:
             return None
         task = self._first_task.sibling(ctx.task_idx)
+        given = self._file_options.keys()
+        if given & _RAY_OPTIONS and not given & (DATASET_OPTIONS - _RAY_OPTIONS):
+            return self._write_with_ray(task, table, ctx)
         return write_table(task, table, self._partition_cols, self._file_options)
+
+    def _write_with_ray(self, task: Task, table: pa.Table, ctx: Any) -> Receipt:
+        from ray.data import SaveMode
+        from ray.data._internal.datasource.parquet_datasink import ParquetDatasink as RaySink
+
+        options = dict(self._file_options)
+        sink_options = {name: options.pop(name) for name in _SINK_OPTIONS & options.keys()}
+        is_append = self._job_options.get("conflict_mode", "append") == "append"
+        with task.attempt() as attempt:
+            RaySink(
+                ".",
+                filesystem=attempt.filesystem,
+                partition_cols=self._partition_cols or None,
+                arrow_parquet_args=options,
+                # In a task, the mode decides only whether Ray requires unique file names.
+                mode=SaveMode.APPEND if is_append else SaveMode.OVERWRITE,
+                **sink_options,
+            ).write([table], ctx)
+        return attempt.receipt
 
     def on_write_complete(self, write_result: WriteResult[Receipt | None]) -> None:
         if self._job is None:  # Ray skips on_write_start if the dataset has no rows.

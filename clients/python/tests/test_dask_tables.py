@@ -1,0 +1,171 @@
+"""`commitbridge.dask.to_parquet` on the tables of Dask and of earlier releases."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import dask.dataframe as dd
+import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from conftest import Lake, files_in
+from tables import PARTITIONS, READERS, VALUES, lazy, released
+
+import commitbridge
+from commitbridge.dask import to_parquet
+
+OLD = pd.DataFrame({"p": ["a b", "a b", "c"], "n": [1, 2, 3]})
+NEW = pd.DataFrame({"p": ["a b", "d e"], "n": [4, 5]}, index=[3, 4])
+BY_P: dict[str, Any] = {"partition_on": "p"}
+
+
+def layout(table: Path) -> dict[str, object]:
+    """The columns and rows of each file, by its name without the job's ID."""
+    files = {name: pq.ParquetFile(table / name).read() for name in files_in(table)}
+    return {
+        re.sub(r"[\da-f]{8}-[\da-f-]{27}", "", name): (rows.schema, rows.to_pylist())
+        for name, rows in files.items()
+    }
+
+
+@pytest.mark.parametrize("has_summary", [False, True])
+@pytest.mark.parametrize("options", [{}, BY_P])
+def test_a_default_append_equals_that_of_dask(
+    tmp_path: Path, has_summary: bool, options: dict[str, Any]
+) -> None:
+    ours, plain = tmp_path / "ours", tmp_path / "plain"
+    for table in (ours, plain):
+        lazy(OLD).to_parquet(table, write_metadata_file=has_summary, **options)
+    to_parquet(lazy(NEW), ours, **options)
+    lazy(NEW).to_parquet(plain, append=True, **options)
+    for table in (ours, plain):
+        lazy(NEW.set_axis([5, 6])).to_parquet(table, append=True, **options)
+    pd.testing.assert_frame_equal(READERS["dask"](ours), READERS["dask"](plain))
+    assert (ours / "_metadata").exists() == has_summary
+
+
+@pytest.mark.parametrize(
+    ("frame", "options"),
+    [
+        (lazy(OLD), {}),
+        (lazy(OLD), {"write_index": False, "compression": "zstd", "row_group_size": 1}),
+        (lazy(OLD), {"schema": pa.Schema.from_pandas(OLD, preserve_index=True), **BY_P}),
+        (lazy(OLD), {"schema": pa.schema({"n": pa.int32()})}),
+        (lazy(OLD), {"max_rows_per_file": 1, "row_group_size": 1, **BY_P}),
+        (lazy(OLD.assign(p=["a/b", None, "%41"])), BY_P),
+        (lazy(OLD.assign(p=[1.0, None, 1e20], q=True)), {"partition_on": ["p", "q"]}),
+        (lazy(OLD.rename(columns={"p": "ü q"})), {"partition_on": "ü q"}),
+        (lazy(OLD.astype({"p": "category"})), BY_P),
+        (lazy(NEW.assign(**VALUES)), {"partition_on": list(VALUES)}),
+        (lazy(NEW.assign(p=pd.to_timedelta(["1h", "2s"]))), BY_P),
+        (lazy(OLD).query("n > 2"), BY_P),
+        (lazy(OLD.set_index("n", drop=False)), {}),
+        (lazy(OLD.set_index("p")), BY_P),
+        (lazy(OLD.assign(x=1)).groupby(["p", "n"]).sum(), {}),
+        (lazy(OLD.assign(x=1)).groupby(["p", "n"]).sum(), BY_P),
+    ],
+)
+def test_a_released_call_writes_the_same_files_as_before(
+    tmp_path: Path, frame: dd.DataFrame, options: dict[str, Any]
+) -> None:
+    ours, before = tmp_path / "ours", tmp_path / "before"
+    now, then = (
+        to_parquet(frame, ours, **options),
+        released("dask").to_parquet(frame, before, **options),
+    )
+    assert (now.files, now.tasks) == (then.files, then.tasks)
+    assert layout(ours) == layout(before)
+    to_parquet(frame, before, **options)
+    assert layout(ours) == layout(before)
+
+
+def test_an_unnamed_index_is_read_back_without_a_name(tmp_path: Path) -> None:
+    to_parquet(lazy(NEW), tmp_path)
+    for read in (READERS["dask"], pd.read_parquet):
+        pd.testing.assert_index_equal(read(tmp_path).index, NEW.index)
+
+
+def test_the_options_of_dask_give_the_files_of_dask(tmp_path: Path) -> None:
+    options: dict[str, Any] = {
+        "engine": "pyarrow",
+        "name_function": "data-{}.parquet".format,
+        "custom_metadata": {b"by": b"etl"},
+        "schema": {"n": pa.int32()},
+        "write_metadata_file": True,
+        "write_index": False,
+    }
+    to_parquet(lazy(OLD), tmp_path / "ours", **options)
+    lazy(OLD).to_parquet(tmp_path / "plain", **options)
+    assert files_in(tmp_path / "ours") == files_in(tmp_path / "plain")
+
+
+@pytest.mark.parametrize(
+    ("rows", "options", "cause"),
+    [
+        (NEW.assign(x=1), {}, "Appended columns not the same"),
+        (NEW, {"write_index": False}, "Appended columns not the same"),
+        (NEW.assign(n=0.5), {}, "Appended dtypes differ"),
+        (OLD, {"ignore_divisions": False}, "overlap with previously written divisions"),
+        (NEW, {"write_metadata_file": True}, "would hide the table's other files"),
+        (NEW, {"compute": False, "overwrite": True}, "compute=False"),
+        (NEW, {"name_function": str, "max_partitions": 9, **BY_P}, "remove max_partitions"),
+    ],
+)
+def test_a_write_that_would_damage_a_table_of_dask_is_refused(
+    tmp_path: Path, rows: pd.DataFrame, options: dict[str, Any], cause: str
+) -> None:
+    lazy(OLD).to_parquet(tmp_path)
+    before = files_in(tmp_path)
+    with pytest.raises(ValueError, match=cause):
+        to_parquet(lazy(rows), tmp_path, **options)
+    assert files_in(tmp_path) == before
+
+
+def test_another_table_takes_a_new_column_with_a_warning(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    OLD.to_parquet(tmp_path / "old.parquet")
+    assert to_parquet(lazy(NEW.assign(x=1)), tmp_path).files == 2
+    assert "only the new files have x (INT64)" in caplog.text
+
+
+def test_an_overwrite_keeps_the_partitions_of_unused_categories(tmp_path: Path) -> None:
+    lazy(OLD).to_parquet(tmp_path, **BY_P)
+    changed = dd.read_parquet(tmp_path).query("n == 1").assign(n=9)
+    to_parquet(changed, tmp_path, **BY_P, **PARTITIONS)
+    assert sorted(READERS["dask"](tmp_path).n) == [3, 9]
+
+
+def test_values_that_dask_would_corrupt_are_escaped(tmp_path: Path) -> None:
+    lazy(OLD).to_parquet(tmp_path, **BY_P)
+    to_parquet(lazy(NEW.assign(p=["a/b", "%41"])), tmp_path, **BY_P)
+    assert set(READERS["dask"](tmp_path).p) == {*OLD.p, "a/b", "%41"}
+
+
+def test_an_append_warns_of_files_that_the_summary_already_lacks(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    lazy(OLD).to_parquet(tmp_path, write_metadata_file=True, write_index=False)
+    released("dask").to_parquet(lazy(NEW), tmp_path, write_index=False)
+    to_parquet(lazy(NEW), tmp_path)
+    assert "lists only 2 of 4 files" in caplog.text
+    to_parquet(lazy(NEW), tmp_path, write_metadata_file=False)
+    assert len(READERS["dask"](tmp_path)) == 9
+
+
+def test_only_a_summary_needs_read_access_to_the_store(
+    lake: Lake, destination: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    allowed, denied = lake.storage_options, {**lake.storage_options, "secret": "wrong"}
+    lazy(OLD).to_parquet(destination, write_metadata_file=True, storage_options=allowed)
+    with pytest.raises(commitbridge.CommitbridgeError, match="_metadata, which this job cannot"):
+        to_parquet(lazy(NEW), destination, storage_options=denied)
+    to_parquet(lazy(NEW), destination, storage_options=allowed)
+    assert pq.read_metadata(pa.BufferReader(lake.read(destination)["_metadata"])).num_rows == 5
+    caplog.clear()
+    to_parquet(lazy(NEW), destination, storage_options=denied, write_metadata_file=False)
+    assert "could not be read" in caplog.text
+    assert lake.query(destination, "SELECT count(__null_dask_index__) FROM rows") == [(7,)]
