@@ -127,3 +127,31 @@ it.each(['before', 'after'] as const)(
     }
   },
 );
+
+const onOss = { roots: [{ uri: `oss://${bucket}` }] };
+const newOnOss = { directory: `oss://${bucket}/new` };
+
+it('on OSS, CheckStore tells another store from a client that may only list, even for a new table', async () => {
+  const { client, keys, same } = await start(onOss);
+  const onlyLists: Sees = (key) => same(`${key}/`);
+  for (const request of [newOnOss, { ...newOnOss, readOnly: true }]) {
+    const verdicts = [other, onlyLists, same, blind].map((sees) => verdictOf(client, sees, request));
+    expect(await Promise.all(verdicts)).toEqual(['DIFFERENT', 'SAME', 'SAME', 'UNDECIDED']);
+    expect(keys()).toEqual(['t/old']);
+  }
+});
+
+it.each(['before', 'after'] as const)(
+  'on OSS, CheckStore finds another store and leaves nothing if any request fails %s its effect',
+  async (fail) => {
+    for (let failing = 1; failing <= 10; failing++) {
+      const { daemon, client, keys } = await start(onOss);
+      daemon.faults.watch(({ index }) => (index === failing ? { fail } : undefined));
+      const check = (): Promise<string> => verdictOf(client, other, newOnOss);
+      expect(await check().catch(check)).toBe('DIFFERENT');
+      expect(daemon.faults.calls.length).toBeGreaterThanOrEqual(failing);
+      await daemon.close();
+      expect(keys()).toEqual(['t/old']);
+    }
+  },
+);

@@ -25,8 +25,14 @@ export type CheckStoreResult =
 const witnessName = new RegExp(`(?:^|/)\\${checkPrefix}[0-9a-f]{${2 * probeIdBytes}}-witness$`);
 /** A witness whose client never reports is deleted after this time. */
 const witnessLifeMs = 120_000;
-/** Hadoop's connectors for these schemes report a file that they may not read as missing. */
-const hidesDenials = ['file', 'oss'];
+
+/**
+ * hadoop-aliyun takes a denied HEAD for a missing object, and then lists the name as a directory. That listing either finds
+ * this marker or fails, so a witness that has a marker is absent only in another store.
+ */
+function markerOf({ bucket, key }: ObjectRef): ObjectRef {
+  return { bucket, key: `${key}/` };
+}
 
 function isUntrusted(error: unknown): boolean {
   return isStoreError(error) && error.details.isUntrusted === true;
@@ -77,7 +83,7 @@ class StoreCheck {
   }
 
   async start(): Promise<CheckStoreResult> {
-    const witnessKey = this.#scratch === undefined ? undefined : await this.#plant(this.#scratch);
+    const witnessKey = await this.#plantInScratch();
     return witnessKey === undefined ? this.#tryDirectory() : { witnessKey };
   }
 
@@ -91,7 +97,14 @@ class StoreCheck {
     // A commit, or an earlier try of this call, may have deleted the witness before the client looked for it.
     if (sighting === 'absent' && (await this.root.store.head(witness, call)) === undefined)
       return this.start();
+    const marker = markerOf(witness);
+    const needsMarker = isInScratch && sighting === 'absent' && witness.scheme === 'oss';
+    const hasMarker =
+      needsMarker && (await this.root.store.head(marker, call).catch(ignoreRefusal)) !== undefined;
     if (isPlanted) await this.#remove(witness);
+    if (hasMarker || this.ctx.witnesses.has(marker.key)) await this.#remove(marker);
+    // A new name keeps a retry of this call from counting a marker that the client has not looked for.
+    if (needsMarker && !hasMarker) return this.#startWithMarker();
 
     if (sighting === 'present') {
       if (isPlanted) return this.#verdict('same', '');
@@ -100,14 +113,27 @@ class StoreCheck {
         'both see the same old file, but a copy of the bucket would have it too',
       );
     }
-    if (isInScratch && (sighting === 'failed' || hidesDenials.includes(witness.scheme)))
-      return this.#tryDirectory();
+    // Hadoop reports a local file that it may not read as missing.
+    if (isInScratch && (sighting === 'failed' || witness.scheme === 'file')) return this.#tryDirectory();
     if (sighting === 'failed')
       return this.#verdict('unknown', `the client cannot read ${formatUri(witness)}`);
     return this.#verdict(
       'different',
       `${formatUri(witness)} was in the daemon's store (stores.${this.root.storeName}), but the client did not find it`,
     );
+  }
+
+  async #startWithMarker(): Promise<CheckStoreResult> {
+    const key = await this.#plantInScratch();
+    if (key === undefined) return this.#tryDirectory();
+    const witness = { bucket: this.directory.bucket, key };
+    if (await this.#put(markerOf(witness))) return { witnessKey: key };
+    await this.#remove(witness);
+    return this.#tryDirectory();
+  }
+
+  async #plantInScratch(): Promise<string | undefined> {
+    return this.#scratch === undefined ? undefined : this.#plant(this.#scratch);
   }
 
   /** For a client that can read only its table, and for a daemon that may not write. */
@@ -143,21 +169,28 @@ class StoreCheck {
 
   /** Writes an empty object with a random name, which no copy of the bucket has. Returns its key, unless the store refuses. */
   async #plant(parent: string): Promise<string | undefined> {
-    const { store, staging } = this.root;
     const key = joinKey(parent, `${checkPrefix}${randomHex(this.ctx.random, probeIdBytes)}-witness`);
-    const witness = { bucket: this.directory.bucket, key };
+    const isWritten = await this.#put(
+      { bucket: this.directory.bucket, key },
+      parent !== this.root.staging.key,
+    );
+    return isWritten ? key : undefined;
+  }
+
+  async #put(witness: ObjectRef, testsDelete = false): Promise<boolean> {
+    const { store } = this.root;
     try {
       // A daemon that may only append would leave the witness among the tables for good.
-      if (parent !== staging.key) await store.delete(witness, {}, call);
+      if (testsDelete) await store.delete(witness, {}, call);
       await store.put(witness, new Uint8Array(), {}, call);
     } catch (error) {
       // The PUT may have taken effect although its response was lost.
       if (isStoreError(error) && error.isTransient) this.#removeLater(witness);
       ignoreRefusal(error);
-      return undefined;
+      return false;
     }
     this.#removeLater(witness);
-    return key;
+    return true;
   }
 
   #removeLater(witness: ObjectRef): void {

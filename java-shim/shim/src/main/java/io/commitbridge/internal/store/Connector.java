@@ -91,8 +91,9 @@ final class Connector {
       });
     } catch (ExecutionException e) {
       LOG.info("Could not look for {}: {}", path, e.getCause().toString());
-      // S3A has its own exception for a missing bucket, and the jar does not link against S3A.
+      // S3A and OSS's SDK have their own errors for a missing bucket. The jar links to neither.
       return e.getCause().getClass().getSimpleName().equals("UnknownStoreException")
+          || e.getCause().toString().contains("[ErrorCode]: NoSuchBucket")
           ? Sighting.SIGHTING_ABSENT : Sighting.SIGHTING_FAILED;
     }
   }

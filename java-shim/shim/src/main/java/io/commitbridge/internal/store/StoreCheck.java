@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Looks for the objects that the daemon names, and remembers the daemon's verdict. */
 final class StoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
-  /** A check needs three calls at most, unless its witnesses are deleted meanwhile. */
+  /** A check needs four calls at most, unless its witnesses are deleted meanwhile. */
   private static final int MAX_CALLS = 10;
   /** One slow response must not end the checks, but a JVM without a route must not always wait. */
   private static final int MAX_TIMEOUTS = 3;
