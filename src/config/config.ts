@@ -171,6 +171,7 @@ export interface RoleConfig {
   readonly durationMs: number;
   readonly endpoint: string | undefined;
   readonly externalId: string | undefined;
+  readonly region: string | undefined;
 }
 
 /** The credentials of an OSS store. Keys from environment variables have already been resolved to the kind `static`. */
@@ -179,7 +180,7 @@ export type OssCredentialsConfig =
   | FileCredentialsConfig
   | ({ readonly kind: 'sts'; readonly source: AccessKeyConfig } & RoleConfig)
   | ({ readonly kind: 'oidc'; readonly providerArn: string; readonly tokenFile: string } & RoleConfig)
-  | { readonly kind: 'instance-role'; readonly name: string };
+  | { readonly kind: 'instance-role'; readonly name: string | undefined };
 
 export interface RootConfig {
   /** The root's position in the configuration. Messages refer to it as `roots[N]`. */

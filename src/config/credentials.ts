@@ -1,5 +1,6 @@
 import { withoutLineEnd } from '../core/text/text-file.js';
 import type { AccessKeyConfig, CredentialsConfig, OssCredentialsConfig, RoleConfig } from './config.js';
+import { hasEcsMetadata } from './stores/ecs-instance.js';
 import type { SchemaValues } from './schema.js';
 import { Secret } from './secret.js';
 
@@ -8,9 +9,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The environment variables that Aliyun's own tools read, in order of precedence. */
 const ossVariables = [
-  ['OSS_ACCESS_KEY_ID', 'OSS_ACCESS_KEY_SECRET', 'OSS_SESSION_TOKEN'],
+  ['OSS_ACCESS_KEY_ID', 'OSS_ACCESS_KEY_SECRET', 'OSS_SESSION_TOKEN', 'OSS_SECURITY_TOKEN'],
   ['ALIBABA_CLOUD_ACCESS_KEY_ID', 'ALIBABA_CLOUD_ACCESS_KEY_SECRET', 'ALIBABA_CLOUD_SECURITY_TOKEN'],
 ] as const;
+const anyRole = '*';
 
 export function credentialsOf(path: string, given: CredentialsValues, problems: string[]): CredentialsConfig {
   const { accessKeyId, secretAccessKey, sessionToken, file } = given;
@@ -39,8 +41,10 @@ export function credentialsOf(path: string, given: CredentialsValues, problems: 
 }
 
 export function roleOf({ sts }: CredentialsValues): RoleConfig | undefined {
-  const { roleArn, sessionName, durationMs, endpoint, externalId } = sts;
-  return roleArn === undefined ? undefined : { roleArn, sessionName, durationMs, endpoint, externalId };
+  const { roleArn, sessionName, durationMs, endpoint, externalId, region } = sts;
+  return roleArn === undefined
+    ? undefined
+    : { roleArn, sessionName, durationMs, endpoint, externalId, region };
 }
 
 /** Resolves OSS credentials in the same order as Aliyun's own tools: first the configuration, then the environment. */
@@ -70,8 +74,7 @@ export function ossCredentialsOf(
     own.kind === 'static' ? { key: own, tokenName: `${path}.sessionToken` } : keyInEnvironment(env);
   const key = found?.key;
   if (given.instanceRole !== undefined) {
-    if (own.kind !== 'static' && role === undefined)
-      return { kind: 'instance-role', name: given.instanceRole };
+    if (own.kind !== 'static' && role === undefined) return instanceRole(given.instanceRole);
     problems.push(`${path}.instanceRole cannot be combined with access keys or ${path}.sts.`);
   }
   const keyless = key === undefined && role === undefined ? keylessInEnvironment(given, env) : undefined;
@@ -92,12 +95,17 @@ export function ossCredentialsOf(
         `remove ${path}.sts.roleArn, or give the key of a RAM user without a token.`,
     );
   }
-  return { kind: 'sts', ...role, endpoint: role.endpoint ?? stsEndpointOf(env), source };
+  return { kind: 'sts', ...role, endpoint: stsEndpointOf(given.sts, env), source };
 }
 
 /** As in Aliyun's SDKs, the VPC endpoint is used only together with a region. */
-function stsEndpointOf(env: Environment): string | undefined {
-  const { ALIBABA_CLOUD_STS_REGION: region, ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED: isVpc } = env;
+function stsEndpointOf(sts: CredentialsValues['sts'], env: Environment): string | undefined {
+  if (sts.endpoint !== undefined) return sts.endpoint;
+  // ACK sets this variable to a host name.
+  const named = env['ALIBABA_CLOUD_STS_ENDPOINT']?.trim();
+  if (!isEmpty(named)) return named.includes('://') ? named : `https://${named}`;
+  const region = sts.region ?? env['ALIBABA_CLOUD_STS_REGION'];
+  const isVpc = env['ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED'];
   if (isEmpty(region)) return undefined;
   return `https://${isVpc?.toLowerCase() === 'true' ? 'sts-vpc' : 'sts'}.${region}.aliyuncs.com`;
 }
@@ -113,21 +121,36 @@ function keylessInEnvironment(
   const { ALIBABA_CLOUD_ROLE_ARN: roleArn, ALIBABA_CLOUD_OIDC_PROVIDER_ARN: providerArn } = env;
   const { ALIBABA_CLOUD_OIDC_TOKEN_FILE: tokenFile, ALIBABA_CLOUD_ECS_METADATA: name } = env;
   if (!isEmpty(roleArn) && !isEmpty(providerArn) && !isEmpty(tokenFile)) {
-    const { sessionName, durationMs, endpoint = stsEndpointOf(env) } = sts;
-    const role = { roleArn, sessionName, durationMs, endpoint, externalId: undefined };
+    const { sessionName, durationMs, region } = sts;
+    const role = {
+      roleArn,
+      sessionName,
+      durationMs,
+      region,
+      endpoint: stsEndpointOf(sts, env),
+      externalId: undefined,
+    };
     return { kind: 'oidc', ...role, providerArn, tokenFile };
   }
-  return isEmpty(name) ? undefined : { kind: 'instance-role', name };
+  if (!isEmpty(name)) return instanceRole(name);
+  return hasEcsMetadata(env) ? instanceRole(anyRole) : undefined;
+}
+
+function instanceRole(name: string): OssCredentialsConfig {
+  return { kind: 'instance-role', name: name === anyRole ? undefined : name };
 }
 
 function keyInEnvironment(
   env: Environment,
 ): { readonly key: AccessKeyConfig; readonly tokenName: string } | undefined {
-  for (const [idName, secretName, tokenName] of ossVariables) {
-    const [accessKeyId, secretAccessKey, token] = [idName, secretName, tokenName].map((name) =>
-      withoutLineEnd(env[name] ?? ''),
-    );
+  const read = (name: string): string => withoutLineEnd(env[name] ?? '');
+  for (const [idName, secretName, usualName, otherName] of ossVariables) {
+    const [accessKeyId, secretAccessKey] = [read(idName), read(secretName)];
     if (isEmpty(accessKeyId) || isEmpty(secretAccessKey)) continue;
+    // JindoSDK's name for the token may be left over beside a long-term key, whose ID starts with LTAI.
+    const takesOther = otherName !== undefined && read(usualName) === '' && !accessKeyId.startsWith('LTAI');
+    const tokenName = takesOther ? otherName : usualName;
+    const token = read(tokenName);
     const sessionToken = isEmpty(token) ? undefined : new Secret(token);
     return { key: { accessKeyId, secretAccessKey: new Secret(secretAccessKey), sessionToken }, tokenName };
   }

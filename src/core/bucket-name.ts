@@ -7,6 +7,8 @@ export interface OssHost {
   /** The region, such as `cn-shanghai`, or `undefined` if the host does not name one. */
   readonly region: string | undefined;
   readonly isInternal: boolean;
+  /** The endpoint's URL, if a region ID does not lead to it. That is so for acceleration and in the finance cloud. */
+  readonly specialEndpoint: string | undefined;
 }
 
 /** OSS bucket names contain no dots, so everything after the first dot is the endpoint. */
@@ -18,7 +20,10 @@ export function ossHostOf(authority: string): OssHost | undefined {
     /^oss-(?!accelerate)([a-z]+-[a-z0-9-]+?)(-internal)?$/i.exec(endpoint) ??
     /^([a-z]+-[a-z0-9-]+?)(-internal)?\.oss$/i.exec(endpoint) ??
     [];
-  return { bucket, region: region?.toLowerCase(), isInternal: internal !== undefined };
+  const specialEndpoint = /^oss-accelerate|finance|hzjbp/i.test(endpoint)
+    ? `https://${endpoint.toLowerCase()}.aliyuncs.com`
+    : undefined;
+  return { bucket, region: region?.toLowerCase(), isInternal: internal !== undefined, specialEndpoint };
 }
 
 /** The only bucket name of the `file` scheme. It stands for the daemon's own file system. */

@@ -55,7 +55,8 @@ export async function describeRoot(
     const { roots } = await resolveStagings(config, { buildApp, logger, destination });
     const main = config.stores.get('main');
     // The URIs below are canonical, so they no longer name an OSS endpoint.
-    const named = main?.type === 'oss' ? { region: main.region, internal: main.internal } : {};
+    const named =
+      main?.type === 'oss' ? { region: main.region, internal: main.internal, endpoint: main.endpoint } : {};
     return {
       destination: spellDestination(destination, written),
       store: { ...derived.stores.main, ...named },

@@ -59,13 +59,14 @@ export function ossCredentials(credentials: OssCredentialsConfig): OssCredential
   }
 }
 
-export function assumed({ roleArn, sessionName, durationMs, endpoint, externalId }: RoleConfig) {
+export function assumed({ roleArn, sessionName, durationMs, endpoint, externalId, region }: RoleConfig) {
   return {
     roleArn,
     sessionName,
     durationSeconds: Math.floor(durationMs / 1_000),
     ...(endpoint !== undefined && { endpoint }),
     ...(externalId !== undefined && { externalId }),
+    ...(region !== undefined && { region }),
   };
 }
 

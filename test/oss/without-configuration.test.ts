@@ -113,4 +113,8 @@ it('the daemon of a Python job gets the region and the internal endpoint of the 
   expect(await describeRoot(question, keys, noStores)).toMatchObject({
     store: { region: 'cn-hangzhou', internal: true },
   });
+  const accelerated = { ...question, destination: 'oss://lake.oss-accelerate.aliyuncs.com/t' };
+  expect(await describeRoot(accelerated, { ...keys, OSS_REGION: 'cn-hangzhou' }, noStores)).toMatchObject({
+    store: { region: 'cn-hangzhou', endpoint: 'https://oss-accelerate.aliyuncs.com' },
+  });
 });

@@ -3,6 +3,7 @@ import { StoreError, type CallOptions } from '../../ports/object-store.js';
 import { readCredentialsFile } from '../credentials/credentials-file.js';
 import { LeanTransport, type HttpRequest, type TransportOptions } from '../http/lean-transport.js';
 import { responseText } from '../http/response-text.js';
+import { isTransient } from './assume-role.js';
 import type { OssCredentials, OssCredentialsOptions } from './oss-options.js';
 
 type Options<Kind extends string> = OssCredentialsOptions & { readonly kind: Kind };
@@ -37,7 +38,7 @@ export async function assumeRoleByToken(
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
   const request = { origin, path: '/', method: 'POST', headers, body: Buffer.from(form.toString()) } as const;
   return withTransport(transport, clock, call, async (ask) => {
-    const { Credentials, Message } = jsonOf(await ask(request)) as {
+    const { Credentials, Message } = jsonOf((await ask(request)).text) as {
       readonly Credentials?: unknown;
       readonly Message?: string;
     };
@@ -59,14 +60,25 @@ export async function instanceRoleCredentials(
   return withTransport({ connectTimeoutMs }, clock, call, async (ask) => {
     const lifetime = { 'x-aliyun-ecs-metadata-token-ttl-seconds': '60' };
     const token = await ask({ ...get('/latest/api/token'), method: 'PUT', headers: lifetime });
-    const path = `/latest/meta-data/ram/security-credentials/${encodeURIComponent(name)}`;
-    const answer = await ask({ ...get(path), headers: { 'x-aliyun-ecs-metadata-token': token.trim() } });
-    const advice = `the instance has no RAM role ${name}: check stores.NAME.credentials.instanceRole`;
-    return credentialsIn(jsonOf(answer), advice);
+    // An instance that does not enforce tokens also answers without one.
+    const headers = token.isOk ? { 'x-aliyun-ecs-metadata-token': token.text.trim() } : {};
+    const read = async (role: string): Promise<string> => {
+      const path = `/latest/meta-data/ram/security-credentials/${encodeURIComponent(role)}`;
+      const { isOk, text } = await ask({ ...get(path), headers });
+      return isOk ? text.trim() : '';
+    };
+    const role = name ?? (await read(''));
+    if (role === '')
+      throw new StoreError(
+        'access-denied',
+        'the instance has no RAM role: attach one, or set stores.NAME.credentials',
+      );
+    const advice = `the instance has no RAM role ${role}: check stores.NAME.credentials.instanceRole`;
+    return credentialsIn(jsonOf(await read(role)), advice);
   });
 }
 
-type Ask = (request: HttpRequest) => Promise<string>;
+type Ask = (request: HttpRequest) => Promise<{ readonly isOk: boolean; readonly text: string }>;
 
 async function withTransport<T>(
   options: TransportOptions,
@@ -78,12 +90,16 @@ async function withTransport<T>(
   try {
     return await work(async (request) => {
       const { status, body } = await transport.send(request, call.signal);
-      if (status >= 500) {
+      const text = responseText(body);
+      const { Code } = jsonOf(text) as { readonly Code?: unknown };
+      const code = typeof Code === 'string' ? Code : 'unknown';
+      if (isTransient(status, code)) {
         throw new StoreError('unavailable', `${request.origin} returned no credentials (HTTP ${status})`, {
           status,
+          code,
         });
       }
-      return responseText(body);
+      return { isOk: status < 300, text };
     });
   } finally {
     transport.close();

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import OSS, { type Addressing } from 'ali-oss';
-import { endpointOf, plainRegion, type OssStoreOptions } from './oss-options.js';
+import { endpointOf, signingRegion, type OssStoreOptions } from './oss-options.js';
 
 export interface OssAddress {
   readonly origin: string;
@@ -12,7 +12,7 @@ export interface OssAddress {
 
 export function addressingOf(options: OssStoreOptions): Addressing {
   return {
-    region: `oss-${plainRegion(options.region)}`,
+    region: `oss-${signingRegion(options.region)}`,
     endpoint: endpointOf(options),
     cname: options.addressing === 'cname',
     sldEnable: options.addressing === 'path',

@@ -56,7 +56,8 @@ export type OssCredentialsOptions =
   /** Credentials of the RAM role that is attached to this ECS instance. */
   | {
       readonly kind: 'instance-role';
-      readonly name: string;
+      /** If it is undefined, the metadata service is asked for it. */
+      readonly name: string | undefined;
       /** Replaces the address of the instance metadata service, for tests. */
       readonly metadata?: string;
     }
@@ -110,8 +111,22 @@ export const OSS_CAPABILITIES: StoreCapabilities = {
 };
 
 /** Removes the optional `oss-` prefix from a configured region. */
-export function plainRegion(region: string): string {
+function plainRegion(region: string): string {
   return region.replace(/^oss-/, '');
+}
+
+/** The hosts of the finance cloud do not contain their region's ID. See "Regions and endpoints" in OSS's manual. */
+const financeRegions: readonly (readonly [inHost: RegExp, id: string])[] = [
+  [/^cn-(?:hzjbp(?:-[ab])?|hzfinance)$/, 'cn-hangzhou-finance'],
+  [/^cn-shanghai-finance(?:-1-pub)?$/, 'cn-shanghai-finance-1'],
+  [/^cn-(?:szfinance|shenzhen-finance)$/, 'cn-shenzhen-finance-1'],
+  [/^cn-beijing-finance(?:-1-pub)?$/, 'cn-beijing-finance-1'],
+];
+
+/** The region ID that a V4 signature must name. */
+export function signingRegion(region: string): string {
+  const plain = plainRegion(region);
+  return financeRegions.find(([inHost]) => inHost.test(plain))?.[1] ?? plain;
 }
 
 export function endpointOf({

@@ -5,7 +5,7 @@ import { encodeKey, encodeQuery } from '../http/url-encoding.js';
 import type { Headers, RestRequest, Signer } from '../rest/rest-connection.js';
 import { OssAddresses } from './oss-addresses.js';
 import { credentialsSource } from './oss-credentials.js';
-import { plainRegion } from './oss-options.js';
+import { signingRegion } from './oss-options.js';
 import type { OssCredentials, OssCredentialsSource, OssStoreOptions } from './oss-options.js';
 import { OssSignature } from './oss-signature.js';
 import { assumeRole, type AssumeRole } from './assume-role.js';
@@ -17,7 +17,7 @@ export class OssSigner implements Signer<OssCredentials> {
 
   constructor(options: OssStoreOptions, clock: Clock, assume: AssumeRole = assumeRole) {
     this.source = credentialsSource(options.credentials, clock, assume, options);
-    this.signature = new OssSignature(options.signature ?? 'v4', plainRegion(options.region));
+    this.signature = new OssSignature(options.signature ?? 'v4', signingRegion(options.region));
     this.addresses = new OssAddresses(options);
   }
 

@@ -13,6 +13,8 @@ export interface S3Role {
   readonly externalId?: string | undefined;
   /** The URL of STS. The default is the region's endpoint. */
   readonly endpoint?: string | undefined;
+  /** The region of STS. The default is the store's. */
+  readonly region?: string | undefined;
 }
 
 /** The codes with which STS rejects the source keys themselves, for example because they were rotated. */

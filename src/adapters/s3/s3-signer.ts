@@ -78,7 +78,7 @@ export class S3Signer implements Signer<AwsCredentials> {
     role: S3Role,
     call: CallOptions,
   ): Promise<AwsCredentials & { readonly expiration: Date }> {
-    const region = await this.home.client.config.region();
+    const region = role.region ?? (await this.home.client.config.region());
     const ask = async () => assumeRole(role, region, await this.own(), this.options, this.clock, call);
     try {
       return await ask();

@@ -85,7 +85,7 @@ export const store = section('One store: an endpoint with one set of credentials
   ).optional(),
   proxy: section(
     'HTTP proxy between the daemon and the store. For `oss`, STS requests do not use it. Executors use their ' +
-      'own JVM settings (`-Dhttps.proxyHost`, `-Dhttps.proxyPort`).',
+      'own JVM settings (`-Dhttps.proxyHost`, `-Dhttps.proxyPort`), and then the proxy of their Hadoop connector.',
     {
       url: text(
         'URL of the proxy, such as `http://proxy.example.com:3128`. Default: no proxy; HTTPS_PROXY is ignored.',
@@ -100,9 +100,9 @@ export const store = section('One store: an endpoint with one set of credentials
       "`azure` uses `accountKey` instead. If nothing is set, `s3` uses the AWS SDK's default chain " +
       '(environment, shared files, container or instance role), `gcs` uses Application Default Credentials, ' +
       'and `azure` uses a Microsoft Entra ID identity. `oss` then tries OSS_ACCESS_KEY_ID, ' +
-      'OSS_ACCESS_KEY_SECRET and OSS_SESSION_TOKEN; next ALIBABA_CLOUD_ACCESS_KEY_ID, ' +
-      "ALIBABA_CLOUD_ACCESS_KEY_SECRET and ALIBABA_CLOUD_SECURITY_TOKEN; and finally the pod's RAM role on ACK " +
-      '(RRSA).',
+      'OSS_ACCESS_KEY_SECRET and OSS_SESSION_TOKEN or OSS_SECURITY_TOKEN; next ALIBABA_CLOUD_ACCESS_KEY_ID, ' +
+      "ALIBABA_CLOUD_ACCESS_KEY_SECRET and ALIBABA_CLOUD_SECURITY_TOKEN; then the pod's RAM role on ACK " +
+      '(RRSA); and finally the role of the ECS instance.',
     {
       accessKeyId: text('Access key id.').optional(),
       // The content of each `…File` key is copied to its secret before the schema validates the values.
@@ -125,7 +125,8 @@ export const store = section('One store: an endpoint with one set of credentials
           'sign-on.',
       ).optional(),
       instanceRole: text(
-        '`oss`: the RAM role of this ECS instance, used instead of keys. Default: ALIBABA_CLOUD_ECS_METADATA.',
+        '`oss`: the RAM role of this ECS instance, used instead of keys, or `*` for whichever role it has. Default: ' +
+          'ALIBABA_CLOUD_ECS_METADATA, or else `*` on ECS unless ALIBABA_CLOUD_ECS_METADATA_DISABLED is `true`.',
       ).optional(),
       sts: section(
         'Assume a role using the credentials above, and renew the session before it expires. For `oss`, those ' +
@@ -142,8 +143,11 @@ export const store = section('One store: an endpoint with one set of credentials
             "Lifetime of each session. The role's own maximum also applies.",
           ).prefault('1h'),
           endpoint: text(
-            'URL of STS. Default: for `s3`, AWS_ENDPOINT_URL_STS or the regional endpoint; for `oss`, the endpoint ' +
-              'that ALIBABA_CLOUD_STS_REGION and ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED select, or `https://sts.aliyuncs.com`.',
+            'URL of STS. Default: for `s3`, AWS_ENDPOINT_URL_STS or the regional endpoint; for `oss`, ALIBABA_CLOUD_STS_ENDPOINT, ' +
+              'the endpoint that `region` and ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED select, or `https://sts.aliyuncs.com`.',
+          ).optional(),
+          region: text(
+            "Region of STS. Default: for `s3`, the store's region; for `oss`, ALIBABA_CLOUD_STS_REGION.",
           ).optional(),
           externalId: text(
             '`s3`: external ID, which some roles require for cross-account access.',

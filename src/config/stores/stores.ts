@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { ossHostOf } from '../../core/bucket-name.js';
+import { ossHostOf, unfitBucket, type OssHost } from '../../core/bucket-name.js';
 import { azureStoreOf } from './azure-store.js';
 import { caBundlesOf } from './ca-variables.js';
 import type {
@@ -193,8 +193,8 @@ function ossStoreOf(name: string, store: StoreValues, env: Environment, problems
 }
 
 /**
- * Fills in `region` and `internal` if they are unset, from the endpoint, the roots' URIs or ossutil's variable. On Alibaba
- * EMR, OSS URIs include the endpoint.
+ * Fills in `region`, and `internal` or `endpoint`, if they are unset. They come from the endpoint, the roots' URIs or
+ * ossutil's variable. On Alibaba EMR, OSS URIs include the endpoint.
  */
 function withEndpointOf(
   uris: readonly string[],
@@ -208,7 +208,14 @@ function withEndpointOf(
     store.endpoint !== undefined && URL.canParse(store.endpoint) ? new URL(store.endpoint).hostname : '';
   const named = [ossHostOf(`bucket.${endpointHost}`), ...hosts].map((host) => host?.region);
   const region = store.region ?? [...named, env['OSS_REGION']?.trim()].find((each) => each);
+  const unfit = unfitBucket('oss', endpointHost);
+  if (unfit !== undefined) problems.push(`stores.${name}.endpoint ${unfit}.`);
   if (store.endpoint !== undefined) return { ...store, region };
+  const allName = (test: (host: OssHost) => boolean): boolean =>
+    hosts.length > 0 && hosts.length === uris.length && hosts.every(test);
+  const endpoint = store.internal === undefined ? hosts[0]?.specialEndpoint : undefined;
+  if (endpoint !== undefined && allName((host) => host.specialEndpoint === endpoint))
+    return { ...store, region, endpoint };
   const configured = store.region?.replace(/^oss-|-internal$/g, '');
   const regions = new Set(
     [configured, ...hosts.map(({ region }) => region)].flatMap((region) => region ?? []),
@@ -219,12 +226,10 @@ function withEndpointOf(
         'give each region a store of its own.',
     );
   }
-  const isInternal =
-    hosts.length > 0 && hosts.length === uris.length && hosts.every((host) => host.isInternal);
   return {
     ...store,
     region,
-    internal: store.internal ?? isInternal,
+    internal: store.internal ?? allName((host) => host.isInternal),
   };
 }
 

@@ -51,6 +51,40 @@ describe('the RAM role of an instance', () => {
     expect(metadata.seen[1]?.headers['x-aliyun-ecs-metadata-token']).toBe('of-the-instance');
   });
 
+  it.each([200, 404])(
+    'the OSS adapter asks for the role’s name, after a token response of %i',
+    async (status) => {
+      const metadata = await serve([
+        { status, body: 'token' },
+        { status: 200, body: 'etl\n' },
+        { status: 200, body: JSON.stringify(keys) },
+      ]);
+      expect(await tokenBy({ kind: 'instance-role', name: undefined, metadata: metadata.endpoint })).toBe(
+        'T',
+      );
+      const token = status === 200 ? 'token' : undefined;
+      expect(
+        metadata.seen.slice(1).map(({ url, headers }) => [url, headers['x-aliyun-ecs-metadata-token']]),
+      ).toEqual([
+        ['/latest/meta-data/ram/security-credentials/', token],
+        ['/latest/meta-data/ram/security-credentials/etl', token],
+      ]);
+    },
+  );
+
+  it.each([
+    [404, 'access-denied'],
+    [429, 'unavailable'],
+  ])('the status %i for the role’s name means %s', async (status, kind) => {
+    const { endpoint } = await serve([
+      { status: 200, body: 'token' },
+      { status, body: '<html></html>' },
+    ]);
+    await expect(
+      tokenBy({ kind: 'instance-role', name: undefined, metadata: endpoint }),
+    ).rejects.toMatchObject({ kind });
+  });
+
   it('the error names the setting to fix if the instance does not have the configured RAM role', async () => {
     const metadata = await serve([
       { status: 200, body: 'token' },
@@ -98,6 +132,11 @@ describe('the RAM role of a pod', () => {
       RoleArn: 'acs:ram::1:role/r',
       OIDCProviderArn: 'acs:ram::1:oidc-provider/p',
     });
+  });
+
+  it('throttling by STS is a transient failure', async () => {
+    const { credentials } = await oidc({ status: 400, body: '{"Code":"Throttling.User"}' }, 'jwt');
+    await expect(tokenBy(credentials)).rejects.toMatchObject({ isTransient: true });
   });
 
   it('the OSS adapter reads an STS response that starts with a byte order mark', async () => {

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseOssCredentials } from '../../../src/adapters/oss/oss-credentials.js';
 import { ConfigError } from '../../../src/config/config.js';
 import { loadConfig } from '../../../src/config/load.js';
+import { hasEcsMetadata } from '../../../src/config/stores/ecs-instance.js';
 import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../../support/silent.js';
 import { startScriptedServer } from '../adapters/scripted-server.js';
@@ -157,6 +158,29 @@ describe('OSS URIs that include an endpoint, as on EMR', () => {
     });
   });
 
+  it.each([
+    ['oss-cn-hzjbp-b-internal', 'cn-hangzhou-finance'],
+    ['oss-cn-hzfinance', 'cn-hangzhou-finance'],
+    ['oss-cn-szfinance-internal', 'cn-shenzhen-finance-1'],
+    ['oss-cn-beijing-finance-1-pub', 'cn-beijing-finance-1'],
+    ['oss-cn-shanghai-finance-1-internal', 'cn-shanghai-finance-1'],
+    ['cn-shanghai-finance.oss', 'cn-shanghai-finance-1'],
+    ['oss-accelerate', 'eu-central-1'],
+  ])('a URL for %s keeps that host, and is signed for %s', async (name, region) => {
+    const env = { ...inOss, OSS_REGION: 'eu-central-1' };
+    const uri = `oss://lake.${name}.aliyuncs.com/tables`;
+    const expected = { place: `https://lake.${name}.aliyuncs.com/tables/a`, region };
+    expect(await signed('signature: v4', env, uri)).toMatchObject(expected);
+    expect(await signed(`region: ${region}`, env, uri)).toMatchObject(expected);
+    expect(await signed(`endpoint: "https://${name}.aliyuncs.com"`, env)).toMatchObject(expected);
+  });
+
+  it('a store is rejected if its endpoint is that of OSS-HDFS', () => {
+    expect(
+      problemsOf('region: cn-shanghai, endpoint: "https://cn-shanghai.oss-dls.aliyuncs.com"', inOss),
+    ).toEqual([expect.stringMatching(/^stores\.main\.endpoint is an OSS-HDFS endpoint/)]);
+  });
+
   it('an OSS URI that includes an endpoint is rejected if the store is configured for another region', () => {
     expect(problemsOf(`region: cn-hangzhou, ${longTermKey}`, {}, `oss://${host}/`)).toEqual([
       expect.stringMatching(
@@ -183,6 +207,15 @@ describe('credentials of OSS', () => {
     ['OSS_SESSION_TOKEN', store, { ...inOss, OSS_SESSION_TOKEN: 'T' }, 'OSS', 'T'],
     ['ALIBABA_CLOUD_*', store, { ...inAlibaba, ALIBABA_CLOUD_SECURITY_TOKEN: 'T' }, 'ALI', 'T'],
     ['a token of the other key', store, { ...inAlibaba, OSS_SESSION_TOKEN: 'T' }, 'ALI', null],
+    ['OSS_SECURITY_TOKEN', store, { ...inOss, OSS_SECURITY_TOKEN: 'T' }, 'OSS', 'T'],
+    ['both tokens', store, { ...inOss, OSS_SESSION_TOKEN: 'T', OSS_SECURITY_TOKEN: 'U' }, 'OSS', 'T'],
+    [
+      'a leftover token',
+      store,
+      { ...inOss, OSS_ACCESS_KEY_ID: 'LTAI', OSS_SECURITY_TOKEN: 'T' },
+      'LTAI',
+      null,
+    ],
     ['half of a key', store, { ...inAlibaba, OSS_ACCESS_KEY_ID: 'OSS' }, 'ALI', null],
   ])(
     'OSS requests are signed with the right access key and session token: %s',
@@ -245,6 +278,18 @@ describe('credentials of OSS', () => {
       { kind: 'static', accessKeyId: 'OSS' },
     ],
     [
+      'the STS endpoint that ACK sets',
+      store,
+      { ...inPod, ALIBABA_CLOUD_STS_ENDPOINT: 'sts.invalid', ALIBABA_CLOUD_STS_REGION: 'cn-beijing' },
+      { endpoint: 'https://sts.invalid' },
+    ],
+    [
+      'any role of the instance',
+      `${store}, credentials: {instanceRole: "*"}`,
+      {},
+      { kind: 'instance-role', name: undefined },
+    ],
+    [
       'a role of the instance',
       store,
       { ALIBABA_CLOUD_ECS_METADATA: 'etl' },
@@ -260,9 +305,24 @@ describe('credentials of OSS', () => {
     expect(load(text, env).stores.get('main')).toMatchObject({ credentials: expected });
   });
 
+  it('the metadata service is a default only on ECS, and only if it is not disabled', () => {
+    const file = join(dir, 'product_name');
+    expect(hasEcsMetadata({}, file)).toBe(false);
+    writeFileSync(file, 'Standard PC\n');
+    expect(hasEcsMetadata({}, file)).toBe(false);
+    writeFileSync(file, 'Alibaba Cloud ECS\n');
+    expect(hasEcsMetadata({}, file)).toBe(true);
+    expect(hasEcsMetadata({ ALIBABA_CLOUD_ECS_METADATA_DISABLED: 'True' }, file)).toBe(false);
+  });
+
   const sts = 'sts: {roleArn: "acs:ram::1:role/r"}';
   it.each<[string, string, Environment, RegExp]>([
-    ['none', store, {}, /credentials is empty, .* OSS_ACCESS_KEY_ID with OSS_ACCESS_KEY_SECRET/],
+    [
+      'none',
+      store,
+      { ALIBABA_CLOUD_ECS_METADATA_DISABLED: 'true' },
+      /credentials is empty, .* OSS_ACCESS_KEY_ID with OSS_ACCESS_KEY_SECRET/,
+    ],
     [
       'a role with a temporary key from OSS_* variables',
       `${store}, credentials: {${sts}}`,
