@@ -1,8 +1,9 @@
 import { writeSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bundleJar } from '../support/java/bundle-jar.js';
 import { alignTable, Stack } from '../support/stack.js';
 import type { RequestCounts } from '../support/observer/index.js';
+import { OssDouble } from '../support/oss-double/index.js';
 import { SparkRun, type SparkFormat, type SparkStep, type StepResult } from '../support/spark/index.js';
 
 const bucket = 'spark';
@@ -107,6 +108,54 @@ describe('stock Spark on oss://', () => {
     expect(keys.filter((key) => key.includes('part-'))).toHaveLength(4);
     expect(keys.filter((key) => key.includes('_temporary'))).toEqual([]);
     expect(stack.observer.counts({ kind: 'copy', key: /^rdd/ })).toEqual({});
+  });
+
+  const overwrite = { do: 'write', format: 'parquet', rows: 7, tasks: 1, mode: 'overwrite' } as const;
+  const uncached = { ...protocol, 'fs.oss.impl.disable.cache': 'true' };
+
+  /** Returns the settings with which the connector uses a second server. */
+  async function otherServer(): Promise<Record<string, string>> {
+    const accessKey = { accessKeyId: stack.access.accessKey, accessKeySecret: stack.access.secretKey };
+    const other = await OssDouble.start({ buckets: [bucket], accessKey });
+    onTestFinished(() => other.stop());
+    return { ...uncached, 'fs.oss.endpoint': new URL(other.endpoint).host };
+  }
+
+  it('the first write to a table is refused if the connector uses another store', async () => {
+    const conf = await otherServer();
+    const { error } = await spark.step({ ...overwrite, path: `${stack.uri}/elsewhere`, conf });
+    expect(error).toMatch('use different stores');
+    expect(await stack.reader.listObjects('elsewhere')).toEqual([]);
+  });
+
+  it('the store check passes if the connector may list the staging root, but not read it', async () => {
+    const since = stack.observer.lastSeq;
+    const isOfConnector = (): boolean => {
+      // The connector asks for the name, for the name with a slash, and for a listing. The daemon's HEADs come later.
+      const last = stack.observer.select({ key: /-witness/, kind: ['put', 'list'] }, since).at(-1);
+      return last?.kind === 'put';
+    };
+    const denial = stack.observer.respond({ kind: 'head', key: /-witness/, where: isOfConnector }, 403);
+    // A new endpoint setting makes the jar check again.
+    const conf = { ...uncached, 'fs.oss.unused.endpoint': 'new' };
+    await succeed({ ...overwrite, path: `${stack.uri}/listed`, conf });
+    denial.remove();
+    expect(denial.applied).toBe(4);
+    expect(spark.log).not.toContain('Could not verify');
+    await expectRows('listed', 'parquet', 0, 7);
+  });
+
+  it('an overwrite on OSS-HDFS is left to Spark, which then reads the new rows', async () => {
+    const conf = {
+      ...(await otherServer()),
+      'fs.oss.impl': 'io.commitbridge.it.OtherOssConnector',
+      // Only the jar reads this key. The second server stands for the namespace that it selects.
+      [`fs.oss.bucket.${bucket}.endpoint`]: 'cn-hangzhou.oss-dls.invalid',
+    };
+    const path = `${stack.uri}/hdfs`;
+    for (const rows of [7, 3]) await succeed({ ...overwrite, path, rows, conf });
+    expect(await succeed({ do: 'read', path, format: 'parquet', conf })).toMatchObject({ rows: 3 });
+    expect(await stack.reader.listObjects('hdfs')).toEqual([]);
   });
 
   it('Commitbridge copies no files, while FileOutputCommitter v1 copies each file twice and v2 once', async () => {

@@ -137,6 +137,15 @@ it.each([
     },
   ],
   ['OSS', { encryption: 'KMS' }, { 'x-oss-server-side-encryption': 'KMS' }],
+  [
+    'OSS',
+    { encryption: 'KMS:SM4', kmsKeyId: 'team' },
+    {
+      'x-oss-server-side-encryption': 'KMS',
+      'x-oss-server-side-data-encryption': 'SM4',
+      'x-oss-server-side-encryption-key-id': 'team',
+    },
+  ],
   ['Cloud Storage', { encryption: 'KMS', kmsKeyId: 'team' }, { 'x-goog-encryption-kms-key-name': 'team' }],
 ])('a fake of %s receives the job’s protection', async (name, protection, headers) => {
   const commit = await serve(name);

@@ -468,7 +468,7 @@ func (x *JobOptions) GetProtection() *Protection {
 type Protection struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// OPTIONAL. The server-side encryption: `AES256`, `aws:kms` or `aws:kms:dsse` on
-	// S3, `AES256`, `SM4` or `KMS` on OSS, and `KMS` on Cloud Storage.
+	// S3, `AES256`, `SM4`, `KMS` or `KMS:SM4` on OSS, and `KMS` on Cloud Storage.
 	Encryption string `protobuf:"bytes,1,opt,name=encryption,proto3" json:"encryption,omitempty"`
 	// OPTIONAL. The name of the KMS key. Cloud Storage has no default.
 	KmsKeyId string `protobuf:"bytes,2,opt,name=kms_key_id,json=kmsKeyId,proto3" json:"kms_key_id,omitempty"`

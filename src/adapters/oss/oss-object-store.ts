@@ -64,7 +64,12 @@ function isLink(answer: HttpAnswer): boolean {
 
 function encryptionHeaders(encryption: Encryption | undefined): Record<string, string> {
   if (encryption === undefined) return {};
-  const { mode, kmsKeyId } = encryption;
+  const { kmsKeyId } = encryption;
+  const [mode = '', cipher] = encryption.mode.split(':');
   const name = 'x-oss-server-side-encryption';
-  return { [name]: mode, ...(kmsKeyId !== undefined && { [`${name}-key-id`]: kmsKeyId }) };
+  return {
+    [name]: mode,
+    ...(cipher !== undefined && { 'x-oss-server-side-data-encryption': cipher }),
+    ...(kmsKeyId !== undefined && { [`${name}-key-id`]: kmsKeyId }),
+  };
 }

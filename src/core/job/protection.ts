@@ -27,7 +27,7 @@ export interface ProtectionPolicy extends Pick<Protection, 'encryption' | 'acl'>
 
 const modesByScheme: Readonly<Record<string, readonly string[]>> = {
   s3: ['AES256', 'aws:kms', 'aws:kms:dsse'],
-  oss: ['AES256', 'SM4', 'KMS'],
+  oss: ['AES256', 'SM4', 'KMS', 'KMS:SM4'],
   gs: ['KMS'],
 };
 

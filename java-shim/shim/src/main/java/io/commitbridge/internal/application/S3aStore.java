@@ -1,5 +1,6 @@
 package io.commitbridge.internal.application;
 
+import io.commitbridge.internal.engine.ConnectorProxy;
 import io.commitbridge.internal.engine.ProtectionSettings;
 import io.commitbridge.internal.engine.S3aBucket;
 import io.commitbridge.proto.v1.Protection;
@@ -13,9 +14,15 @@ import org.apache.hadoop.conf.Configuration;
 
 /** A bucket as S3A's settings describe it, in the words of a store of the daemon. */
 final class S3aStore {
-  /** Of AWS itself: with the region in it, or without. */
-  private static final Pattern AWS =
-      Pattern.compile("s3(?:[.-]([a-z0-9-]+))?\\.amazonaws\\.com(?:\\.cn)?");
+  private static final String REGION = "([a-z]{2}(?:-[a-z]+)+-\\d+)";
+  private static final String DOMAIN = "\\.amazonaws\\.com(?:\\.cn)?";
+  /** The daemon finds these endpoints itself, and then follows a bucket to its region. */
+  private static final Pattern STANDARD_HOST =
+      Pattern.compile("s3(?:[.-]" + REGION + "|-external-1)?" + DOMAIN);
+  private static final Pattern REGION_IN_HOST =
+      Pattern.compile("[.-]" + REGION + "(?:\\.vpce)?" + DOMAIN);
+  private static final Pattern PROVIDER_OF_KEYS =
+      Pattern.compile("\\.s3a\\.(Simple|Temporary)AWSCredentialsProvider");
 
   private final String bucket;
   private final S3aBucket settings;
@@ -40,27 +47,24 @@ final class S3aStore {
   private void address() throws IOException {
     store.put("TYPE", "s3");
     String endpoint = setting("endpoint");
-    Matcher aws = AWS.matcher(endpoint.replaceFirst("^https?://", ""));
-    String region = setting("endpoint.region");
-    if (aws.matches()) {
-      region = region.isEmpty() && aws.group(1) != null ? aws.group(1) : region;
-    } else if (!endpoint.isEmpty()) {
+    String host = endpoint.replaceFirst("^https?://", "");
+    if (!host.isEmpty() && !STANDARD_HOST.matcher(host).matches()) {
       boolean isPlain = !settings.flag("connection.ssl.enabled", true);
       store.put("ENDPOINT",
           endpoint.contains("://") ? endpoint : (isPlain ? "http://" : "https://") + endpoint);
       store.put("PATH_STYLE", Boolean.toString(settings.flag("path.style.access", false)));
     }
-    put("REGION", region);
+    String region = setting("endpoint.region");
+    Matcher named = REGION_IN_HOST.matcher(host);
+    put("REGION", region.isEmpty() && named.find() ? named.group(1) : region);
   }
 
-  /** The daemon cannot use a proxy over TLS. S3aSettings warns about that. */
   private void proxy() throws IOException {
-    String host = setting("proxy.host");
-    if (!host.isEmpty() && !settings.flag("proxy.ssl.enabled", false)) {
-      String port = setting("proxy.port");
-      put("PROXY_URL", "http://" + host + (port.matches("\\d+") ? ":" + port : ""));
-      put("PROXY_USERNAME", setting("proxy.username"));
-      put("PROXY_PASSWORD", setting("proxy.password"));
+    ConnectorProxy proxy = ConnectorProxy.of(settings);
+    if (proxy != null) {
+      put("PROXY_URL", proxy.url());
+      put("PROXY_USERNAME", proxy.username);
+      put("PROXY_PASSWORD", proxy.password);
     }
   }
 
@@ -71,14 +75,25 @@ final class S3aStore {
       put("CREDENTIALS_STS_SESSION_NAME", setting("assumed.role.session.name"));
       put("CREDENTIALS_STS_EXTERNAL_ID", setting("assumed.role.external.id"));
       put("CREDENTIALS_STS_ENDPOINT", sts.isEmpty() || sts.contains("://") ? sts : "https://" + sts);
+      String region = sts.equals("sts.amazonaws.com")
+          ? "us-east-1" : setting("assumed.role.sts.endpoint.region");
+      // The store's region is the default, and a daemon of an earlier release lacks this key.
+      put("CREDENTIALS_STS_REGION", region.equals(store.get("REGION")) ? "" : region);
     }
   }
 
   /** Without any, the daemon looks where AWS's tools do, as S3A. */
   private void credentials() throws IOException {
+    if (setting("access.key").isEmpty()) {
+      return;
+    }
     put("CREDENTIALS_ACCESS_KEY_ID", setting("access.key"));
     put("CREDENTIALS_SECRET_ACCESS_KEY", setting("secret.key"));
-    put("CREDENTIALS_SESSION_TOKEN", setting("session.token"));
+    // The simple provider ignores a token, which may belong to the keys of other buckets.
+    Matcher first = PROVIDER_OF_KEYS.matcher(setting(settings.providersName()));
+    if (!first.find() || first.group(1).equals("Temporary")) {
+      put("CREDENTIALS_SESSION_TOKEN", setting("session.token"));
+    }
   }
 
   private void objects() throws IOException {
@@ -97,7 +112,7 @@ final class S3aStore {
     }
   }
 
-  private String setting(String... names) throws IOException {
-    return settings.value(names);
+  private String setting(String name) throws IOException {
+    return settings.value(name);
   }
 }

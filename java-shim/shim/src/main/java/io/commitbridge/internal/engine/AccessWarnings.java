@@ -55,6 +55,16 @@ public final class AccessWarnings {
             + " fs.s3a.encryption.key, or remove the scheme from " + ConfKeys.SCHEMES);
       }
     }
+    if (scheme.equals("oss")
+        && new OssBucket(bucket, conf).value("authorization.method").equalsIgnoreCase("ranger")) {
+      warnings.add("Ranger does not authorize Commitbridge's writes to " + bucket + ", because the"
+          + " daemon does not use JindoSDK. Restrict them with the daemon's roots[].principals");
+    }
+    for (String key : UnknownEncryption.keysFor(destination, conf)) {
+      warnings.add("Commitbridge does not apply " + key + ", so files in " + bucket + " may lack"
+          + " the encryption that it asks for. Set stores.NAME.encryption in the daemon or a"
+          + " default on the bucket, or remove the scheme from " + ConfKeys.SCHEMES);
+    }
     if (scheme.startsWith("s3") && conf.getBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, false)) {
       S3aBucket settings = new S3aBucket(bucket, conf);
       String name = ignoredCredentials(settings, environment);
@@ -83,8 +93,7 @@ public final class AccessWarnings {
     if (TokenEncryption.isPossible(settings)) {
       return TokenEncryption.BINDING;
     }
-    String name = settings.assumesRole()
-        ? "assumed.role.credentials.provider" : "aws.credentials.provider";
+    String name = settings.providersName();
     boolean isExported = !environment.getOrDefault("AWS_ACCESS_KEY_ID", "").isEmpty();
     String ofDaemon = hasKeys(settings) ? OF_KEYS : isExported ? OF_ENVIRONMENT : OF_MACHINE;
     // S3A uses the first provider that has credentials.
@@ -100,7 +109,7 @@ public final class AccessWarnings {
   }
 
   private static boolean hasKeys(S3aBucket settings) throws IOException {
-    return settings.key("access.key") != null;
+    return !settings.value("access.key").isEmpty();
   }
 
   private static String provider(String names) {

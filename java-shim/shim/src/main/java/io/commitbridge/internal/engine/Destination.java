@@ -37,7 +37,8 @@ public final class Destination {
 
   /** Whether the daemon looks after this path. */
   public static boolean isBridged(Path path, Configuration conf) {
-    return path != null && isBridgedScheme(path, conf) && !isHivesName(path);
+    return path != null && isBridgedScheme(path, conf) && !isHivesName(path)
+        && !OssHdfs.holds(qualify(path, conf), conf);
   }
 
   private static boolean isBridgedScheme(Path path, Configuration conf) {
@@ -62,6 +63,7 @@ public final class Destination {
 
   /** Refuses a directory of a bridged job that the daemon doesn't look after. */
   public static void requireBridged(Path path, Configuration conf) throws CommitbridgeException {
+    OssHdfs.refusePartition(qualify(path, conf), conf);
     if (!isBridged(path, conf)) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The partition at " + path
           + " cannot be committed together with its table, because its scheme is not in "
@@ -74,7 +76,7 @@ public final class Destination {
    * that is a copy, and a job of the daemon's would be spent on what nobody reads.
    */
   public static boolean isHiveStaging(Path path, Configuration conf) {
-    return isHivesName(path) && isBridgedScheme(path, conf);
+    return isHivesName(path) && isBridged(path.getParent(), conf);
   }
 
   private static boolean isHivesName(Path path) {

@@ -41,8 +41,7 @@ public final class ProtectionSettings {
         }
         return ofS3a(bucket, settings);
       case "oss":
-        return Protection.newBuilder()
-            .setEncryption(conf.getTrimmed("fs.oss.server-side-encryption-algorithm", "")).build();
+        return new OssBucket(bucket, conf).protection();
       case "gs":
         return ofGcs(bucket, conf);
       case "abfs":
@@ -54,17 +53,24 @@ public final class ProtectionSettings {
     }
   }
 
+  /** The name of a path's bucket in per-bucket settings, and in the daemon. */
+  public static String bucketOf(Path path) {
+    String authority = String.valueOf(path.toUri().getAuthority());
+    return "oss".equalsIgnoreCase(path.toUri().getScheme())
+        ? OssBucket.nameIn(authority) : authority;
+  }
+
   /** Translates S3A's names to those of S3's headers. */
   public static Protection ofS3a(String bucket, S3aBucket settings) throws IOException {
-    String[] names = {"encryption.algorithm", "server-side-encryption-algorithm"};
+    String key = settings.key(S3aBucket.ALGORITHM);
     Protection.Builder protection = Protection.newBuilder()
-        .setEncryption(modeOfS3a(settings.value(names), settings.key(names), bucket))
+        .setEncryption(modeOfS3a(settings.encryptionAlgorithm(), key, bucket))
         .setAcl(settings.value("acl.default").replaceAll("(?<=[a-z])(?=[A-Z])", "-")
             .toLowerCase(Locale.ROOT));
     // S3A ignores these two in other modes, and the daemon would reject them.
     if (protection.getEncryption().startsWith("aws:kms")) {
-      protection.setKmsKeyId(settings.value("encryption.key", "server-side-encryption.key"))
-          .setKmsContext(EncryptionContext.toJson(settings.value("encryption.context")));
+      protection.setKmsKeyId(settings.encryptionKey())
+          .setKmsContext(EncryptionContext.toJson(settings.encryptionContext()));
     }
     return protection.build();
   }

@@ -1,44 +1,34 @@
 package io.commitbridge.internal.engine;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.security.alias.CredentialProvider;
 import org.apache.hadoop.security.alias.CredentialProviderFactory;
 
-/** Reads the settings of one bucket from the same places as S3A, in the same order. */
+/**
+ * The settings of one bucket, as S3A resolves them. Names are given without {@code fs.s3a.}. If
+ * {@link S3aLibrary} has no answer, as under EMRFS, a value is read from its {@link #key}.
+ */
 public final class S3aBucket {
+  static final String[] ALGORITHM = {"encryption.algorithm", "server-side-encryption-algorithm"};
   private static final String PREFIX = "fs.s3a.";
 
+  private final String bucket;
   private final String bucketPrefix;
   private final Configuration conf;
-  /** Loaded once. Configuration.getPassword would read every keystore again for each key. */
-  private List<CredentialProvider> providers;
 
-  /** Reads the settings of {@code bucket} from {@code conf}, which is not changed. */
-  public S3aBucket(String bucket, Configuration conf) {
+  /** Reads the settings of {@code bucket} from {@code source}, which is not changed. */
+  public S3aBucket(String bucket, Configuration source) {
+    this.bucket = bucket;
     bucketPrefix = PREFIX + "bucket." + bucket + ".";
-    String name = "security.credential.provider.path";
-    String ownProviders = conf.getTrimmed(bucketPrefix + name, conf.getTrimmed(PREFIX + name, ""));
-    if (ownProviders.isEmpty()) {
-      this.conf = conf;
-    } else {
-      String key = CredentialProviderFactory.CREDENTIAL_PROVIDER_PATH;
-      String common = conf.getTrimmed(key, "");
-      this.conf = new Configuration(conf);
-      this.conf.set(key, common.isEmpty() ? ownProviders : ownProviders + "," + common);
-    }
+    conf = new CachedKeystores(
+        S3aLibrary.forBucket(bucket, source).orElse(source), withOwnKeystores(source));
   }
 
-  /**
-   * Returns the value of a setting, or an empty string if it is not set.
-   *
-   * @param names its names without {@code fs.s3a.}, the current one before deprecated ones
-   */
-  public String value(String... names) throws IOException {
-    String key = key(names);
-    return key == null ? "" : read(key);
+  /** Returns the value of a setting, or an empty string if it is not set. */
+  public String value(String name) throws IOException {
+    return orRead(
+        isSecret(name) ? S3aLibrary.secret(bucket, conf, PREFIX + name) : Optional.empty(), name);
   }
 
   /** Reads a boolean as Hadoop does: in any case, and with the default for any other word. */
@@ -53,42 +43,73 @@ public final class S3aBucket {
         && !value("assumed.role.arn").isEmpty();
   }
 
-  /** Returns the key that {@link #value} reads, or null if the setting is not set. */
+  /** The name of the setting that lists the providers of the credentials that S3A starts with. */
+  public String providersName() throws IOException {
+    return assumesRole() ? "assumed.role.credentials.provider" : "aws.credentials.provider";
+  }
+
+  String encryptionAlgorithm() throws IOException {
+    return orRead(S3aLibrary.encryption(bucket, conf, "getEncryptionAlgorithm"), ALGORITHM);
+  }
+
+  String encryptionKey() throws IOException {
+    return orRead(S3aLibrary.encryption(bucket, conf, "getEncryptionKey"),
+        "encryption.key", "server-side-encryption.key");
+  }
+
+  String encryptionContext() throws IOException {
+    return orRead(S3aLibrary.encryptionContext(bucket, conf), "encryption.context");
+  }
+
+  /**
+   * Returns the key that holds a setting, or null if the setting is not set.
+   *
+   * @param names the current name before deprecated ones
+   */
   String key(String... names) throws IOException {
-    List<String> keys = new ArrayList<>();
     for (String name : names) {
-      if (isSecret(name)) {
-        keys.add(bucketPrefix + PREFIX + name);
+      String longKey = bucketPrefix + PREFIX + name;
+      if (isSecret(name) && !read(longKey).orElse("").isEmpty()) {
+        return longKey;
       }
-      keys.add(bucketPrefix + name);
+      // An empty value switches the common setting off for this bucket.
+      if (read(bucketPrefix + name).isPresent()) {
+        return bucketPrefix + name;
+      }
     }
     for (String name : names) {
-      keys.add(PREFIX + name);
-    }
-    for (String key : keys) {
-      // An empty value for the bucket switches off a plain setting, but not a secret.
-      if (isSecret(key) ? !read(key).isEmpty() : conf.get(key) != null) {
-        return key;
+      if (!read(PREFIX + name).orElse("").isEmpty()) {
+        return PREFIX + name;
       }
     }
     return null;
   }
 
-  private String read(String key) throws IOException {
-    if (!isSecret(key)) {
-      return conf.getTrimmed(key, "");
+  private String orRead(Optional<String> ofS3a, String... names) throws IOException {
+    if (ofS3a.isPresent()) {
+      return ofS3a.get();
     }
-    if (providers == null) {
-      providers = CredentialProviderFactory.getProviders(conf);
+    String key = key(names);
+    return key == null ? "" : read(key).orElse("");
+  }
+
+  private Optional<String> read(String key) throws IOException {
+    return isSecret(key)
+        ? Optional.ofNullable(conf.getPassword(key)).map(secret -> new String(secret).trim())
+        : Optional.ofNullable(conf.getTrimmed(key));
+  }
+
+  private Configuration withOwnKeystores(Configuration source) {
+    String name = "security.credential.provider.path";
+    String own = source.getTrimmed(bucketPrefix + name, source.getTrimmed(PREFIX + name, ""));
+    if (own.isEmpty()) {
+      return source;
     }
-    for (CredentialProvider provider : providers) {
-      CredentialProvider.CredentialEntry entry = provider.getCredentialEntry(key);
-      if (entry != null) {
-        return new String(entry.getCredential()).trim();
-      }
-    }
-    boolean allowsText = conf.getBoolean(CredentialProvider.CLEAR_TEXT_FALLBACK, true);
-    return allowsText ? conf.getTrimmed(key, "") : "";
+    String key = CredentialProviderFactory.CREDENTIAL_PROVIDER_PATH;
+    String common = source.getTrimmed(key, "");
+    Configuration copy = new Configuration(source);
+    copy.set(key, common.isEmpty() ? own : own + "," + common);
+    return copy;
   }
 
   /** S3A also looks for these settings in Hadoop's credential providers. */

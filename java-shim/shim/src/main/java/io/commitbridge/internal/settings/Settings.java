@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 
@@ -123,6 +124,11 @@ public final class Settings {
     return Values.milliseconds(conf, key, defaultValue);
   }
 
+  /** The source of these settings, which also has those of the store's connector. */
+  public Configuration conf() {
+    return conf;
+  }
+
   /** Refuses settings that name no daemon. */
   public void requireEndpoints() throws CommitbridgeException {
     if (endpoints.isEmpty()) {
@@ -171,7 +177,8 @@ public final class Settings {
         Boolean.toString(uniqueFilenames), Integer.toString(uploadParallelism),
         Integer.toString(smallFileParallelism), uploadMemoryBytes.toString(), uploadLocalDirs,
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
-        Integer.toString(uploadReadTimeoutMs), dataPlanes.toString()));
+        Integer.toString(uploadReadTimeoutMs), dataPlanes.toString(),
+        new TreeMap<>(conf.getValByRegex("^fs\\..*\\.proxy\\.")).toString()));
   }
 
   /** The first 64 bits of a text's SHA-256, in hex. */

@@ -12,16 +12,17 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * The buckets that get a job's protection, which are those with the settings of its table. The
- * driver does not know where partitions are, so it and the tasks derive this from S3A's keys.
+ * driver does not know where partitions are, so it and the tasks derive this from the settings.
  */
 final class ProtectionScope {
   private static final Pattern OF_BUCKET = Pattern.compile("([\\w.-]+?)\\.(fs\\.s3a\\.)?"
-      + "((server-side-)?encryption[.-](algorithm|key|context)|acl\\.default"
+      + "(server-side-(data-)?encryption.*|encryption\\.(algorithm|key|context)|acl\\.default"
       + "|security\\.credential\\.provider\\.path)");
   /** No bucket has this name, so it gets the settings for all buckets. */
   private static final String ANY_BUCKET = "-";
 
   private final Path table;
+  private final String tableBucket;
   private final Configuration conf;
   private final Protection ofTable;
   private final boolean includesByDefault;
@@ -30,27 +31,29 @@ final class ProtectionScope {
   ProtectionScope(Path table, Configuration conf) throws IOException {
     this.table = table;
     this.conf = conf;
+    tableBucket = ProtectionSettings.bucketOf(table);
     ofTable = ProtectionSettings.of(table, conf);
     includesByDefault = isLikeTable(ANY_BUCKET);
-    for (String key : conf.getPropsWithPrefix("fs.s3a.bucket.").keySet()) {
+    String connector = "oss".equalsIgnoreCase(table.toUri().getScheme()) ? "oss" : "s3a";
+    for (String key : conf.getPropsWithPrefix("fs." + connector + ".bucket.").keySet()) {
       Matcher matcher = OF_BUCKET.matcher(key);
       if (matcher.matches()) {
         exceptions.add(matcher.group(1));
       }
     }
-    exceptions.remove(table.toUri().getAuthority());
+    exceptions.remove(tableBucket);
     exceptions.removeIf(bucket -> isLikeTable(bucket) == includesByDefault);
   }
 
   boolean includes(Path partition) {
-    String bucket = String.valueOf(partition.toUri().getAuthority());
-    return bucket.equals(table.toUri().getAuthority())
+    String bucket = ProtectionSettings.bucketOf(partition);
+    return bucket.equals(tableBucket)
         || includesByDefault != exceptions.contains(bucket);
   }
 
   Protection.Builder limit(Protection.Builder protection) {
     return includesByDefault ? protection.addAllExceptBuckets(exceptions)
-        : protection.setOnlyBucket(table.toUri().getAuthority()).addAllAlsoBuckets(exceptions);
+        : protection.setOnlyBucket(tableBucket).addAllAlsoBuckets(exceptions);
   }
 
   private boolean isLikeTable(String bucket) {

@@ -147,9 +147,9 @@ public final class Stores {
   }
 
   private Protection withToken(Path path, Protection configured) throws IOException {
-    S3aBucket bucket = new S3aBucket(path.toUri().getAuthority(), conf);
     return settings.appliesProtection && bucketOf(path).startsWith("s3")
-        && TokenEncryption.isPossible(bucket) ? connector(path).withToken(configured) : configured;
+        && TokenEncryption.isPossible(new S3aBucket(path.toUri().getAuthority(), conf))
+        ? connector(path).withToken(configured) : configured;
   }
 
   private CheckStoreResponse check(Path directory, boolean readOnly) throws IOException {

@@ -1,8 +1,11 @@
 package io.commitbridge.internal.upload;
 
+import io.commitbridge.internal.engine.ConnectorProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -13,20 +16,26 @@ import javax.net.ssl.SSLSocketFactory;
 final class LingeringSocketFactory extends SSLSocketFactory {
   /** Not 0, which resets every connection that is closed. */
   private static final int LINGER_SECONDS = 1;
-  private static LingeringSocketFactory latest;
+  /** By the proxy and its login. */
+  private static final Map<String, LingeringSocketFactory> LATEST = new ConcurrentHashMap<>();
 
   private final SSLSocketFactory delegate;
+  private final ConnectorProxy proxy;
 
-  private LingeringSocketFactory(SSLSocketFactory delegate) {
+  private LingeringSocketFactory(SSLSocketFactory delegate, ConnectorProxy proxy) {
     this.delegate = delegate;
+    this.proxy = proxy;
   }
 
-  /** The same for the same delegate: HttpURLConnection shares connections by their factory. */
-  static synchronized LingeringSocketFactory of(SSLSocketFactory delegate) {
-    if (latest == null || latest.delegate != delegate) {
-      latest = new LingeringSocketFactory(delegate);
-    }
-    return latest;
+  /**
+   * The same for the same arguments: HttpURLConnection shares connections by their factory.
+   *
+   * @param proxy the proxy to tunnel through, or null
+   */
+  static LingeringSocketFactory of(SSLSocketFactory delegate, ConnectorProxy proxy) {
+    return LATEST.compute(proxy == null ? "" : proxy.url() + " " + proxy.authorization(),
+        (key, latest) -> latest != null && latest.delegate == delegate
+            ? latest : new LingeringSocketFactory(delegate, proxy));
   }
 
   private static Socket lingering(Socket socket) throws IOException {
@@ -46,7 +55,8 @@ final class LingeringSocketFactory extends SSLSocketFactory {
 
   @Override
   public Socket createSocket() throws IOException {
-    return lingering(delegate.createSocket());
+    // HttpsURLConnection adds TLS to a plain socket once that is connected.
+    return lingering(proxy == null ? delegate.createSocket() : new TunnelSocket(proxy));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.commitbridge.internal.upload;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.ConnectorProxy;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -90,13 +93,23 @@ final class PartPut {
       return status == 403 || ENDED_CREDENTIALS.contains(code);
     }
 
+    /** Whether a firewall or a policy on the source address may have stopped the request. */
+    boolean mayBeBlocked() {
+      return !isStored() && (code.isEmpty() || status == 403);
+    }
+
+    Answer withText(String other) {
+      return new Answer(status, etag, code, other);
+    }
+
     String advice() {
       if (code.equals("NoSuchUpload")) {
         return ". The upload no longer exists, because the job or the task attempt has ended";
       }
       if (isSignatureRefused()) {
         return ". Check the daemon's credentials, and that the clocks of the daemon and the store"
-            + " agree";
+            + " agree. If the store admits only the daemon's host or proxy, set "
+            + ConfKeys.DATA_PLANE + "=stream";
       }
       return "";
     }
@@ -110,12 +123,14 @@ final class PartPut {
     }
   }
 
-  Answer send(SignedPart part, PartBuffer buffer, long timeoutMs) throws IOException {
+  /** If {@code proxy} is null, the JVM's proxy settings apply. */
+  Answer send(SignedPart part, PartBuffer buffer, long timeoutMs, ConnectorProxy proxy)
+      throws IOException {
     requireNotStopped();
     // Only a daemon that does not sign checksums asks for this header.
     String md5 = part.getNeedsContentMd5()
         ? Base64.getEncoder().encodeToString(PartChecksums.md5(buffer)) : null;
-    HttpURLConnection connection = open(part);
+    HttpURLConnection connection = open(part, proxy);
     active.add(connection);
     boolean connected = false;
     try {
@@ -160,7 +175,7 @@ final class PartPut {
     }
   }
 
-  private static HttpURLConnection open(SignedPart part) throws IOException {
+  private static HttpURLConnection open(SignedPart part, ConnectorProxy proxy) throws IOException {
     String url = part.getUrl();
     if (!url.startsWith("http://") && !url.startsWith("https://")) {
       // Not the whole of it: it may hold a signature.
@@ -168,10 +183,16 @@ final class PartPut {
           + " scheme '" + url.replaceAll(":.*", "") + "'. Configure the daemon with a store that"
           + " presigns http or https URLs");
     }
-    HttpURLConnection connection = (HttpURLConnection) new URL(url).openConnection();
+    // For TLS, the socket factory connects to the proxy.
+    HttpURLConnection connection = (HttpURLConnection) (proxy == null
+        ? new URL(url).openConnection()
+        : new URL(url).openConnection(url.startsWith("https")
+            ? Proxy.NO_PROXY : new Proxy(Proxy.Type.HTTP, proxy.address())));
     if (connection instanceof HttpsURLConnection) {
       HttpsURLConnection https = (HttpsURLConnection) connection;
-      https.setSSLSocketFactory(LingeringSocketFactory.of(https.getSSLSocketFactory()));
+      https.setSSLSocketFactory(LingeringSocketFactory.of(https.getSSLSocketFactory(), proxy));
+    } else if (proxy != null && proxy.authorization() != null) {
+      connection.setRequestProperty("Proxy-Authorization", proxy.authorization());
     }
     return connection;
   }

@@ -66,7 +66,7 @@ final class PartUploader {
     long timeoutMs = settings.uploadReadTimeoutMs;
     long windowMs = settings.uploadRetryTimeoutMs;
     while (true) {
-      PartPut.Answer answer = put.send(signed, buffer, timeoutMs);
+      PartPut.Answer answer = send(signed, buffer, timeoutMs);
       if (answer.isStored()) {
         session.done(number);
         if (answer.etag == null) {
@@ -107,6 +107,12 @@ final class PartUploader {
       signed = answer.status < 0 && failures > 1
           ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
     }
+  }
+
+  private PartPut.Answer send(SignedPart part, PartBuffer buffer, long timeoutMs)
+      throws IOException {
+    return new PartRoutes(settings, session.uri())
+        .send(proxy -> put.send(part, buffer, timeoutMs, proxy));
   }
 
   private CommitbridgeException failed(int number, String what, String advice) {

@@ -96,4 +96,28 @@ class S3aStoreTest {
     assertEquals("id", variable("CREDENTIALS_STS_EXTERNAL_ID"));
     assertEquals("https://sts.invalid", variable("CREDENTIALS_STS_ENDPOINT"));
   }
+
+  @Test
+  void emptyBucketSettingSwitchesTheCommonOneOffWithoutS3a() throws IOException {
+    conf.set("fs.s3a.encryption.algorithm", "SSE-KMS");
+    conf.set("fs.s3a.bucket.lake.encryption.algorithm", "");
+    assertNull(variable("ENCRYPTION_MODE"));
+  }
+
+  @Test
+  void onlyRegionsAreTakenFromAwsHosts() throws IOException {
+    String[][] rows = {
+      {"s3-accelerate", null, "kept"},
+      {"s3-external-1", null, null},
+      {"s3-us-gov-west-1", "us-gov-west-1", null},
+      {"s3-fips-us-gov-west-1", "us-gov-west-1", "kept"},
+      {"s3.dualstack.eu-west-1", "eu-west-1", "kept"},
+      {"bucket.vpce-1a-2b.s3.eu-west-1.vpce", "eu-west-1", "kept"}};
+    for (String[] row : rows) {
+      String host = row[0] + ".amazonaws.com";
+      conf.set("fs.s3a.endpoint", host);
+      assertEquals(row[1], variable("REGION"), host);
+      assertEquals(row[2] == null ? null : "https://" + host, variable("ENDPOINT"));
+    }
+  }
 }

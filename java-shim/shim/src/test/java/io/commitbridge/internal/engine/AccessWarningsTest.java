@@ -79,4 +79,33 @@ class AccessWarningsTest {
     assertTrue(warnings("s3://b").contains("fs.s3.cse.enabled"));
     assertEquals("", warnings("s3a://b"));
   }
+
+  @Test
+  void namesRangerForTheBucketsThatItGuards() throws IOException {
+    conf.set("fs.oss.bucket.b.authorization.method", "ranger");
+    assertTrue(warnings("oss://b").contains("Ranger"));
+    assertEquals("", warnings("oss://other"));
+  }
+
+  @Test
+  void namesUnknownEncryptionSettingsOfTheDestinationWithoutTheirValues() throws IOException {
+    String azure = "abfss://c@kms.dfs.core.invalid";
+    String[][] rows = {
+      {"s3a://b", "fs.s3a.encryption.bucket-key", "fs.s3a.bucket.b.encryption.key"},
+      {"s3a://kms", "fs.s3a.bucket.kms.sse.type", "fs.s3a.bucket.kms.endpoint"},
+      {"s3://b", "fs.s3.serverSideEncryption.kms.keyId", "fs.s3a.bucket.other.sse.type"},
+      {"oss://b.invalid", "fs.oss.bucket.b.cse.key", "fs.oss.server-side-encryption"},
+      {"oss://b", "fs.oss.server-side-data-encryption", "fs.oss.classes"},
+      {"gs://b", "fs.gs.kms.key", "fs.oss.kms.key"},
+      {azure, "fs.azure.encryption.scope", "fs.azure.account.key.kms.dfs.core.invalid"}};
+    for (String[] row : rows) {
+      conf.clear();
+      conf.set(row[2], "hush");
+      conf.set(row[1], "false");
+      assertEquals("", warnings(row[0]));
+      conf.set(row[1], "hush");
+      String text = warnings(row[0]);
+      assertTrue(text.contains(row[1]) && !text.contains("hush"), row[1]);
+    }
+  }
 }

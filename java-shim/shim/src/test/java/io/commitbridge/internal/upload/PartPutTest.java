@@ -61,7 +61,7 @@ class PartPutTest {
   private PartPut.Answer send(String scheme, int port) {
     SignedPart part = SignedPart.newBuilder().setUrl(scheme + "://127.0.0.1:" + port + "/").build();
     return assertTimeoutPreemptively(
-        Duration.ofMinutes(2), () -> put.send(part, buffer, TIMEOUT_MS));
+        Duration.ofMinutes(2), () -> put.send(part, buffer, TIMEOUT_MS, null));
   }
 
   private static void requireTimedOut(PartPut.Answer answer) {

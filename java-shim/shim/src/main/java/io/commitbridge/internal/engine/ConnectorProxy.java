@@ -1,0 +1,61 @@
+package io.commitbridge.internal.engine;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+
+/** The HTTP proxy through which S3A or hadoop-aliyun reaches a bucket. */
+public final class ConnectorProxy {
+  private static final int DEFAULT_PORT = 80;
+
+  public final String username;
+  public final String password;
+  private final String host;
+  private final int port;
+
+  private interface Source {
+    String value(String name) throws IOException;
+  }
+
+  private ConnectorProxy(Source source) throws IOException {
+    host = source.value("proxy.host");
+    String digits = source.value("proxy.port");
+    port = digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : DEFAULT_PORT;
+    username = source.value("proxy.username");
+    password = source.value("proxy.password");
+  }
+
+  /** Returns null if the path's connector has no proxy. */
+  public static ConnectorProxy of(Path path, Configuration conf) throws IOException {
+    String scheme = path.toUri().getScheme();
+    return scheme.startsWith("s3") ? of(new S3aBucket(path.toUri().getAuthority(), conf))
+        : read(name -> conf.getTrimmed("fs." + scheme + "." + name, ""));
+  }
+
+  /** Also returns null for a proxy over TLS, about which {@link S3aSettings} warns. */
+  public static ConnectorProxy of(S3aBucket bucket) throws IOException {
+    return bucket.flag("proxy.ssl.enabled", false) ? null : read(bucket::value);
+  }
+
+  private static ConnectorProxy read(Source source) throws IOException {
+    return source.value("proxy.host").isEmpty() ? null : new ConnectorProxy(source);
+  }
+
+  public String url() {
+    return "http://" + host + ":" + port;
+  }
+
+  /** Resolves the proxy's name anew. */
+  public InetSocketAddress address() {
+    return new InetSocketAddress(host, port);
+  }
+
+  /** The value of the header Proxy-Authorization, or null if the proxy has no user. */
+  public String authorization() {
+    byte[] login = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return username.isEmpty() ? null : "Basic " + Base64.getEncoder().encodeToString(login);
+  }
+}
