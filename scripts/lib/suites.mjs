@@ -85,6 +85,8 @@ const table = [
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
+  ['ci', 's3a/newest',                inMatrix('s3a/'),                            hive],
+  ['ci', 's3a/oldest',                inMatrix('s3a/'),                            hive, oldest],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                        testGoClient,                                s3],
   ['ci', 'conformance/adapters',      ['conformance/'],                            s3],

@@ -12,6 +12,7 @@ export interface SignedHead {
 export interface KnownKey {
   readonly secretKey: string;
   readonly sessionToken?: string;
+  readonly takesAnyToken?: boolean;
   readonly expiresAtMs?: number;
 }
 
@@ -53,7 +54,10 @@ export function verifySignature(call: S3Call, path: string, keys: ReadonlyMap<st
   const signedMs = Date.parse(time.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)/, '$1-$2-$3T$4:$5:'));
   if (isPresigned && Date.now() > signedMs + Number(of('Expires')) * 1_000)
     throw new Refusal(403, 'AccessDenied', 'Request has expired');
-  if (key.sessionToken !== (query.get('X-Amz-Security-Token') ?? headers['x-amz-security-token']))
+  if (
+    key.takesAnyToken !== true &&
+    key.sessionToken !== (query.get('X-Amz-Security-Token') ?? headers['x-amz-security-token'])
+  )
     throw new Refusal(400, 'InvalidToken');
   if (Date.now() > (key.expiresAtMs ?? Infinity))
     throw new Refusal(400, 'ExpiredToken', 'The provided token has expired.');
