@@ -163,6 +163,7 @@ it('by default a job cannot replace the store’s KMS key, and with that key it 
 it.each([
   ['S3', 'aws:kms', keyHeader],
   ['OSS', 'KMS', 'x-oss-server-side-encryption-key-id'],
+  ['OSS', 'KMS:SM4', 'x-oss-server-side-encryption-key-id'],
 ])('on %s, a job that names no key gets the store’s KMS key', async (name, mode, header) => {
   const commit = await serve(name, { ...ownKey, COMMITBRIDGE_STORES_MAIN_ENCRYPTION_MODE: mode });
   const markers = markerHeaders();

@@ -13,8 +13,8 @@ export interface OssStoreOptions extends TransportOptions {
   readonly signature?: 'v1' | 'v4';
   readonly credentials: OssCredentialsOptions;
   readonly encryption?:
-    | { readonly mode: 'AES256' }
-    | { readonly mode: 'KMS'; readonly kmsKeyId?: string | undefined }
+    | { readonly mode: 'AES256' | 'SM4' }
+    | { readonly mode: 'KMS' | 'KMS:SM4'; readonly kmsKeyId?: string | undefined }
     | undefined;
   readonly requesterPays?: boolean;
   readonly storageClass?: string;

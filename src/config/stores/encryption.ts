@@ -13,15 +13,16 @@ export type S3EncryptionConfig =
     };
 
 export type OssEncryptionConfig =
-  | { readonly mode: 'AES256' }
-  | { readonly mode: 'KMS'; readonly kmsKeyId: string | undefined };
+  | { readonly mode: 'AES256' | 'SM4' }
+  | { readonly mode: 'KMS' | 'KMS:SM4'; readonly kmsKeyId: string | undefined };
 
 export function s3EncryptionOf(
   path: string,
   { mode, kmsKeyId, context }: EncryptionValues,
   problems: string[],
 ): S3EncryptionConfig | undefined {
-  if (mode === 'KMS') problems.push(wrongModeMessage(path, mode, 'aws:kms'));
+  if (mode === 'KMS' || mode === 'KMS:SM4' || mode === 'SM4')
+    problems.push(wrongModeMessage(path, mode, 'aws:kms'));
   const isKms = mode === 'aws:kms' || mode === 'aws:kms:dsse';
   if (kmsKeyId !== undefined && !isKms)
     problems.push(`${path}.kmsKeyId requires ${path}.mode to be aws:kms.`);
@@ -40,11 +41,11 @@ export function ossEncryptionOf(
   problems: string[],
 ): OssEncryptionConfig | undefined {
   if (mode === 'aws:kms' || mode === 'aws:kms:dsse') problems.push(wrongModeMessage(path, mode, 'KMS'));
-  if (kmsKeyId !== undefined && mode !== 'KMS')
-    problems.push(`${path}.kmsKeyId requires ${path}.mode to be KMS.`);
+  const isKms = mode === 'KMS' || mode === 'KMS:SM4';
+  if (kmsKeyId !== undefined && !isKms) problems.push(`${path}.kmsKeyId requires ${path}.mode to be KMS.`);
   if (context !== undefined) problems.push(`${path}.context applies only to stores of type s3.`);
-  if (mode === 'KMS') return { mode, kmsKeyId };
-  return mode === undefined ? undefined : { mode: 'AES256' };
+  if (isKms) return { mode, kmsKeyId };
+  return mode === 'AES256' || mode === 'SM4' ? { mode } : undefined;
 }
 
 function wrongModeMessage(path: string, mode: string, own: string): string {

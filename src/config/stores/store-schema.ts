@@ -158,9 +158,9 @@ export const store = section('One store: an endpoint with one set of credentials
   ),
   encryption: section('Server-side encryption, with keys that the provider manages.', {
     mode: oneOf(
-      ['AES256', 'aws:kms', 'aws:kms:dsse', 'KMS'],
-      'Encryption to request for each object. `aws:kms` and `aws:kms:dsse` (dual-layer) are for S3, and `KMS` ' +
-        "is for OSS. Default: the bucket's setting.",
+      ['AES256', 'aws:kms', 'aws:kms:dsse', 'KMS', 'SM4', 'KMS:SM4'],
+      'Encryption to request for each object. `aws:kms` and `aws:kms:dsse` (dual-layer) are for S3. `KMS`, ' +
+        "`SM4` and `KMS:SM4` are for OSS. Default: the bucket's setting.",
     ).optional(),
     kmsKeyId: text(
       "ID of the KMS key. Default: the account's default key. For `gcs`, set a Cloud KMS key and no `mode`.",
