@@ -35,7 +35,7 @@ final class PartRoutes {
   PartPut.Answer send(Put put) throws IOException {
     ConnectorProxy usual = PROXIED.isEmpty() ? null : PROXIED.get(key());
     PartPut.Answer first = put.through(usual);
-    if (!first.mayBeBlocked()) {
+    if (!first.mayBeBlocked() && !(usual != null && first.isStalled())) {
       return first;
     }
     ConnectorProxy proxy = usual == null ? configuredProxy() : usual;
@@ -43,9 +43,10 @@ final class PartRoutes {
       return first;
     }
     PartPut.Answer second = put.through(usual == null ? proxy : null);
-    if (second.mayBeBlocked()) {
+    if (!second.isStored()) {
+      // A broken second route must not change how the first one is retried.
       String route = (usual == null ? "; through" : "; without") + " the proxy " + proxy.url();
-      return (first.mayRepeat() || first.isSignatureRefused() && !second.mayRepeat()
+      return (first.mayRepeat() || first.isSignatureRefused() && second.mayBeBlocked()
           ? first : second).withText(first.text + route + ", " + second.text);
     }
     if (usual != null) {

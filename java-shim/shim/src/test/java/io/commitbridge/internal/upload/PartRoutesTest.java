@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.commitbridge.ConfKeys;
 import io.commitbridge.testing.FakeStore;
 import java.io.IOException;
 import java.net.URI;
@@ -20,6 +21,7 @@ class PartRoutesTest extends UploadFixture {
   @BeforeEach
   void startProxy() throws IOException {
     proxy = new FakeStore();
+    conf.set(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1h");
     conf.set("fs.s3a.bucket.bucket.proxy.host", "127.0.0.1");
     reopen("fs.s3a.proxy.port", Integer.toString(URI.create(proxy.url("", 1)).getPort()));
   }
@@ -56,6 +58,13 @@ class PartRoutesTest extends UploadFixture {
     proxy.statuses.add(403);
     assertEquals("2 3", upload());
     assertEquals("3 3", upload());
+  }
+
+  @Test
+  void staysDirectIfTheProxyFailsToo() throws IOException {
+    store.statuses.add(403);
+    proxy.statuses.add(503);
+    assertEquals("2 1", upload());
   }
 
   @Test
