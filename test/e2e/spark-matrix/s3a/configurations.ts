@@ -50,7 +50,8 @@ export function regressions(network: Network, isSdk1: boolean): Settings[] {
       under(own('three'), { endpoint: network.blocked, ...proxy }),
     ]),
     merge([
-      under(common, { 'encryption.algorithm': 'SSE-KMS', 'encryption.key': 'team', ...keys('common') }),
+      under(common, { 'encryption.key': 'team', ...keys('common') }),
+      under(`stored.${common}`, { 'server-side-encryption-algorithm': 'SSE-KMS' }),
       under(own('one'), { 'server-side-encryption-algorithm': 'AES256', 'encryption.key': '' }),
       under(own('two'), { ...keys(''), 'server-side-encryption.key': '' }),
       // Later versions of S3A reject an STS endpoint that has a port.

@@ -78,8 +78,14 @@ final class S3aStore {
       String region = sts.equals("sts.amazonaws.com")
           ? "us-east-1" : setting("assumed.role.sts.endpoint.region");
       // The store's region is the default, and a daemon of an earlier release lacks this key.
-      put("CREDENTIALS_STS_REGION", region.equals(store.get("REGION")) ? "" : region);
+      put("CREDENTIALS_STS_REGION", region.equals(daemonRegion()) ? "" : region);
     }
+  }
+
+  private String daemonRegion() {
+    Map<String, String> environment = System.getenv();
+    return store.getOrDefault("REGION", environment.getOrDefault("AWS_REGION",
+        environment.getOrDefault("AWS_DEFAULT_REGION", "us-east-1")));
   }
 
   /** Without any, the daemon looks where AWS's tools do, as S3A. */
@@ -89,11 +95,21 @@ final class S3aStore {
     }
     put("CREDENTIALS_ACCESS_KEY_ID", setting("access.key"));
     put("CREDENTIALS_SECRET_ACCESS_KEY", setting("secret.key"));
-    // The simple provider ignores a token, which may belong to the keys of other buckets.
-    Matcher first = PROVIDER_OF_KEYS.matcher(setting(settings.providersName()));
-    if (!first.find() || first.group(1).equals("Temporary")) {
+    if (!ignoresToken()) {
       put("CREDENTIALS_SESSION_TOKEN", setting("session.token"));
     }
+  }
+
+  /**
+   * The simple provider ignores a token, which may belong to the keys of other buckets. An earlier
+   * provider may use the same keys with their token, unless they are long-term keys of AWS.
+   */
+  private boolean ignoresToken() throws IOException {
+    String providers = setting(settings.providersName());
+    Matcher first = PROVIDER_OF_KEYS.matcher(providers);
+    return first.find() && first.group(1).equals("Simple")
+        && (providers.lastIndexOf(',', first.start()) < 0
+            || setting("access.key").startsWith("AKIA"));
   }
 
   private void objects() throws IOException {

@@ -6,7 +6,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.security.alias.CredentialProvider;
 import org.apache.hadoop.security.alias.CredentialProviderFactory;
 
-/** A copy of a configuration that loads its keystores once. Hadoop reads them for every key. */
+/** A copy of a configuration that keeps its keystores. Hadoop loads them again for every key. */
 final class CachedKeystores extends Configuration {
   private final Configuration ofKeystores;
   private List<CredentialProvider> providers;
@@ -32,6 +32,8 @@ final class CachedKeystores extends Configuration {
         return entry.getCredential();
       }
     }
-    return null;
+    // Only Hadoop knows the deprecated names of these keys, under which a keystore may hold them.
+    return key.startsWith("fs.s3a.encryption.")
+        ? ofKeystores.getPasswordFromCredentialProviders(key) : null;
   }
 }

@@ -105,6 +105,17 @@ class S3aStoreTest {
   }
 
   @Test
+  void tokenIsKeptIfAnEarlierProviderMayNeedIt() throws IOException {
+    conf.set("fs.s3a.aws.credentials.provider",
+        "com.example.Vault,org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider");
+    conf.set("fs.s3a.session.token", "token");
+    conf.set("fs.s3a.access.key", "ASIA1");
+    assertEquals("token", variable("CREDENTIALS_SESSION_TOKEN"));
+    conf.set("fs.s3a.access.key", "AKIA1");
+    assertNull(variable("CREDENTIALS_SESSION_TOKEN"));
+  }
+
+  @Test
   void onlyRegionsAreTakenFromAwsHosts() throws IOException {
     String[][] rows = {
       {"s3-accelerate", null, "kept"},
