@@ -3,6 +3,7 @@ import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import type { AppContext } from '../app/context.js';
 import type { GcReport } from '../app/gc/collect-garbage.js';
 import type { GcOptions } from '../app/gc/gc-options.js';
+import type { ForgottenKey } from '../app/operator/forget-key.js';
 import type { JobWatch } from '../app/operator/job-watch.js';
 import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';
@@ -69,6 +70,7 @@ export interface JobsAdmin {
   abort(token: string, options: { readonly force: boolean }): Promise<JobView>;
   /** Ends a dead job. `accept` also declares that its table is right, even if it holds only a part of the job. */
   repair(token: string, options: { readonly accept: boolean }): Promise<JobView>;
+  forgetKey(key: string, destination: StoreUri): Promise<ForgottenKey>;
 }
 
 export interface JobsQuery {

@@ -5,13 +5,14 @@ import { printable } from '../core/text/printable.js';
 import type { JobsAdmin, JobView } from './app.js';
 import type { Command, CommandDeps } from './command.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
+import { runForgetKey } from './forget-key.js';
 import { type CliIo, print, printJson, printNotice, table } from './io.js';
 import { listJobs, listOptions } from './lists/list-jobs.js';
 import { type ParsedCommand, refuseOptionsOfOthers } from './options.js';
 import { endpointOption, withRootArgument } from './root-argument.js';
 import { withApp } from './with-app.js';
 
-type Action = 'list' | 'show' | 'commit' | 'abort' | 'repair';
+type Action = 'list' | 'show' | 'commit' | 'abort' | 'repair' | 'forget-key';
 
 const actions: NonNullable<Command['actions']> & Record<Action, unknown> = {
   list: { argument: '[ROOT]', summary: 'List the jobs in all staging roots, newest first.' },
@@ -22,11 +23,16 @@ const actions: NonNullable<Command['actions']> & Record<Action, unknown> = {
   commit: { argument: 'TOKEN [ROOT]', summary: 'Finish a job commit that was interrupted.' },
   abort: { argument: 'TOKEN [ROOT]', summary: 'Abort an unpublished job, and remove its files and uploads.' },
   repair: { argument: 'TOKEN [ROOT]', summary: 'End a dead job in the way that is safe for its table now.' },
+  'forget-key': {
+    argument: 'KEY DESTINATION',
+    summary: 'Free an idempotency key, so that its next run publishes.',
+  },
 };
 
 export const jobsCommand: Command = {
   name: 'jobs',
-  usage: '(list | show TOKEN | commit TOKEN | abort TOKEN | repair TOKEN) [ROOT]',
+  usage:
+    '(list | show TOKEN | commit TOKEN | abort TOKEN | repair TOKEN) [ROOT] | forget-key KEY DESTINATION',
   summary: 'List and inspect jobs, and end a job whose driver has died.',
   actions,
   options: {
@@ -54,6 +60,7 @@ export const jobsCommand: Command = {
   takesConfig: true,
   async run(given, deps) {
     const { action, token } = parseAction(given);
+    if (action === 'forget-key') return runForgetKey(given, deps);
     const rest = given.positionals.slice(action === 'list' ? 1 : 2);
     const parsed = withRootArgument(`jobs ${action}`, given, rest, deps.io);
     if (action === 'list') return listJobs(parsed, deps);
@@ -78,7 +85,7 @@ function parseAction(parsed: ParsedCommand): { action: Action; token: string } {
       `jobs takes one of ${Object.keys(actions).join(', ')}${given}. Start with: commitbridge jobs list`,
     );
   }
-  if (action !== 'list' && (token === undefined || token.includes('/'))) {
+  if (action !== 'list' && action !== 'forget-key' && (token === undefined || token.includes('/'))) {
     throw new CommandError(
       exitCodes.usage,
       `jobs ${action} takes one token. Run commitbridge jobs list to see the tokens.`,
@@ -89,7 +96,7 @@ function parseAction(parsed: ParsedCommand): { action: Action; token: string } {
 }
 
 async function runAction(
-  action: Exclude<Action, 'list'>,
+  action: Exclude<Action, 'list' | 'forget-key'>,
   token: string,
   { jobs, config }: { readonly jobs: JobsAdmin; readonly config: Config },
   parsed: ParsedCommand,

@@ -118,7 +118,9 @@ export function parseCommand(
   for (const [name, { placeholder = '' }] of Object.entries(options))
     if (['URI', 'URL', 'ADDRESS'].includes(placeholder))
       refuseSecret(`--${name}`, String(values[name] ?? ''));
-  for (const word of positionals) if (word.includes('://')) refuseSecret('A URI', word);
+  // An idempotency key is free text, and may be the URL of a job's input.
+  const addresses = positionals[0] === 'forget-key' ? positionals.slice(2) : positionals;
+  for (const word of addresses) if (word.includes('://')) refuseSecret('A URI', word);
   return {
     values: single,
     lists,

@@ -131,7 +131,9 @@ function formerStagingsOf(
 ): StoreUri[] {
   const uris = (texts ?? []).flatMap((text) => uriOf(text, field, store, problems) ?? []);
   if (uris.length > 0 && store?.type === 'azure')
-    problems.push(`${field} is not supported on Azure: end all jobs before you move the staging root.`);
+    problems.push(
+      `${field} is not supported on Azure: end all jobs before you move the staging root. Copy its directory .used-keys to the new one, or reruns with those idempotency keys publish again.`,
+    );
   if (uris.some(({ key }) => key === '')) problems.push(`${field} must name prefixes, not a whole bucket.`);
   return uris;
 }

@@ -37,7 +37,7 @@ export function* takeAttempts({ attempts }: ExactWinners__Output): Generator<Att
 }
 
 export function readAge(age: ReadAge__Output | null): ReadAge | undefined {
-  return age === null ? undefined : { millis: wholeNumber(age.millis), consistent: age.consistent };
+  return age === null ? undefined : { ...age, millis: wholeNumber(age.millis) };
 }
 
 export function fileRef(file: PendingFile__Output | null): FileRef {

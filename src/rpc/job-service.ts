@@ -39,6 +39,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         protocolVersion: protocolVersion === 0 ? 1 : protocolVersion,
         mayGroupRecords,
         readAge: decode.readAge(request.readAge),
+        writeName: request.writeName === '' ? undefined : decode.shortText(request.writeName, 'write_name'),
         // The last quarter of the caller's time is for the setup itself.
         patienceMs: 0.75 * (Number(call.getDeadline()) - ctx.clock.nowMs()),
         isCancelled: () => call.cancelled && !isAnswered,

@@ -1,6 +1,6 @@
 import type { RootConfig } from '../config/config.js';
 import { isDirectory } from '../config/destination/local-paths.js';
-import { defaultStagingIn } from '../core/layout/staging-layout.js';
+import { defaultStagingIn, keysAfterMove } from '../core/layout/staging-layout.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
 import { isStoreError, type ObjectStore } from '../ports/object-store.js';
 import { ancestorsOf, holdsObjects } from './search.js';
@@ -51,7 +51,7 @@ export class OtherStagings {
       (other) =>
         `Jobs for ${formatUri(directory)} use the staging root ${formatUri(root.staging)}, but other writers there may use ` +
         `${formatUri(other)}. Their commits do not wait for each other, so overlapping overwrites can lose files. ` +
-        'Give all writers of a table one staging root that they can all write to (docs/staging.md).',
+        `Give all writers of a table one staging root that they can all write to (docs/staging.md). ${keysAfterMove}.`,
     );
   }
 

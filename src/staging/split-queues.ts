@@ -45,7 +45,7 @@ export function splitWarning(directory: StoreUri): string {
 
 function undoAdvice(directory: StoreUri): string {
   const list = jobCommand('list', formatUri(directory), ['--open']);
-  return `If that staging root is not needed any more, check that \`${list}\` shows no job, and delete everything below ${formatUri(defaultStagingIn(directory))}/`;
+  return `If that staging root is not needed any more, check that \`${list}\` shows no job, and delete everything below ${formatUri(defaultStagingIn(directory))}/ afterwards. That frees its idempotency keys, so a rerun of their jobs publishes again`;
 }
 
 /** Describes the commits to a destination in higher staging roots, which this writer can list but not use. */

@@ -12,6 +12,7 @@ import type { Root } from '../app/records/roots.js';
 import { collectGarbage } from '../app/gc/collect-garbage.js';
 import { maintain } from '../app/gc/maintenance.js';
 import type { ManualEnd } from '../app/operator/end-by-hand.js';
+import { forgetKey } from '../app/operator/forget-key.js';
 import { JobWatch } from '../app/operator/job-watch.js';
 import { abortOpenUploads, listOpenUploads } from '../app/uploads/open-uploads.js';
 import type { App, BuildApp, CleanupAdmin, JobsAdmin, JobView } from '../cli/app.js';
@@ -196,6 +197,7 @@ function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
         if (summary?.table === undefined) throw error;
         return { ...summary };
       }),
+    forgetKey: (key, destination) => forgetKey(context, key, destination),
     unrecordedFiles: (token) => admin.unrecordedFiles(token),
     async commit(token) {
       await admin.commit(token);

@@ -113,6 +113,14 @@ export class Checks {
     await this.addForeignObject(key);
   }
 
+  /** Call this before another program deletes an object. */
+  forgetObject(key: string): void {
+    this.isDisturbed = true;
+    this.lostToOthers.add(key);
+    this.foreignObjects.delete(key);
+    this.expendable.delete(key);
+  }
+
   private noteForeign(key: string, content: string): void {
     this.foreignObjects.set(key, content);
     this.isDisturbed ||= this.world.injector.isArmed;

@@ -52,7 +52,8 @@ export interface DriverOptions {
    */
   readonly isReckless?: boolean;
   /** When the job read its destination, in virtual time. */
-  readonly read?: { readonly atMs: number; readonly consistent: boolean };
+  readonly read?: { readonly atMs: number; readonly consistent: boolean; readonly levelsAbove?: number };
+  readonly writeName?: string;
 }
 
 /** Thrown if the driver dies together with the daemon that it was calling. */
@@ -114,7 +115,7 @@ export class Driver {
 
   private get readAge(): ReadAge | undefined {
     const { read } = this.options;
-    return read && { millis: this.world.time.nowMs - read.atMs, consistent: read.consistent };
+    return read && { ...read, millis: this.world.time.nowMs - read.atMs };
   }
 
   async setup(): Promise<void> {
@@ -122,7 +123,10 @@ export class Driver {
     const options =
       asked.taskRecords === 'driver' ? { ...asked, recordGroups: this.options.recordGroups } : asked;
     const input = { job: this.ref, setupId: this.setupId, options, description: '', protocolVersion: 3 };
-    const answer = await this.call((ctx) => setupJob(ctx, { ...input, readAge: this.readAge }, principal));
+    const { writeName } = this.options;
+    const answer = await this.call((ctx) =>
+      setupJob(ctx, { ...input, writeName, readAge: this.readAge }, principal),
+    );
     this.committedBy = answer.committedBy;
   }
 

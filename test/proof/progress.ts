@@ -48,6 +48,7 @@ const withoutOutput = [
   'reads, an overwrite outside its destination',
   'dead job, its table is deleted',
   'key, the table was deleted',
+  'key, an overwrite had no input',
 ];
 
 function isCoveredBy(entry: string, { name }: Scenario): boolean {

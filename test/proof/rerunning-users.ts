@@ -10,7 +10,9 @@ const maxRuns = 6;
 
 /** What a plain listing of the table shows. */
 export function rowsIn({ world }: Stage): string[] {
-  return [...world.raw.entries(bucket)].flatMap(([key]) => /^out\/([a-z])/.exec(key)?.[1] ?? []).sort();
+  return [...world.raw.entries(bucket)]
+    .flatMap(([key]) => /^out\/(?:\w+=\d\/)?([a-z])[^/]*$/.exec(key)?.[1] ?? [])
+    .sort();
 }
 
 export function expectRows(stage: Stage, rows: readonly string[], when: string): void {
@@ -71,19 +73,22 @@ export interface ReadingUser {
   /** An append adds the missing rows, and an overwrite writes the rows that it has read. */
   readonly conflictMode: 'append' | 'replace';
   readonly consistent?: boolean;
+  /** The partition that the user writes to, after reading the whole table. */
+  readonly partition?: string;
   /** How many runs must fail with STALE_READ if no fault is injected. */
   readonly staleReads: number;
 }
 
 /** A program whose output depends on what it reads of its destination. */
 export async function readThenWrite(stage: Stage, user: ReadingUser): Promise<void> {
-  const { rows, conflictMode, consistent = false } = user;
+  const { rows, conflictMode, consistent = false, partition } = user;
   const { world, drivers, checks } = stage;
+  const [destination, levelsAbove] = partition === undefined ? ['out', 0] : [`out/${partition}`, 1];
   await untilSuccess(stage, rows, async () => {
-    const read = { atMs: world.time.nowMs, consistent };
+    const read = { atMs: world.time.nowMs, consistent, levelsAbove };
     const seen = consistent ? await listRows(drivers[0]!) : rowsIn(stage);
     const output = conflictMode === 'replace' ? seen : rows.filter((row) => !seen.includes(row));
-    return runOnce(stage, { options: { conflictMode }, read }, output);
+    return runOnce(stage, { options: { conflictMode }, destination, read }, output);
   });
   const stale = drivers.filter(({ failure }) => failure?.reason === 'STALE_READ').length;
   if (world.injector.triggered.length === 0 && stale !== user.staleReads)

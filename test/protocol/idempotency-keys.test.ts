@@ -210,6 +210,7 @@ describe('a key is in doubt', () => {
     expect(await newJob().setup(keyed)).toMatchObject(repeats('a'));
     await table.remove('b');
     await expectError(newJob().setup(keyed), 'KEY_IN_DOUBT', /no data files/);
-    expect(await newJob().setup({ idempotencyKey: 'empty' })).toMatchObject({ alreadyCommitted: true });
+    const { job } = await table.shared.job(['_schema'], { idempotencyKey: 'empty' });
+    expect(await job.commit()).toMatchObject({ alreadyCommitted: true });
   });
 });

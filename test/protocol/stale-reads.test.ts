@@ -117,6 +117,35 @@ describe('a commit with a read age', () => {
   });
 });
 
+describe('a read above the destination', () => {
+  it('fails the commit once if a dead job in another partition was read', async () => {
+    await (await table.shared.job(['a', 'b'], append, { below: 'run=1' })).dieHalfway();
+    table.aheadMs = 0;
+    const load = async (below: string): Promise<unknown> => {
+      const startMs = Date.now();
+      const missing = ['a', 'b'].filter((row) => !table.shared.names().includes(`run=1/${row}`));
+      const { job } = await table.shared.job(missing, append, { below, on: table.daemon });
+      return job.client.commitJob({
+        job: job.ref,
+        readAge: { millis: Date.now() - startMs, levelsAbove: 1 },
+      });
+    };
+    await expectError(load('run=2'), 'STALE_READ', /may have read \S+\/t before/);
+    await load('run=3');
+    expect(table.shared.names()).toEqual(['run=3/a', 'run=3/b']);
+  });
+
+  it('reveals nothing about the jobs of other roots', async () => {
+    await (await halfAnAppend()).abort();
+    const other = `s3a://${bucket}/other`;
+    const setUp = (): Promise<unknown> =>
+      newJob(`${other}/p=1`).setup(append, { readAge: { ...anHourAgo, levelsAbove: 2 ** 32 - 1 } });
+    await expectError(setUp(), 'STALE_READ');
+    await table.start({ roots: [{ uri: table.uri }, { uri: other }] });
+    await setUp();
+  });
+});
+
 describe('a note', () => {
   const setUpIn = (destination: string): Promise<unknown> =>
     newJob(destination).setup(append, { readAge: anHourAgo });

@@ -131,6 +131,8 @@ def test_the_cron_example_publishes_each_day_once(tmp_path: Path) -> None:
         export_orders() {{ echo "$1"; }}
         date() {{ echo 2026-03-01; }}
     """
+    late = commands + "export_orders() { :; }\n" + example("cron", tmp_path)
+    assert subprocess.call(["/bin/sh", "-c", late]) == 1
     script = ["/bin/sh", "-c", commands + example("cron", tmp_path)]
     said = [subprocess.check_output(script, text=True).split()[0] for _ in range(2)]
     assert said == ["Published", "Already"]

@@ -7,7 +7,7 @@ const consequences = {
   abort:
     'The store does not allow uploads to be aborted, so those of failed tasks and jobs stay open and are billed. Grant the permission, or add a lifecycle rule that aborts them',
   delete:
-    'The store does not allow temporary objects to be deleted, so they pile up and slow jobs down. Grant the permission, or choose another staging root',
+    'The store does not allow temporary objects to be deleted, so they pile up and slow jobs down. Grant the permission, or choose another staging root, which will not know the idempotency keys of this one',
 } as const;
 
 type Right = keyof typeof consequences;

@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobState } from '../../core/job/job-state.js';
-import type { Read } from '../../core/job/stale-read.js';
+import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
 import { isoNow, type AppContext } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
@@ -12,7 +12,7 @@ import { decideAbort } from '../records/audit.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { checkRerun } from '../reruns/check-rerun.js';
-import { keyHashOf } from '../reruns/receipts.js';
+import { keyHashesOf } from '../reruns/receipts.js';
 import { allDone } from '../support/map-limit.js';
 import type { NamedWinners } from '../task-records/task-records.js';
 import { scopeOf } from './commit-scope.js';
@@ -151,13 +151,16 @@ async function queueAndJudge(
   await winners.keys.refuseClashes();
   if (ctx.gates.of(job).length > 0 && !(await whileUndecided(ctx, job, passGates(ctx, job, winners))))
     return undefined;
+  const key = job.record.options.idempotencyKey;
+  const directory = directoryRead(job.root.uri, job.destination, named.read);
   return waitInQueue(ctx, queue, {
     scope: await scopeOf(job, winners.keys),
     mayGrow: named.byHand === true,
-    keyHash: keyHashOf(job.root, job.record),
-    hasRead: named.read && new Scope([{ uri: job.destination, isShallow: false }]),
+    ...keyHashesOf(job, key),
+    hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),
     async read() {
-      const checked = checkRerun(ctx, job, job.record.options.idempotencyKey, named.read);
+      const run = { key, writeName: job.record.writeName, added: winners.sets.added };
+      const checked = checkRerun(ctx, job, run, named.read);
       const judged = judge(ctx, job, queue, winners);
       await Promise.allSettled([checked, judged, plans.writeLikely()]);
       // The receipt takes precedence, because a rerun may conflict with the files of its own first run.

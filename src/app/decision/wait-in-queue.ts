@@ -1,6 +1,12 @@
 import { CommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
-import { areasOverlap, mayWaitFor, nextNumber, type Dependencies } from '../../core/queue/order.js';
+import {
+  areasOverlap,
+  mayWaitFor,
+  nextNumber,
+  withReads,
+  type Dependencies,
+} from '../../core/queue/order.js';
 import { Scope } from '../../core/queue/scope.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { Ticket } from '../../core/records/ticket.js';
@@ -37,9 +43,11 @@ export async function waitInQueue<T>(
   request: QueueRequest<T>,
 ): Promise<T | undefined> {
   const { job } = queue;
-  const { scope, mayGrow, read, keyHash, hasRead } = request;
+  const { scope, mayGrow, read, keyHash, volumeKeyHash, hasRead } = request;
   if ([...scope].some(({ uri }) => !isWithin(job.destination, uri))) await queue.widen();
-  const repairs = new Repairs(ctx, queue);
+  // A run at another mount point has another area. Both runs also announce the key as an area, so that they see each other.
+  if (volumeKeyHash !== undefined) await queue.widen(volumeKeyHash);
+  const repairs = new Repairs(ctx, queue, hasRead);
   const neighbours = await repairs.run(await queue.neighbours());
   if (neighbours === undefined) return undefined;
   const rivals = neighbours.others.filter(({ intents }) => mayWaitFor(request, queue.intents, intents));
@@ -53,6 +61,7 @@ export async function waitInQueue<T>(
     isExclusive: isExclusive(job.record),
     scope: mayGrow ? new Scope([{ uri: job.destination, isShallow: false }, ...scope]) : scope,
     keyHash,
+    volumeKeyHash,
   });
   // Without rivals, read concurrently with the ticket's PUT. The result is discarded if another call for this job has
   // already stored a higher ticket.
@@ -124,15 +133,17 @@ class Repairs {
   constructor(
     private readonly ctx: AppContext,
     private readonly queue: CommitQueue,
+    private readonly hasRead: Scope | undefined,
   ) {}
 
   /** Returns a listing that is at least as recent as `neighbours`, or `undefined` if another call decided the job. */
   async run(neighbours: Neighbours): Promise<Neighbours | undefined> {
     const { ctx, queue } = this;
+    const areas = withReads(queue.intents, this.hasRead);
     const stale = neighbours.others.filter(
       (job) =>
         isAbandoned(ctx, job, queue.storeNowMs) &&
-        areasOverlap(queue.intents, job.intents) &&
+        areasOverlap(areas, job.intents) &&
         !this.#failures.has(idOf(job)),
     );
     if (stale.length === 0) return neighbours;

@@ -42,6 +42,7 @@ export interface SetupJobInput {
   readonly protocolVersion: number;
   readonly mayGroupRecords?: boolean | undefined;
   readonly readAge?: ReadAge | undefined;
+  readonly writeName?: string | undefined;
   /** How long the call may wait for the repair of other jobs. */
   readonly patienceMs?: number;
   /** Ends the job's waits for such a repair, in this call and in later ones. */
@@ -93,9 +94,11 @@ export async function setupJob(
 
   await endPredecessors(ctx, predecessors, input.options, input.patienceMs);
   const adopts = await supersedeEarlierAttempts(ctx, attempt);
+  const key = options.idempotencyKey;
+  const writeName = key === undefined ? undefined : input.writeName;
   // An attempt that adopts a commit would find its own receipt.
   const committedBy =
-    adopts === undefined ? await checkRerun(ctx, address, options.idempotencyKey, read) : undefined;
+    adopts === undefined ? await checkRerun(ctx, address, { key, writeName }, read) : undefined;
   // A predecessor or its repair may have written the marker since the first round.
   const readMarker = predecessors.length === 0 ? earlyMarker : findMarker;
   // Read the marker before writing job.json. A marker that appears later may be this job's own and must be kept.
@@ -111,6 +114,7 @@ export async function setupJob(
     hmacKey: Buffer.from(ctx.random.bytes(32)).toString('base64'),
     adopts,
     committedBy,
+    writeName,
     manifestScheme: input.options.publishManifest && schemeOf(input.job.destination),
     description: input.description,
     createdAt: isoNow(ctx.clock),
@@ -169,7 +173,12 @@ export async function previewSetup(
   const uri = parseUri(destination, 'destination');
   const root = ctx.roots.resolve(uri, principal);
   refuseUnfitDestination(root, uri, options, await appendsToFile(root, uri, options));
-  const committedBy = await checkRerun(ctx, { root, destination: uri }, options.idempotencyKey, undefined);
+  const committedBy = await checkRerun(
+    ctx,
+    { root, destination: uri },
+    { key: options.idempotencyKey },
+    undefined,
+  );
   return rerunAnswerOf({ committedBy });
 }
 

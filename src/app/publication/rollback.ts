@@ -21,8 +21,10 @@ import { auditEnd } from '../records/audit.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
+import type { Job } from '../records/job.js';
 import { eachWinner } from '../records/load-records.js';
 import { recordRepair } from '../reruns/record-repair.js';
+import { mayHoldRowsOf } from '../reruns/remaining-data.js';
 import { sendFenced } from '../support/fenced-requests.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
@@ -107,7 +109,12 @@ export async function finishRollback(
   const processed = await abortLosers(ctx, deciding);
   if (filesInDirectories > 0) await removeNewDirectories(ctx, deciding);
   const result = isLeft || keepsFiles ? 'left' : 'rolled-back';
-  await recordRepair(ctx, deciding, decision, result);
+  // The rerun of an overwrite replaces any rows that another program has compacted. That of an append would repeat them.
+  const mayRemain = async (job: Job): Promise<boolean> =>
+    isLeft ||
+    unread > 0 ||
+    (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision));
+  await recordRepair(ctx, deciding, decision, result, mayRemain);
   await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
   const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
   await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));

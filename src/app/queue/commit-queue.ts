@@ -149,10 +149,10 @@ export class CommitQueue {
     return this.#neighbours;
   }
 
-  /** Announces that the commit reaches outside the job's destination. */
-  async widen(): Promise<void> {
+  /** Announces that the commit reaches outside the area of the job's destination. */
+  async widen(area: string = everywhere): Promise<void> {
     await this.#announced;
-    this.#announced = this.#announce({ ...this.#intent, area: everywhere });
+    this.#announced = this.#announce({ ...this.#intent, area });
     await this.listAgain();
   }
 

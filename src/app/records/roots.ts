@@ -1,7 +1,7 @@
 import { settings } from '../../core/text/advice.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { ProtectionPolicy } from '../../core/job/protection.js';
-import { isSearchedForState } from '../../core/layout/staging-layout.js';
+import { isSearchedForState, keysAfterMove } from '../../core/layout/staging-layout.js';
 import { formatPlace, formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
 import { signsParts, type ObjectStore } from '../../ports/object-store.js';
 
@@ -70,7 +70,7 @@ export class Roots {
 
   /** Returns the store for a location that a record refers to. It does not check the caller's permissions. */
   storeOf(place: StoreUri): ObjectStore {
-    return this.#find(place).store;
+    return this.requireRoot(place).store;
   }
 
   /** Returns false if {@link resolve} would reject the URI for this principal. */
@@ -90,7 +90,7 @@ export class Roots {
    * @throws CommitterError OUTSIDE_ROOTS or PRINCIPAL_NOT_ALLOWED if the principal may not list the directory.
    */
   requireReader(directory: StoreUri, principal: string): Root {
-    const root = this.#find(directory);
+    const root = this.requireRoot(directory);
     const inner = this.#roots.filter(({ uri }) => isWithin(directory, uri));
     for (const { uri, principals, readers = [] } of [root, ...inner]) {
       if (principals === undefined || principals.includes(principal) || readers.includes(principal)) continue;
@@ -119,7 +119,8 @@ export class Roots {
     return this.#roots.find((candidate) => isWithin(candidate.uri, uri));
   }
 
-  #find(uri: StoreUri): Root {
+  /** @throws CommitterError OUTSIDE_ROOTS */
+  requireRoot(uri: StoreUri): Root {
     const root = this.rootOf(uri);
     if (root !== undefined) return root;
     throw new CommitterError(
@@ -135,11 +136,11 @@ export class Roots {
    * @throws CommitterError PRINCIPAL_NOT_ALLOWED if the principal may not use the root.
    */
   resolve(uri: StoreUri, principal: string): Root {
-    const root = this.#find(uri);
+    const root = this.requireRoot(uri);
     if (this.isStaging(uri)) {
       throw new CommitterError(
         'OUTSIDE_ROOTS',
-        `${formatUri(uri)} is inside a staging root, which is reserved for job state: write elsewhere, or change ${settings.staging}`,
+        `${formatUri(uri)} is inside a staging root, which is reserved for job state: write elsewhere, or change ${settings.staging}. ${keysAfterMove}`,
       );
     }
     if (isSearchedForState(uri.key)) {

@@ -7,6 +7,7 @@ import { finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { auditEnd } from '../records/audit.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { recordRepair } from '../reruns/record-repair.js';
+import { mayHoldRowsOf } from '../reruns/remaining-data.js';
 
 /**
  * Ends a commit and aborts its open uploads, but changes no visible file. The outcome records that, so that no later
@@ -28,7 +29,9 @@ export async function leaveAsItIs(
     await recordDamage(ctx, deciding);
     // Every winner's upload is completed, so aborting it has no effect.
     const processed = await abortLosers(leniently(ctx), deciding);
-    await recordRepair(ctx, deciding, state.decision, 'left');
+    await recordRepair(ctx, deciding, state.decision, 'left', (job) =>
+      mayHoldRowsOf(ctx, job, state.decision),
+    );
     await auditEnd(ctx, deciding, { result: 'left', reason, decision: state.decision, wasPublished: true });
     if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))
       return false;

@@ -1,9 +1,8 @@
-import type { Read } from '../../core/job/stale-read.js';
-import type { StoreUri } from '../../core/uri.js';
+import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import type { AppContext } from '../context.js';
-import type { Root } from '../records/roots.js';
+import { findPublisher, type Run } from './find-publisher.js';
 import { findRepairSince, refuseStaleRead } from './notes.js';
-import { findPublisher } from './receipts.js';
+import type { Target } from './receipts.js';
 
 /**
  * Checks a job against its idempotency key and its read. A job with neither causes no request. Only a check in the job's
@@ -14,15 +13,16 @@ import { findPublisher } from './receipts.js';
  */
 export async function checkRerun(
   ctx: AppContext,
-  { root, destination }: { readonly root: Root; readonly destination: StoreUri },
-  key: string | undefined,
+  { root, destination }: Target,
+  run: Run,
   read: Read | undefined,
 ): Promise<string | undefined> {
-  const publisher = key === undefined ? undefined : findPublisher(ctx, root, destination, key);
-  const repaired = read && findRepairSince(ctx, root, destination, read);
+  const publisher = findPublisher(ctx, { root, destination }, run);
+  const directory = directoryRead(root.uri, destination, read);
+  const repaired = read && findRepairSince(ctx, root, directory, read);
   await Promise.allSettled([publisher, repaired]);
   const committedBy = await publisher;
   if (committedBy !== undefined) return committedBy;
   const repair = await repaired;
-  return repair && refuseStaleRead(ctx, destination, repair);
+  return repair && refuseStaleRead(ctx, directory, repair);
 }

@@ -27,24 +27,24 @@ export interface Repair {
 export async function findRepairSince(
   ctx: AppContext,
   root: Root,
-  destination: StoreUri,
+  directory: StoreUri,
   read: Read,
 ): Promise<Repair | undefined> {
   const found = await mapLimit(stagingRoots([root]), ctx.options.recordConcurrency, (each) =>
-    repairsIn(ctx, each, destination, read),
+    repairsIn(ctx, each, directory, read),
   );
   return found.flat().sort((a, b) => b.staleUntilMs - a.staleUntilMs)[0];
 }
 
-async function repairsIn(ctx: AppContext, root: Root, destination: StoreUri, read: Read): Promise<Repair[]> {
-  const listed = await listNotes(root, areaOf(destination));
+async function repairsIn(ctx: AppContext, root: Root, directory: StoreUri, read: Read): Promise<Repair[]> {
+  const listed = await listNotes(root, areaOf(directory));
   if (listed.length === 0) return [];
   // The store's time is a little old when it arrives. That makes a note look newer, which is the safe side.
   const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
   const staleUntil = (storeMs: number): number => storeMs - offsetMs + readMarginMs;
   const recent = listed.filter(({ writtenMs }) => read.atMs <= staleUntil(writtenMs));
   const records = new RecordStore(root.store, root.staging.bucket);
-  const table = new Scope([{ uri: destination, isShallow: false }]);
+  const table = new Scope([{ uri: directory, isShallow: false }]);
   const repairs = await mapLimit(recent, ctx.options.recordConcurrency, async ({ key, token, writtenMs }) => {
     const note = (await records.read(key, decodeNote))?.value;
     if (note === undefined || !respelledScope(root.uri, note.scope).overlaps(table)) return [];
@@ -74,16 +74,12 @@ async function listNotes({ store, staging }: Root, area: string): Promise<Listed
 const clockErrorMs = 1_500;
 
 /** Waits out the margin first, or the same repair would also fail a rerun that starts at once. */
-export async function refuseStaleRead(
-  ctx: AppContext,
-  destination: StoreUri,
-  repair: Repair,
-): Promise<never> {
+export async function refuseStaleRead(ctx: AppContext, directory: StoreUri, repair: Repair): Promise<never> {
   const remainingMs = Math.min(readMarginMs, repair.staleUntilMs - ctx.clock.monotonicMs()) + clockErrorMs;
   if (remainingMs > 0) await pause(ctx, remainingMs);
   throw new CommitterError(
     'STALE_READ',
-    `this job may have read ${formatUri(destination)} before job ${repair.token} was ${endings[repair.result]}, so its output could lack or repeat rows. Nothing was published. Run the job again, including its reads`,
+    `this job may have read ${formatUri(directory)} before job ${repair.token} was ${endings[repair.result]}, so its output could lack or repeat rows. Nothing was published. Run the job again, including its reads`,
   );
 }
 

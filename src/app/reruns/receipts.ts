@@ -1,76 +1,75 @@
-import { isDataFile } from '../../core/destination/data-objects.js';
-import { CommitterError } from '../../core/errors.js';
-import { hashOfKey, receiptKey } from '../../core/layout/rerun-layout.js';
+import { hashOfKey, hashOfKeyOnVolume, receiptKey } from '../../core/layout/rerun-layout.js';
 import { decodeReceipt, encodeReceipt, type Receipt } from '../../core/records/receipt.js';
-import { formatUri, parseUri, quote, type StoreUri } from '../../core/uri.js';
-import type { JobRecord } from '../../core/records/job-record.js';
+import type { KeyHashes } from '../../core/records/ticket.js';
+import type { StoreUri } from '../../core/uri.js';
 import { patiently, type AppContext } from '../context.js';
 import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
-import { listAll } from '../support/list-all.js';
-import { mapLimit } from '../support/map-limit.js';
+import { allDone, mapLimit } from '../support/map-limit.js';
 
-/** Returns `undefined` if the job has no idempotency key. */
-export function keyHashOf({ staging }: Root, { destination, options }: JobRecord): string | undefined {
-  if (options.idempotencyKey === undefined) return undefined;
-  return hashOfKey(parseUri(destination, 'destination'), options.idempotencyKey, staging.scheme);
+/** Where a job writes. */
+export interface Target {
+  readonly root: Root;
+  readonly destination: StoreUri;
 }
 
-/** The first receipt stays. It is not decoded, so that a damaged one cannot keep a job from ending. */
-export async function writeReceipt(
-  ctx: AppContext,
-  { store, staging }: Root,
-  keyHash: string,
-  receipt: Receipt,
-): Promise<void> {
-  const records = new RecordStore(store, staging.bucket);
-  await records.createOnce(
-    receiptKey(staging.key, keyHash),
-    receipt,
-    encodeReceipt,
-    () => receipt,
-    patiently(ctx),
-  );
+export function keyHashesOf({ root: { staging }, destination }: Target, key: string | undefined): KeyHashes {
+  if (key === undefined) return {};
+  return {
+    keyHash: hashOfKey(destination, key, staging.scheme),
+    volumeKeyHash:
+      destination.scheme === 'file' ? hashOfKeyOnVolume(destination, key, staging.key) : undefined,
+  };
 }
 
 /**
- * Returns the token of the job that was published with this idempotency key, if there is one.
- *
- * @throws CommitterError KEY_IN_DOUBT if neither success nor a second publication would be safe.
+ * On a disk, this writes a copy for other mount points, and the original for older releases. An existing receipt stays.
+ * It is not decoded, so that a damaged one cannot keep a job from ending.
  */
-export async function findPublisher(
+export async function writeReceipt(
   ctx: AppContext,
-  root: Root,
-  destination: StoreUri,
-  key: string,
-): Promise<string | undefined> {
-  const found = await mapLimit(stagingRoots([root]), ctx.options.recordConcurrency, ({ store, staging }) => {
-    const keyHash = hashOfKey(destination, key, staging.scheme);
-    return new RecordStore(store, staging.bucket).read(receiptKey(staging.key, keyHash), decodeReceipt);
-  });
-  const receipt = found.find((each) => each !== undefined)?.value;
-  if (receipt === undefined) return undefined;
-  const { token, result, hasData, at } = receipt;
-  if (result === 'published' && (!hasData || (await holdsData(ctx, destination)))) return token;
-  throw new CommitterError(
-    'KEY_IN_DOUBT',
-    `job ${token} used the idempotency key ${quote(key)} for ${formatUri(destination)} at ${at}, but ${doubts[result]}. This run published nothing. Check the destination, and use a new key if the data must be written again`,
-  );
+  { store, staging }: Root,
+  { keyHash, volumeKeyHash }: KeyHashes,
+  receipt: Receipt,
+): Promise<void> {
+  const records = new RecordStore(store, staging.bucket);
+  const create = async (hash: string | undefined, value: Receipt): Promise<void> => {
+    if (hash !== undefined)
+      await records.createOnce(
+        receiptKey(staging.key, hash),
+        value,
+        encodeReceipt,
+        () => value,
+        patiently(ctx),
+      );
+  };
+  await allDone(create(keyHash, receipt), create(volumeKeyHash, { ...receipt, copyOf: keyHash }));
 }
 
-const doubts: Readonly<Record<Receipt['result'], string>> = {
-  published: 'the destination has no data files any more',
-  'committed-manually': 'an operator committed it, so some of its tasks may be missing',
-  left: 'it could be neither finished nor rolled back, so a part of it may be visible',
-};
+export interface ReceiptPlace {
+  readonly root: Root;
+  readonly hash: string;
+}
 
-async function holdsData({ roots }: AppContext, destination: StoreUri): Promise<boolean> {
-  const { bucket, key: directory } = destination;
-  const objects = listAll(roots.storeOf(destination), bucket, directory && `${directory}/`, {
-    etagsOptional: true,
+/** Where the receipt of a key may be, with the current staging root first. */
+export function receiptPlaces({ root: current, destination }: Target, key: string): ReceiptPlace[] {
+  return stagingRoots([current]).flatMap((root) => {
+    const { keyHash, volumeKeyHash } = keyHashesOf({ root, destination }, key);
+    return [keyHash, volumeKeyHash].flatMap((hash) => (hash === undefined ? [] : { root, hash }));
   });
-  for await (const { key } of objects)
-    if (isDataFile(directory, key) && !roots.isStaging({ ...destination, key })) return true;
-  return false;
+}
+
+export async function readReceipt(
+  ctx: AppContext,
+  target: Target,
+  key: string,
+): Promise<Receipt | undefined> {
+  const found = await mapLimit(
+    receiptPlaces(target, key),
+    ctx.options.recordConcurrency,
+    ({ root: { store, staging }, hash }) =>
+      new RecordStore(store, staging.bucket).read(receiptKey(staging.key, hash), decodeReceipt),
+  );
+  return found.find((each) => each !== undefined)?.value;
 }

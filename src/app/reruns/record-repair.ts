@@ -12,19 +12,22 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { RecordStore } from '../records/record-store.js';
 import { allDone } from '../support/map-limit.js';
-import { keyHashOf, writeReceipt } from './receipts.js';
+import { keyHashesOf, writeReceipt } from './receipts.js';
 
 /**
  * Writes the note of a commit that no successful CommitJob has ended, and the receipt of a job that was left.
  *
  * Call this after the last change to the destination, or a read could be newer than the note and still be stale. Call it
  * before the final outcome, which gives the next job its turn, and after which no daemon resumes this one.
+ *
+ * @param mayRemain says whether the table may hold rows of a left job. If not, its idempotency key stays free.
  */
 export async function recordRepair(
   ctx: AppContext,
   deciding: JobAttempt,
   { decidedAt }: Pick<Decision, 'decidedAt'>,
   result: RepairNote['result'],
+  mayRemain: (job: Job) => boolean | Promise<boolean> = () => true,
 ): Promise<void> {
   const { root, token, bucket } = deciding;
   const name = { token, jobAttempt: deciding.number };
@@ -51,7 +54,7 @@ export async function recordRepair(
     () => note,
   );
 
-  const keyHash = job === undefined ? ticket?.value.keyHash : keyHashOf(root, job.record);
-  if (result === 'left' && keyHash !== undefined)
-    await writeReceipt(ctx, root, keyHash, { token, result, hasData: false, at: isoNow(ctx.clock) });
+  const hashes = job === undefined ? ticket?.value : keyHashesOf(job, job.record.options.idempotencyKey);
+  if (result === 'left' && hashes?.keyHash !== undefined && (job === undefined || (await mayRemain(job))))
+    await writeReceipt(ctx, root, hashes, { token, result, hasData: false, at: isoNow(ctx.clock) });
 }

@@ -23,3 +23,17 @@ export function commandFor(
 ): string {
   return `\`${jobCommand(action, token, [destination, ...(options.commandOptions ?? []), ...flags])}\``;
 }
+
+/** The command that frees an idempotency key, in backquotes. */
+export function forgetKeyCommand(
+  { options }: Pick<AppContext, 'options'>,
+  key: string,
+  destination: string,
+): string {
+  const flags = options.commandOptions ?? [];
+  // A key that begins with a dash would be taken for an option.
+  const [first, ...rest] = key.startsWith('-')
+    ? [...flags, '--', key, destination]
+    : [key, destination, ...flags];
+  return `\`${jobCommand('forget-key', first, rest)}\``;
+}

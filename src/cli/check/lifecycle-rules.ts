@@ -1,3 +1,4 @@
+import { keysAfterMove } from '../../core/layout/staging-layout.js';
 import type { RootConfig } from '../../config/config.js';
 import type { LifecycleRule, ObjectStore } from '../../ports/object-store.js';
 import { ok, type Outcome } from './findings.js';
@@ -45,7 +46,7 @@ export async function checkExpirationRules(
     message:
       `a rule on bucket ${staging.bucket} deletes objects under "${prefix}" ${when}, including job state. A ` +
       'job that is still running then is lost or only partly published. Limit the rule to other prefixes, or ' +
-      `move roots[${index}].staging.`,
+      `move roots[${index}].staging. ${keysAfterMove}.`,
   };
 }
 

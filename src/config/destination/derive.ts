@@ -4,13 +4,7 @@ import type { Environment } from '../credentials.js';
 import { searchedStaging } from '../staging.js';
 import { cloudStoreOf, type StoreKeys } from './cloud-stores.js';
 import { chosenStaging, formatDestination, type Destination } from './destination.js';
-import {
-  highestWritable,
-  localRootOf,
-  readersRootOf,
-  type LocalRoot,
-  UnwritableError,
-} from './local-root.js';
+import { chosenRootOf, localRootOf, readersRootOf, type LocalRoot, UnwritableError } from './local-root.js';
 
 /** The keys `stores` and `roots` of a configuration. */
 export interface DerivedKeys {
@@ -79,7 +73,7 @@ export function deriveKeys(
     const root =
       chosen === undefined
         ? spelled(localRootOf(path, env, isWritten))
-        : { uri: fileUri(highestWritable(path)), staging: chosen };
+        : { ...spelled(chosenRootOf(path, chosen.replace(/^file:\/\//, ''), env)), staging: chosen };
     if (isExact) mkdirSync(path, { recursive: true });
     return {
       stores: { main: { type: 'file' } },

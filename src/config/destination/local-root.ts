@@ -58,13 +58,26 @@ export function readersRootOf(directory: string, env: Environment): LocalRoot {
   const directories = directoriesOnMount(directory);
   const [root = directory] = directories;
   const top = directories.findLast(mayWrite) ?? root;
-  const hidden = hiddenIn(top);
   const [staging = stagingIn(root), ...former] = [
     ...directories.filter(hasReadableStaging).map(stagingIn),
+    ...privateStagings(top, env),
+  ];
+  return { root, staging, former };
+}
+
+/** Earlier runs without the chosen staging root may have left their keys and dead jobs in the user's private one. */
+export function chosenRootOf(destination: string, staging: string, env: Environment): LocalRoot {
+  const root = highestWritable(destination);
+  const former = privateStagings(root, env).filter((path) => path !== staging && mayWrite(path));
+  return { root, staging, former };
+}
+
+function privateStagings(top: string, env: Environment): string[] {
+  const hidden = hiddenIn(top);
+  return [
     stagingInHome(top, env, { creates: false }),
     isDirectory(hidden) && !isPlanted(hidden) ? join(hidden, 'jobs') : undefined,
   ].filter((path) => path !== undefined);
-  return { root, staging, former };
 }
 
 function hiddenIn(directory: string): string {
@@ -72,7 +85,7 @@ function hiddenIn(directory: string): string {
 }
 
 /** The highest directory at or above the destination that is on its mount and that the user may write to. */
-export function highestWritable(destination: string): string {
+function highestWritable(destination: string): string {
   const top = ancestry(destination).at(-1);
   // The directory `/` is never a root, so a new top-level directory has to exist first.
   if (top !== undefined && mayWrite('/') && !isDirectory(top)) mkdirSync(top);

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { isToken } from '../ids.js';
 import type { QueueName } from '../queue/layout.js';
 import { sha256Hex } from '../records/canonical-json.js';
@@ -24,6 +25,11 @@ export function hashOfKey(
   stagingScheme: string = scheme,
 ): string {
   return sha256Hex(JSON.stringify([scheme === stagingScheme ? '' : scheme, bucket, key, idempotencyKey]));
+}
+
+/** A staging root on a disk is on the destination's volume, so the path between them is the same at every mount point. */
+export function hashOfKeyOnVolume(destination: StoreUri, idempotencyKey: string, stagingKey: string): string {
+  return sha256Hex(JSON.stringify([posix.relative(`/${stagingKey}`, `/${destination.key}`), idempotencyKey]));
 }
 
 export function receiptKey(stagingKey: string, keyHash: string): string {

@@ -4,6 +4,10 @@ import { joinKey, type StoreUri } from '../uri.js';
 /** The name under which writers look for a staging root in each directory above their destination. */
 export const defaultStagingKey = '.commitbridge/jobs';
 
+/** Follows any advice to move a staging root that may be in use. */
+export const keysAfterMove =
+  'Idempotency keys do not move to a new staging root, so their reruns can publish again';
+
 /** Whether a staging root on a disk is a default one for a single user, in the home directory or on the table's mount. */
 export function isPrivateStaging(path: string): boolean {
   return /(^|\/)(commitbridge\/[0-9a-f]{16}|\.commitbridge-\d+\/jobs)$/.test(path);

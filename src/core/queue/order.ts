@@ -1,5 +1,5 @@
-import type { Ticket } from '../records/ticket.js';
-import type { Intent, QueueName } from './layout.js';
+import type { KeyHashes, Ticket } from '../records/ticket.js';
+import { intentFor, type Intent, type QueueName } from './layout.js';
 import type { Scope } from './scope.js';
 
 /** The rules of the commit queue, which is Lamport's bakery algorithm (docs/decisions/0023). */
@@ -17,7 +17,7 @@ export function mayConflict(own: readonly Intent[], others: readonly Intent[]): 
 }
 
 /** What makes a commit wait for appends too. Intents do not show it, so other commits pay nothing for it. */
-export interface Dependencies extends Pick<Ticket, 'keyHash'> {
+export interface Dependencies extends KeyHashes {
   /** The directories that the job has read. */
   readonly hasRead?: Scope | undefined;
 }
@@ -30,11 +30,21 @@ export function mayWaitFor(
 ): boolean {
   return keyHash === undefined && hasRead === undefined
     ? mayConflict(own, others)
-    : areasOverlap(own, others);
+    : areasOverlap(withReads(own, hasRead), others);
+}
+
+/** Adds the areas that a job has read. They need no announcement, because no commit waits for a reader. */
+export function withReads(own: readonly Intent[], hasRead: Scope | undefined): Intent[] {
+  return [...own, ...Array.from(hasRead ?? [], ({ uri }) => intentFor(uri, false))];
+}
+
+export function haveSameKey(a: KeyHashes, b: KeyHashes): boolean {
+  if (a.volumeKeyHash !== undefined && a.volumeKeyHash === b.volumeKeyHash) return true;
+  return a.keyHash !== undefined && a.keyHash === b.keyHash;
 }
 
 export function conflicts(a: Ticket, b: Ticket): boolean {
-  if (a.keyHash !== undefined && a.keyHash === b.keyHash) return true;
+  if (haveSameKey(a, b)) return true;
   return (a.isExclusive || b.isExclusive) && a.scope.overlaps(b.scope);
 }
 

@@ -83,6 +83,8 @@ export interface JobRecord {
   readonly retention?: Retention | undefined;
   /** The job that had used the idempotency key at SetupJob. It counts even if its receipt expires before the commit. */
   readonly committedBy?: string | undefined;
+  /** Tells the job from other writes that have its idempotency key by accident. Older daemons ignore it. */
+  readonly writeName?: string | undefined;
   /** Set by AddRemovals. A cached record may lack the latest ones. */
   readonly removals?: Removals | undefined;
 }
@@ -174,6 +176,7 @@ const schema = z.discriminatedUnion('format', [
     format: z.literal(formatOfVersion[3]),
     options: optionsOfVersion3,
     committedBy: z.string().optional(),
+    writeName: z.string().optional(),
     removals: removalLists.optional(),
   }),
 ]);

@@ -3,23 +3,39 @@ import { decodeJson, encodeJson } from './codec.js';
 
 const results = ['published', 'committed-manually', 'left'] as const;
 
-/** Names the job that has used an idempotency key. It is written once, and outlives the job's state. */
+/**
+ * Names the job that has used an idempotency key. It is written once, and outlives the job's state. The optional fields have
+ * no format number, because an older daemon must still honour the receipt. It ignores them.
+ */
 export interface Receipt {
   readonly token: string;
   /** Only `published` says that all of the job's output reached the destination. */
   readonly result: (typeof results)[number];
   /** The job published a data file below its destination. */
   readonly hasData: boolean;
+  /** The directories that got data, relative to the destination. One outside the destination is a URI. */
+  readonly directories?: readonly string[] | undefined;
+  /** The job wrote no data, so a run that has data does not repeat it. */
+  readonly isEmpty?: true | undefined;
+  readonly writeName?: string | undefined;
+  /** Set in the second copy of a receipt on a disk. It is the hash that names the first. */
+  readonly copyOf?: string | undefined;
   readonly at: string;
 }
 
 const format = 'commitbridge/receipt/1';
+
+export const keyHashSchema = z.string().regex(/^[0-9a-f]{64}$/);
 
 const schema = z.object({
   format: z.literal(format),
   token: z.string().min(1),
   result: z.enum(results),
   hasData: z.boolean(),
+  directories: z.array(z.string()).optional(),
+  isEmpty: z.literal(true).optional(),
+  writeName: z.string().optional(),
+  copyOf: keyHashSchema.optional(),
   at: z.string(),
 });
 

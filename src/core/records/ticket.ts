@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { Scope } from '../queue/scope.js';
 import { decodeJson, encodeJson } from './codec.js';
+import { keyHashSchema } from './receipt.js';
 
 /** A job's position in the commit queue. It is written once, and deleted after the job has ended. */
 export interface Ticket {
@@ -13,7 +14,12 @@ export interface Ticket {
    * still read the ticket. They can ignore it, since their jobs have no key.
    */
   readonly keyHash?: string | undefined;
+  /** On a disk, a second hash that is the same wherever the volume is mounted. */
+  readonly volumeKeyHash?: string | undefined;
 }
+
+/** Both are unset for a job without an idempotency key. */
+export type KeyHashes = Pick<Ticket, 'keyHash' | 'volumeKeyHash'>;
 
 const format = 'commitbridge/ticket/1';
 
@@ -35,14 +41,19 @@ const schema = z.object({
   number: z.int().nonnegative(),
   exclusive: z.boolean(),
   scope: scopeSchema,
-  keyHash: z
-    .string()
-    .regex(/^[0-9a-f]{64}$/)
-    .optional(),
+  keyHash: keyHashSchema.optional(),
+  volumeKeyHash: keyHashSchema.optional(),
 });
 
-export function encodeTicket({ number, isExclusive, scope, keyHash }: Ticket): Uint8Array {
-  return encodeJson({ format, number, exclusive: isExclusive, scope: scopeToJson(scope), keyHash });
+export function encodeTicket({ number, isExclusive, scope, keyHash, volumeKeyHash }: Ticket): Uint8Array {
+  return encodeJson({
+    format,
+    number,
+    exclusive: isExclusive,
+    scope: scopeToJson(scope),
+    keyHash,
+    volumeKeyHash,
+  });
 }
 
 export function decodeTicket(body: Uint8Array, where: string): Ticket {

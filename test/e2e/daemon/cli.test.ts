@@ -34,7 +34,7 @@ describe('usage', () => {
       ['jobs'],
       2,
       '',
-      /^jobs takes one of list, show, commit, abort, repair\. Start with: commitbridge jobs list\n$/,
+      /^jobs takes one of list, show, commit, abort, repair, forget-key\. Start with: commitbridge jobs list\n$/,
     ],
     [
       ['jobs', 'show'],

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { Disk, mainFile, start } from '../../node/lakes.js';
 import { replace, S3Scene, startDouble, written } from '../../protocol/s3-scene.js';
 import { DaemonProcess } from '../../support/daemon/daemon-process.js';
 import { Daemon } from '../../support/daemon/daemon.js';
@@ -55,6 +56,7 @@ it(`a daemon of ${olderRelease} rejects a keyed job, and serves other jobs next 
   await client.commitJob({ job: beside.ref, readAge: { millis: 1 } });
   await expectError(over.commit(), 'RECORD_UNREADABLE');
   await over.abort();
+  await expectError(client.listCommittedFiles({ directories: [destination] }), 'RECORD_UNREADABLE');
   release?.();
   await committed;
   expect(first.visible()).toEqual({ 'p=1/a': 'a', 'p=2/b': 'b' });
@@ -69,4 +71,49 @@ it(`a daemon of ${olderRelease} rejects a keyed job, and serves other jobs next 
     double.memory.objects(bucket).filter(({ key }) => /\/\.(used-keys|repairs)\//.test(key)),
   ).toHaveLength(2);
   expect(await jobOf({ destination }).setup(keyed)).toMatchObject({ committedBy: first.token });
+});
+
+/** Its receipts name no directories. */
+const firstWithKeys = '86516a3a';
+const disk = new Disk();
+
+it(`a daemon of ${firstWithKeys} honours new receipts, and its own keep their check`, async () => {
+  const double = await startDouble();
+  const daemon = await Daemon.start({ store: double, bucket, main: await buildRelease(firstWithKeys) });
+  const client = new DaemonClient(daemon.endpoint);
+  onTestFinished(() => {
+    client.close();
+    return daemon.stop();
+  });
+  const scene = new S3Scene(double);
+  const jobOf = await scene.serve();
+  const newJob = (): TestJob => jobOf({ destination });
+  const oldJob = (): TestJob => newJob().through(client);
+
+  const overlapping = await written(oldJob(), { 'p=1/b': 'b' }, keyed);
+  const first = newJob();
+  await first.setup(keyed, { writeName: 'batch 0' });
+  await first.through(client).runTask(0, { 'p=1/a': 'a' });
+  await first.commit();
+  expect(await overlapping.commit()).toMatchObject({ committedBy: first.token });
+  expect(await oldJob().setup(keyed)).toMatchObject({ committedBy: first.token });
+
+  await scene.run('jobs', 'forget-key', keyed.idempotencyKey, destination);
+  const second = await written(oldJob(), { 'p=2/c': 'c' }, keyed);
+  await second.commit();
+  await double.memory.deleteMany(bucket, ['t/p=2/c']);
+  expect(await newJob().setup(keyed, { writeName: 'batch 1' })).toMatchObject({ committedBy: second.token });
+  await double.memory.deleteMany(bucket, ['t/p=1/a']);
+  await expectError(newJob().setup(keyed), 'KEY_IN_DOUBT', /destination has no data files/);
+});
+
+it(`${firstWithKeys} and this release honour each other's keys on a disk`, async () => {
+  const releases = [await buildRelease(firstWithKeys), mainFile];
+  for (const order of [releases, releases.toReversed()]) {
+    const publish = ['publish', disk.directoryWith({ a: 'a' }), disk.newTable(), '--idempotency-key=monday'];
+    const said: string[] = [];
+    for (const main of order)
+      said.push((await start(process.execPath, [main, ...publish], disk.env).result).stdout);
+    expect(said.join('')).toMatch(/^Published.*\nAlready committed/);
+  }
 });

@@ -9,12 +9,15 @@ const decide = 'app/decision/decide.ts';
 const steps = 'app/publication/steps.ts';
 const tell = 'app/publication/tell-reruns.ts';
 const rollback = 'app/publication/rollback.ts';
+const keyUse = 'core/job/key-use.ts';
+const forgetKey = 'app/operator/forget-key.ts';
 const staleRead = 'core/job/stale-read.ts';
 
 const twice = 'key, an append runs twice';
 const atOnce = 'key, two runs at once';
 const expires = 'key, the receipt expires';
 const abort = 'read first, during an abort';
+const above = 'read first, above the destination';
 const compaction = 'read first, a compaction';
 
 function moved(file: string, statement: string, before: string, as = statement): Mutation['edits'] {
@@ -22,7 +25,7 @@ function moved(file: string, statement: string, before: string, as = statement):
 }
 
 const tellReruns = 'await tellReruns(commit);';
-const writeNote = 'await recordRepair(ctx, deciding, decision, result);';
+const writeNote = 'await recordRepair(ctx, deciding, decision, result, mayRemain);';
 
 export const rerunMutations: readonly Mutation[] = [
   mutation('a keyed append has no rivals', atOnce, edit(order, 'keyHash === undefined &&', '')),
@@ -30,7 +33,7 @@ export const rerunMutations: readonly Mutation[] = [
   mutation(
     'the commit does not read the receipt',
     atOnce,
-    edit(decide, 'job.record.options.idempotencyKey', 'undefined'),
+    edit(decide, 'run = { key,', 'run = { key: undefined,'),
   ),
   mutation('the receipt follows the final outcome', twice, ...moved(steps, tellReruns, '// 12 needs')),
   mutation(
@@ -52,17 +55,54 @@ export const rerunMutations: readonly Mutation[] = [
   mutation(
     'a job that is left after its publication frees its key',
     'key, the first run was left after its publication',
-    edit('app/repair/leave.ts', 'await recordRepair(', 'void ('),
+    edit('app/repair/leave.ts', 'await recordRepair(', 'Array.of('),
   ),
   mutation(
     'a manual commit counts as complete',
     'key, the first run was committed manually',
     edit(tell, 'decision.byHand === true', 'false'),
   ),
+  mutation('a deleted table counts as written', 'key, the table was deleted', edit(tell, 'sets.added', '[]')),
   mutation(
-    'a deleted table counts as written',
-    'key, the table was deleted',
-    edit(tell, 'addsData(commit)', 'false'),
+    'a receipt names no directories',
+    'key, a partition was deleted',
+    edit(keyUse, 'evenSample(directories, maxReceiptDirectories)', 'undefined'),
+  ),
+  mutation(
+    'any batch counts as a rerun',
+    'key, another batch has used it',
+    edit(tell, 'record.writeName', 'undefined'),
+  ),
+  mutation(
+    'a run without changes uses its key',
+    'key, the input is late',
+    edit(tell, 'usesKey(record, decision, plan)', 'true'),
+  ),
+  mutation(
+    'a run with rows repeats an empty one',
+    'key, an overwrite had no input',
+    edit(keyUse, 'directories.length === 0', 'false'),
+  ),
+  mutation(
+    'a deletion does not use its key',
+    'key, an overwrite had no input',
+    edit(keyUse, 'of deletions', 'of []'),
+  ),
+  mutation(
+    'a dead run without files keeps its key',
+    'key, nothing is left after a file is visible',
+    edit(rollback, 'result, mayRemain', 'result'),
+  ),
+  mutation(
+    'a dead run with empty directories keeps its key',
+    'key, nothing is left after it is published',
+    edit('app/repair/leave.ts', 'mayHoldRowsOf(ctx, job, state.decision)', 'true'),
+  ),
+  mutation('forget-key keeps the receipt', 'key, forgotten', edit(forgetKey, 'of found)', 'of [])')),
+  mutation(
+    'forget-key ignores a running commit',
+    'key, forgotten during its commit',
+    edit(forgetKey, 'await refuseOpenCommit(', 'void ('),
   ),
   mutation(
     'the setup deletes the marker',
@@ -79,7 +119,7 @@ export const rerunMutations: readonly Mutation[] = [
   mutation(
     'the note precedes the rollback',
     abort,
-    ...moved(rollback, writeNote, 'let unread =', writeNote.replace('result', "'rolled-back'")),
+    ...moved(rollback, writeNote, 'let unread =', writeNote.replace(/result.*\)/, "'rolled-back')")),
   ),
   mutation(
     'the note follows the final outcome',
@@ -87,9 +127,15 @@ export const rerunMutations: readonly Mutation[] = [
     ...moved(rollback, writeNote, 'scheduleRollbackRecheck(ctx, [deciding]'),
   ),
   mutation('a finished job leaves no note', compaction, edit(tell, '!commit.isForDriver', 'false')),
+  mutation('a reader waits only in its destination', above, edit(order, 'withReads(own, hasRead)', 'own')),
+  mutation(
+    'only the notes of the destination count',
+    above,
+    edit('app/reruns/check-rerun.ts', 'root, directory, read', 'root, destination, read'),
+  ),
   mutation('a reading append has no rivals', abort, edit(order, '&& hasRead === undefined', '')),
   mutation('a reader does not wait for appends', abort, edit(order, 'mayHaveReadIt ||', '')),
-  mutation('the commit does not read the notes', abort, edit(decide, ', named.read)', ', undefined)')),
+  mutation('the commit does not read the notes', abort, edit(decide, 'run, named.read)', 'run, undefined)')),
   mutation(
     'the time of the call does not count',
     compaction,

@@ -21,7 +21,7 @@ export function visibleOf({ checks }: Stage, token: string): string[] {
 export async function dieWhen(
   stage: Stage,
   driver: Driver,
-  point: 'a file is visible' | 'it is published',
+  point: 'a file is visible' | 'it is published' | (() => boolean),
 ): Promise<void> {
   const { world, checks } = stage;
   const { onEffect, driversDieToo } = world;
@@ -31,7 +31,8 @@ export async function dieWhen(
   world.onEffect = (kind) => {
     onEffect(kind);
     const isPublished = checks.factsOfSync(token)[0]?.outcome === 'published';
-    if (point === 'it is published' ? isPublished : visibleOf(stage, token).length > 0) daemon.die();
+    const isReached = point === 'it is published' ? isPublished : visibleOf(stage, token).length > 0;
+    if (typeof point === 'function' ? point() : isReached) daemon.die();
   };
   await driver.commit().catch((error: unknown) => {
     if (!(error instanceof DriverDied)) throw error;

@@ -1,8 +1,12 @@
+import { forgetKey } from '../../../src/app/operator/forget-key.js';
+import { isCommitterError } from '../../../src/core/errors.js';
 import { receiptKey } from '../../../src/core/layout/rerun-layout.js';
+import { parseUri } from '../../../src/core/uri.js';
+import type { Driver } from '../driver.js';
 import { expectRows, rerunWithKey, rowsIn } from '../rerunning-users.js';
 import type { Scenario, Stage } from '../stage.js';
 import { bucket, stagingKey } from '../world.js';
-import { dieWhen, readyJob } from './dead-job-support.js';
+import { dieWhen, names, readyJob } from './dead-job-support.js';
 
 const append = { idempotencyKey: 'monday' };
 const overwrite = { ...append, conflictMode: 'replace' } as const;
@@ -27,9 +31,34 @@ function watchReceipt(stage: Stage): void {
   };
 }
 
-async function deleteFile({ world, checks }: Stage): Promise<void> {
-  checks.lostToOthers.add('out/a');
-  await world.raw.delete({ bucket, key: 'out/a' }, {});
+async function deleteFiles({ world, checks }: Stage, files: readonly string[]): Promise<void> {
+  for (const name of files) {
+    checks.forgetObject(`out/${name}`);
+    await world.raw.delete({ bucket, key: `out/${name}` }, {});
+  }
+}
+
+async function forget(driver: Driver): Promise<void> {
+  const table = parseUri(driver.ref.destination, 'destination');
+  try {
+    await driver.call((ctx) => forgetKey(ctx, append.idempotencyKey, table));
+  } catch (error) {
+    if (!isCommitterError(error, 'CONCURRENT_OPERATION')) throw error;
+  }
+}
+
+function nothingLeft(point: 'a file is visible' | 'it is published'): Scenario {
+  return {
+    name: `key, nothing is left after ${point}`,
+    about: 'an overwrite of the same names dies, its table is deleted, and its rerun publishes',
+    async prepare(stage) {
+      for (const name of names) await stage.checks.addForeignObject(`out/${name}`, true);
+      await dieWhen(stage, await readyJob(stage, { ...first, options: overwrite }), point);
+      await deleteFiles(stage, names);
+      await stage.world.pass(200_000);
+    },
+    run: (stage) => rerunWithKey(stage, overwrite, rows),
+  };
 }
 
 function inDoubt(why: string, prepare: (stage: Stage) => Promise<void>): Scenario {
@@ -39,10 +68,14 @@ function inDoubt(why: string, prepare: (stage: Stage) => Promise<void>): Scenari
     prepare,
     async run(stage) {
       await stage.world.pass(200_000);
-      const driver = stage.driver({ token: 'second', options: append });
+      const driver = stage.driver({ token: 'second', options: append, writeName: 'batch 1' });
       driver.failure = await driver.trySetup();
       // An append is set up even if its repair of the first run has failed. Its commit then repairs again.
-      if (driver.failure === undefined) await driver.commit();
+      if (driver.failure === undefined) {
+        await driver.runTask(0, ['z']);
+        await driver.commit();
+        await driver.abort();
+      }
       if (driver.failure?.reason !== 'KEY_IN_DOUBT') stage.checks.violate('the key is not in doubt');
     },
   };
@@ -112,6 +145,51 @@ export const keyScenarios: readonly Scenario[] = [
   }),
   inDoubt('the table was deleted', async (stage) => {
     await (await readyJob(stage, first, rows)).commit();
-    await deleteFile(stage);
+    await deleteFiles(stage, rows);
   }),
+  inDoubt('a partition was deleted', async (stage) => {
+    await (await readyJob(stage, first, ['p=1/a', 'p=2/b'])).commit();
+    await deleteFiles(stage, ['p=2/b']);
+  }),
+  inDoubt('another batch has used it', async (stage) => {
+    await (await readyJob(stage, { ...first, writeName: 'batch 0' }, rows)).commit();
+  }),
+  inDoubt('an overwrite had no input', async (stage) => {
+    await stage.checks.addForeignObject('out/old', true);
+    await rerunWithKey(stage, overwrite, []);
+  }),
+  {
+    name: 'key, the input is late',
+    about: 'a run without files leaves its key to the run that has the rows',
+    prepare: (stage) => rerunWithKey(stage, append, []),
+    run: (stage) => rerunWithKey(stage, append, rows),
+  },
+  nothingLeft('a file is visible'),
+  nothingLeft('it is published'),
+  {
+    name: 'key, forgotten',
+    about: 'an operator frees the key of a deleted table, and its rerun publishes',
+    async prepare(stage) {
+      await (await readyJob(stage, first, rows)).commit();
+      await deleteFiles(stage, rows);
+    },
+    async run(stage) {
+      await forget(stage.drivers[0]!);
+      await rerunWithKey(stage, append, rows);
+    },
+  },
+  {
+    name: 'key, forgotten during its commit',
+    about: 'a commit that has written its receipt but has not ended keeps its key',
+    async prepare(stage) {
+      const driver = await readyJob(stage, first, rows);
+      await dieWhen(stage, driver, () => receiptsIn(stage).length > 0);
+      await stage.world.pass(200_000);
+    },
+    async run(stage) {
+      await forget(stage.drivers[0]!);
+      if (receiptsIn(stage).length === 0) stage.checks.violate('an open commit has lost its receipt');
+      await rerunWithKey(stage, append, rows);
+    },
+  },
 ];

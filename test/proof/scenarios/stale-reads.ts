@@ -36,6 +36,20 @@ export const staleReadScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'read first, above the destination',
+    about: 'an incremental load reads half a dead job in another partition, and waits for its repair',
+    async prepare(stage) {
+      await dieWhen(
+        stage,
+        await readyJob(stage, { token: 'dead', destination: 'out/run=1' }),
+        'a file is visible',
+      );
+      // The job is not stale yet, but the load needs only a few polls until it is.
+      await stage.world.pass(147_000);
+    },
+    run: (stage) => readThenWrite(stage, { ...load, partition: 'run=2' }),
+  },
+  {
     name: 'read first, a compaction',
     about: 'a compaction reads the old and the new files of its dead first run',
     prepare: halfACompaction,

@@ -196,7 +196,7 @@ export class TestAttempt {
   }
 
   async open(name: string, partsToSign = 0, sendsChecksums = false): Promise<wire.OpenFileResponse__Output> {
-    const uri = `${this.job.destination}/${name}`;
+    const uri = name.includes('://') ? name : `${this.job.destination}/${name}`;
     const opened = await this.job.client.openFile({
       job: this.job.ref,
       attempt: this.ref,

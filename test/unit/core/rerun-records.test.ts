@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseToken } from '../../../src/core/ids.js';
+import { evidenceOf } from '../../../src/core/job/key-use.js';
 import { areaOf } from '../../../src/core/layout/change-layout.js';
 import {
   hashOfKey,
+  hashOfKeyOnVolume,
   isRerunRecord,
   noteKey,
   parseNoteKey,
@@ -47,6 +49,15 @@ describeRecord('job', decodeJobRecord, encodeJobRecord, {
   committedBy: 'job-0',
 });
 describeRecord('ticket', decodeTicket, encodeTicket, { keyHash });
+describeRecord('ticket-on-disk', decodeTicket, encodeTicket, {
+  volumeKeyHash: hashOfKeyOnVolume(table, idempotencyKey, '.commitbridge/jobs'),
+});
+describeRecord('job-named-write', decodeJobRecord, encodeJobRecord, { writeName: 'batch 0' });
+describeRecord('receipt-directories', decodeReceipt, encodeReceipt, {
+  directories: ['', 'day=é', 's3://other/p=1'],
+  copyOf: keyHash,
+});
+describeRecord('receipt-empty', decodeReceipt, encodeReceipt, { isEmpty: true });
 describeRecord('decision', decodeDecision, encodeDecision, { decision: 'abort', committedBy: 'job-0' });
 for (const result of ['published', 'committed-manually', 'left'])
   describeRecord(`receipt-${result}`, decodeReceipt, encodeReceipt, { token: 'job-0', result });
@@ -70,3 +81,14 @@ it('receipts and notes have their golden keys, and gc takes no other key for one
 it('writers that reach one bucket under different schemes share their keys', () => {
   expect(hashOfKey({ ...table, scheme: 'gs' }, idempotencyKey)).toBe(keyHash);
 });
+
+it.each([1_000, 1_001, 4_321])(
+  'a receipt names 1,000 of %i directories, from the first to the last',
+  (count) => {
+    const record = decodeJobRecord(Buffer.from(golden('job.json')), 'job');
+    const names = Array.from({ length: count }, (_, index) => `p=${10_000 + index}`);
+    const added = names.map((name) => ({ add: `${record.destination}/${name}/a`, size: 1 }));
+    const { directories = [] } = evidenceOf(record, added);
+    expect([directories.length, directories[0], directories.at(-1)]).toEqual([1_000, names[0], names.at(-1)]);
+  },
+);

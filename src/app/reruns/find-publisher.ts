@@ -1,0 +1,85 @@
+import { CommitterError } from '../../core/errors.js';
+import { dataDirectories, maxReceiptDirectories } from '../../core/job/key-use.js';
+import type { Change } from '../../core/records/change-record.js';
+import type { Receipt } from '../../core/records/receipt.js';
+import { formatUri, quote, type StoreUri } from '../../core/uri.js';
+import type { AppContext } from '../context.js';
+import { forgetKeyCommand } from '../support/repair-command.js';
+import { readReceipt, type Target } from './receipts.js';
+import { findEmptied, hasAnyDataFile } from './remaining-data.js';
+
+/** A run that may repeat an earlier one. */
+export interface Run {
+  readonly key: string | undefined;
+  readonly writeName?: string | undefined;
+  /** Its files, which only the commit knows. */
+  readonly added?: Iterable<Change>;
+}
+
+/**
+ * Returns the token of the job that was published with the run's idempotency key, if there is one.
+ *
+ * @throws CommitterError KEY_IN_DOUBT if neither success nor a second publication would be safe.
+ */
+export async function findPublisher(
+  ctx: AppContext,
+  target: Target,
+  { key, writeName, added }: Run,
+): Promise<string | undefined> {
+  const receipt = key === undefined ? undefined : await readReceipt(ctx, target, key);
+  if (key === undefined || receipt === undefined) return undefined;
+  const destination = formatUri(target.destination);
+  const used = `job ${receipt.token} used the idempotency key ${quote(key)} for ${destination} at ${receipt.at}`;
+  if (writeName !== undefined && receipt.writeName !== undefined && writeName !== receipt.writeName) {
+    throw new CommitterError(
+      'KEY_IN_DOUBT',
+      `${used}, but it was ${quote(receipt.writeName)}, and this job is ${quote(writeName)}. Only one write per key is published. Set a new key for each write. If both jobs have the same input, skip this one instead, or its rows will appear twice`,
+    );
+  }
+  if (receipt.result === 'published' && receipt.isEmpty === true) {
+    if (added === undefined) return undefined;
+    if (dataDirectories(target.destination, added).length === 0) return receipt.token;
+  }
+  const doubt = await findDoubt(ctx, target.destination, receipt);
+  if (doubt === undefined) return receipt.token;
+  const first = doubt.mayRemain
+    ? "first delete what is left of that job's rows, or they will appear twice. Then "
+    : '';
+  throw new CommitterError(
+    'KEY_IN_DOUBT',
+    `${used}, but ${doubt.why}. This run published nothing. If its data must be written, ${first}run ${forgetKeyCommand(ctx, key, destination)} and rerun the job`,
+  );
+}
+
+interface Doubt {
+  readonly why: string;
+  /** The table may still hold some of the first run's rows. */
+  readonly mayRemain: boolean;
+}
+
+const incomplete: Readonly<Record<Exclude<Receipt['result'], 'published'>, string>> = {
+  'committed-manually': 'an operator committed it, so some of its tasks may be missing',
+  left: 'it could be neither finished nor rolled back, so a part of it may be visible',
+};
+
+async function findDoubt(
+  ctx: AppContext,
+  destination: StoreUri,
+  { result, isEmpty, hasData, directories }: Receipt,
+): Promise<Doubt | undefined> {
+  if (result !== 'published') return { why: incomplete[result], mayRemain: true };
+  if (isEmpty === true) return { why: 'it wrote no data, and this run has data', mayRemain: false };
+  if (directories === undefined) {
+    if (!hasData || (await hasAnyDataFile(ctx, destination))) return undefined;
+    return { why: 'the destination has no data files any more', mayRemain: false };
+  }
+  const emptied = await findEmptied(ctx, destination, directories);
+  if (emptied[0] === undefined) return undefined;
+  const count =
+    directories.length > 1 ? ` (empty directories: ${emptied.length} of ${directories.length})` : '';
+  return {
+    why: `${formatUri(emptied[0])} has no data files any more${count}`,
+    // A full list may be a sample.
+    mayRemain: emptied.length < directories.length || directories.length === maxReceiptDirectories,
+  };
+}

@@ -1,0 +1,65 @@
+import { isDataFile } from '../destination/data-objects.js';
+import type { Change } from '../records/change-record.js';
+import type { CommitDecision } from '../records/decision.js';
+import { forbidsOverwrites, type JobRecord } from '../records/job-record.js';
+import type { Plan } from '../records/plan.js';
+import type { Receipt } from '../records/receipt.js';
+import { successMarkerName } from '../records/success-marker.js';
+import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../uri.js';
+
+/** What a published job records about its idempotency key (docs/decisions/0067). */
+
+/** Bounds the size of a receipt, and the listings of a repeated run. */
+export const maxReceiptDirectories = 1_000;
+
+/** False if the job changed no data. Its input may have been late, and running it again repeats no row. */
+export function usesKey({ options }: JobRecord, decision: CommitDecision, { deletions }: Plan): boolean {
+  if (decision.bytes > 0 || decision.overwrites > 0) return true;
+  // Without a receipt, the rerun would conflict with the job's empty files.
+  if (decision.files > 0 && forbidsOverwrites(options)) return true;
+  for (const { key } of deletions)
+    if (!key.endsWith('/') && !key.endsWith(`/${successMarkerName}`)) return true;
+  return false;
+}
+
+/** Describes a job's output, so that a repeated run can check that it is still there. */
+export function evidenceOf(
+  record: JobRecord,
+  added: Iterable<Change>,
+): Pick<Receipt, 'hasData' | 'directories' | 'isEmpty'> {
+  const directories = dataDirectories(parseUri(record.destination, 'destination'), added);
+  return {
+    hasData: directories.some((directory) => !isElsewhere(directory)),
+    directories: evenSample(directories, maxReceiptDirectories),
+    // The rerun of a removal must get its answer at SetupJob, before it looks for the removed files.
+    isEmpty: directories.length === 0 && record.removals === undefined ? true : undefined,
+  };
+}
+
+/** Returns the directories that get data, sorted and spelled as in a receipt. */
+export function dataDirectories(destination: StoreUri, added: Iterable<Change>): string[] {
+  const directories = new Set<string>();
+  for (const change of added) {
+    if (!('add' in change) || change.size === 0) continue;
+    const file = parseUri(change.add, 'uri');
+    const key = parentKey(file.key);
+    const isInside = isWithin(destination, file);
+    if (!isDataFile(isInside ? destination.key : key, file.key)) continue;
+    directories.add(
+      isInside ? key.slice(destination.key.length).replace(/^\//, '') : formatUri({ ...file, key }),
+    );
+  }
+  return [...directories].sort();
+}
+
+/** A relative path has no empty segment, so it never looks like a URI. */
+export function isElsewhere(directory: string): boolean {
+  return directory.includes('://');
+}
+
+/** Keeps the first and the last item. A list of the parents instead would notice only the loss of all their partitions. */
+function evenSample(items: readonly string[], size: number): readonly string[] {
+  if (items.length <= size) return items;
+  const stepAt = (index: number): number => Math.floor((index * (size - 1)) / (items.length - 1));
+  return items.filter((_, index) => stepAt(index) > stepAt(index - 1));
+}

@@ -1,0 +1,93 @@
+import { renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { runJob } from '../../src/index.js';
+import { runInProcess } from '../support/daemon/command.js';
+import { startServed } from '../support/daemon/served-daemon.js';
+import { Disk, mainFile, start, type Result } from './lakes.js';
+
+const disk = new Disk();
+const run = (...args: string[]): Promise<Result> => runInProcess(args, disk.env);
+
+function publish(name: string, where: readonly string[], key = 'monday'): Promise<Result> {
+  return run('publish', disk.directoryWith({ [name]: 'row' }), ...where, `--idempotency-key=${key}`);
+}
+
+it.each(["day 2's $load", '-2', 'https://example.com/export?day=2'])(
+  'the printed command frees the key %s in a shell, and writes an audit line',
+  async (key) => {
+    const table = disk.directoryWith({ 'day=1/a': 'row' }, disk.newTable());
+    const where = [table, '--staging', disk.directoryWith({})];
+    await publish('day=2/bad', where, key);
+    rmSync(join(table, 'day=2'), { recursive: true });
+    const refused = await publish('day=2/good', where, key);
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('day=2 has no data') });
+
+    const [, command] = /`commitbridge (.+)`/.exec(refused.stderr)!;
+    const freed = await start('sh', ['-c', `"$0" "$1" ${command}`, process.execPath, mainFile], disk.env)
+      .result;
+    expect(freed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Forgot/) });
+    expect(freed.stderr).toContain(`"idempotency_key":"${key}"`);
+    await publish('day=2/good', where, key);
+    expect(await disk.read(table)).toEqual({ 'day=1/a': 'row', 'day=2/good': 'row', _SUCCESS: '' });
+  },
+);
+
+it('`jobs forget-key` says that a key is unused, and rejects missing arguments', async () => {
+  const table = disk.newTable();
+  expect(await run('jobs', 'forget-key', 'monday', table)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^Nothing was changed/),
+  });
+  for (const words of [[], [table], ['', table], ['day', '2', table]])
+    expect(await run('jobs', 'forget-key', ...words)).toMatchObject({ code: 2 });
+});
+
+it('a rerun with --staging finds the key in the private staging root', async () => {
+  const table = disk.newTable();
+  await publish('a', [table]);
+  expect((await publish('b', [table, '--staging', disk.directoryWith({})])).stdout).toMatch(/^Already/);
+});
+
+it('a key is found and freed wherever its volume is mounted', async () => {
+  let volume = disk.directoryWith({});
+  const mountAt = (name: string): string[] => {
+    renameSync(volume, join(disk.home, name));
+    volume = join(disk.home, name);
+    return [join(volume, 'orders'), '--staging', join(volume, 'state')];
+  };
+  await publish('a', mountAt('container'));
+  expect((await publish('b', mountAt('host'))).stdout).toMatch(/^Already/);
+  await run('jobs', 'forget-key', 'monday', ...mountAt('host'));
+  expect((await publish('c', mountAt('container'))).stdout).toMatch(/^Published/);
+});
+
+it('of two simultaneous runs at different mount points, one publishes', async () => {
+  const volume = disk.directoryWith({});
+  const mounts = await Promise.all(
+    ['left', 'right'].map(async (name) => {
+      symlinkSync(volume, join(disk.home, name));
+      const uri = `file://${disk.home}/${name}`;
+      const settings = {
+        COMMITBRIDGE_STORES_MAIN_TYPE: 'file',
+        COMMITBRIDGE_ROOTS: JSON.stringify([{ uri, store: 'main' }]),
+      };
+      const daemon = await startServed(settings);
+      onTestFinished(() => daemon.stop());
+      return { name, table: `${uri}/orders`, daemon: daemon.address, settings };
+    }),
+  );
+  const written = new Set<string>();
+  const results = await Promise.all(
+    mounts.map(({ name, table, daemon }) =>
+      runJob(table, { daemon, idempotencyKey: 'monday' }, async (job) => {
+        for (let part = 0; part < 20; part++) await job.writeFile(`${name}-${part}`, 'row');
+        written.add(name);
+        await expect.poll(() => written.size, { interval: 1 }).toBe(2);
+      }),
+    ),
+  );
+  expect(results.map(({ files }) => files).sort((a, b) => a - b)).toEqual([0, 20]);
+  const { table, settings } = mounts[0]!;
+  expect((await runInProcess(['jobs', 'forget-key', 'monday', table], settings)).stdout).toMatch(/^Forgot/);
+});
