@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { runInProcess } from '../../../support/daemon/command.js';
 import { Daemon } from '../../../support/daemon/daemon.js';
 import { buildRelease, olderRelease } from '../../../support/daemon/releases.js';
 import type { SparkVersion } from '../../../support/spark/index.js';
@@ -59,6 +60,21 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
     }
   });
 
+  it('the retry of a task that drops its partition and inserts is refused until its key is freed', async () => {
+    await notebook.run('rows(0, 2).write.format("csv").partitionBy("p").saveAsTable(t)');
+    const task = `
+      ${newSession}
+      spark.conf.set(KEY, t)
+      spark.sql(f"alter table {t} drop if exists partition (p = 2)")
+      spark.sql(f"insert into {t} values (2, 2)").collect()`;
+    await notebook.run(task);
+    const refusal = String(await notebook.run(task).catch(String));
+    expect(refusal).toContain('p=2 has no data');
+    await runInProcess(/`commitbridge (.+?)`/.exec(refusal)![1]!.split(' '), {});
+    await notebook.run(task);
+    expect(await notebook.ids(`warehouse/${t}`)).toEqual([0, 1, 2]);
+  });
+
   it('a stream fails instead of dropping batches if all of them have the same key', async () => {
     await notebook.append(`${t}_in`, { 'a.csv': [1], 'b.csv': [1] });
     const stream = (sink: string, name: string): Promise<unknown> =>
@@ -67,7 +83,20 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
         (spark.readStream.schema("id long").option("maxFilesPerTrigger", 1).csv(uri(t + "_in")).writeStream
             .option("checkpointLocation", "${notebook.disk}/${name}").trigger(availableNow=True).${sink}.awaitTermination())`);
     const eachBatch = 'foreachBatch(lambda batch, _: batch.write.mode("append").csv(uri(t))).start()';
-    await expect(stream(eachBatch, 'each')).rejects.toThrow('Set a new key for each write');
+    // The retry begins with the second batch, in a session that has not used the key.
+    for (const _ of [1, 2])
+      await expect(stream(eachBatch, 'each')).rejects.toThrow('Set a new key for each write');
+    await notebook.run(`
+      tries = []
+      def fails_once(batch, number):
+          batch.sparkSession.conf.set(KEY, f"{t}/{number}")
+          batch.write.mode("append").csv(uri(t))
+          tries.append(number)
+          assert len(tries) > 1, "before the checkpoint"`);
+    const withOwnKeys = 'foreachBatch(fails_once).start()';
+    await expect(stream(withOwnKeys, 'each')).rejects.toThrow('before the checkpoint');
+    await stream(withOwnKeys, 'each');
+    expect(await notebook.ids(t)).toEqual([1, 1]);
     await notebook.run(
       'spark.conf.set("spark.sql.streaming.commitProtocolClass", "io.commitbridge.spark.BridgeStreamingCommitProtocol")',
     );

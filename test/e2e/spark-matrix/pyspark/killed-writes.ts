@@ -10,7 +10,18 @@ const programs = `
   def compact(frame, t):
       frame.coalesce(1).write.mode("overwrite").option("partitionOverwriteMode", "dynamic").partitionBy("p").csv(uri(t))
   def create(t, mode): rows(0, 400).write.mode(mode).partitionBy("p").csv(uri(t))`;
-const loads = ['load', 'held', 'cached', 'value', 'table', 'consistent', 'unchecked'];
+const loads = [
+  'load',
+  'held',
+  'cached',
+  'value',
+  'table',
+  'consistent',
+  'unchecked',
+  'server',
+  'above/run=1',
+  'glob/run=1',
+];
 const modes = ['errorifexists', 'ignore'];
 
 function partitions(count: number): Record<string, number[]> {
@@ -25,7 +36,10 @@ export function killedWrites(notebook: Notebook): void {
   beforeAll(async () => {
     for (const table of loads) await notebook.append(table, partitions(100));
     await notebook.append('compact', partitions(400));
-    const secondFile = new Gate(notebook.observer, { kind: 'put', key: /^(?!compact)\w+\/p=1\/part/ });
+    const secondFile = new Gate(notebook.observer, {
+      kind: 'put',
+      key: /^(?!compact)\w+(\/run=1)?\/p=1\/part/,
+    });
     const deletes = new Gate(notebook.observer, { kind: 'delete', key: /^compact\/p=/ });
     await notebook.run(programs);
     await notebook.run(`
@@ -49,7 +63,11 @@ export function killedWrites(notebook: Notebook): void {
     const counts = await notebook.run(`
       spark.sql(f"create table named (id long, p int) using csv partitioned by (p) location '{uri('table')}'")
       spark.catalog.recoverPartitions("named")
+      spark.sql(f"create table served (id long, p int) using csv partitioned by (p) location '{uri('server')}'")
+      spark.table("served").count()
       stale = {
+          "above": missing("above").localCheckpoint(),
+          "glob": missing("glob/*/*").localCheckpoint(),
           "held": missing("held"),
           "cached": missing("cached").cache(),
           "table": rows(0, 500).join(spark.table("named"), "id", "left_anti"),
@@ -58,7 +76,7 @@ export function killedWrites(notebook: Notebook): void {
           "compact": read("compact").localCheckpoint(),
       }
       [frame.count() for frame in stale.values()]`);
-    expect(counts).toEqual([200, 200, 200, 200, 200, 800]);
+    expect(counts).toEqual([200, 200, 200, 200, 200, 200, 200, 800]);
     rollbacks = new Gate(notebook.observer, { kind: ['delete', 'delete_many'], key: /^(load\/p=|$)/ });
     await notebook.daemon.restart();
   });
@@ -113,6 +131,27 @@ export function killedWrites(notebook: Notebook): void {
       await expect(notebook.run('append(stale["value"], "value")')).rejects.toThrow('STALE_READ');
     await notebook.run('load("value")');
     await expectWhole('value', 500);
+  });
+
+  it.each([
+    ['above', 'above'],
+    ['glob', 'glob/*/*'],
+  ])('a load into a new partition of %s has every row after one STALE_READ', async (table, path) => {
+    await expect(notebook.run(`append(stale["${table}"], "${table}/run=2")`)).rejects.toThrow('STALE_READ');
+    await notebook.run(`append(missing("${path}"), "${table}/run=3")`);
+    expect(await notebook.ids(table)).toEqual(range(0, 500));
+  });
+
+  it('REFRESH TABLE ends the refusal of an insert that reads nothing, in any session', async () => {
+    const sql = (statement: string): Promise<unknown> =>
+      notebook.run(`spark.newSession().sql("${statement}").collect()`);
+    const insert = 'insert into served values (100, 0)';
+    // A routine refresh must not hide a stale read.
+    await sql('refresh table served');
+    await expect(sql(insert)).rejects.toThrow('REFRESH TABLE');
+    await sql('refresh table served');
+    await sql(insert);
+    await expectWhole('server', 101);
   });
 
   it('without the check, the load loses the rows that the repair removes', async () => {

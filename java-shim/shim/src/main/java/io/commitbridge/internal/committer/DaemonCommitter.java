@@ -213,8 +213,8 @@ public final class DaemonCommitter implements CommitterCalls {
     } catch (InterruptedIOException e) {
       // No daemon has received the commit.
       throw e;
-    } catch (IOException e) {
-      rerun.failed(e);
+    } catch (IOException cause) {
+      IOException e = rerun.failed(cause);
       if (!setup.mayHaveHappened()
           || !(binding.isToldOfCommits() || FailedCommit.isFollowedByAbort(conf))) {
         throw e;

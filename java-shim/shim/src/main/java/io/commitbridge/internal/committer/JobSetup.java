@@ -171,15 +171,15 @@ public final class JobSetup {
   private void send(DaemonClient client, SetupJobRequest request) throws IOException {
     String name = request.getJob().getTokens(0);
     try {
-      SetupJobResponse response = client.setupJob(request, rerun.read());
+      SetupJobResponse response = client.setupJob(
+          request.toBuilder().setWriteName(rerun.writeName()).build(), rerun.read());
       HiddenFiles.warnIfKept(request, response);
       rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
     } catch (CommitbridgeException e) {
-      rerun.failed(e);
       // After a refusal the name may be another driver's job, which abortJob must leave alone.
       mayHaveHappened = mayHaveHappened || isOutcomeUnknown(e);
       token = mayHaveHappened ? name : token;
-      throw e;
+      throw rerun.failed(e);
     }
     mayHaveHappened = true;
     token = name;

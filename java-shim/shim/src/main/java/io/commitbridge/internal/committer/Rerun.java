@@ -21,6 +21,7 @@ final class Rerun {
   /** Null outside Spark SQL. */
   private SessionWrite write;
   private Read read;
+  private String writeName = "";
   private String committedBy;
 
   Rerun(Path destination) {
@@ -46,6 +47,7 @@ final class Rerun {
     }
     try {
       write.checkKey();
+      writeName = write.name();
       read = write.read(binding.isToldOfCommits());
     } catch (ReflectiveOperationException | LinkageError e) {
       LOG.warn("The write to {} is not checked for stale reads, because Commitbridge does not know"
@@ -56,6 +58,11 @@ final class Rerun {
   /** Returns null if the application has not read the destination. */
   Read read() {
     return read;
+  }
+
+  /** Returns the value for SetupJob's field write_name. */
+  String writeName() {
+    return writeName;
   }
 
   /** Takes the answer of SetupJob or of a commit. */
@@ -78,15 +85,18 @@ final class Rerun {
     }
   }
 
-  void failed(IOException error) {
+  /** Returns the error to throw. */
+  IOException failed(IOException error) {
     if (write == null || !FailedCommit.reason(error).equals("STALE_READ")) {
-      return;
+      return error;
     }
     try {
-      write.wasStale();
+      return new CommitbridgeException(
+          "STALE_READ", error.getMessage() + ". " + write.wasStale(), error);
     } catch (Exception e) {
       // Spark could not refresh its caches, so the application's reads stay stale.
       error.addSuppressed(e);
+      return error;
     }
   }
 }

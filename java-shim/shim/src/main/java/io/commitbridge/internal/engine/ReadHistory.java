@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,22 +22,28 @@ public final class ReadHistory {
   private static final String EVERYWHERE = "";
 
   private final Map<String, Read> reads = new HashMap<>();
-  /** The latest STALE_READ of each destination. */
+  /** The latest STALE_READ of each directory that was checked. */
   private final Map<String, Refusal> refusals = new HashMap<>();
 
   /** One or more reads. */
   public static final class Read {
     private final long sinceNanos;
     private final boolean isConsistent;
+    private final int levelsAbove;
 
     public Read(long sinceNanos, boolean isConsistent) {
+      this(sinceNanos, isConsistent, 0);
+    }
+
+    private Read(long sinceNanos, boolean isConsistent, int levelsAbove) {
       this.sinceNanos = sinceNanos;
       this.isConsistent = isConsistent;
+      this.levelsAbove = levelsAbove;
     }
 
     /** Returns the age at this moment, so each try of a call must ask again. */
     public ReadAge age() {
-      return ReadAge.newBuilder().setConsistent(isConsistent)
+      return ReadAge.newBuilder().setConsistent(isConsistent).setLevelsAbove(levelsAbove)
           .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos)).build();
     }
 
@@ -49,7 +56,7 @@ public final class ReadHistory {
     private final long nanos = System.nanoTime();
     private final Set<Object> refreshed =
         Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
-    private boolean isReadAgain;
+    private final Set<String> readAgain = new HashSet<>();
   }
 
   /** Names a directory and all below it. Schemes such as s3 and s3a may mean the same store. */
@@ -72,26 +79,50 @@ public final class ReadHistory {
 
   /** Returns the reads that a write to the destination may depend on, or null if there is none. */
   public synchronized Read of(Path destination) {
-    String place = placeOf(destination);
-    Read read = reads.entrySet().stream().filter(it -> overlap(it.getKey(), place))
+    String table = placeOf(tableOf(destination));
+    Read read = reads.entrySet().stream().filter(it -> overlap(it.getKey(), table))
         .map(Map.Entry::getValue).reduce(Read::and).orElse(null);
-    Refusal refusal = refusals.get(place);
-    return read == null || refusal == null || !refusal.isReadAgain
-        ? read : new Read(Math.max(read.sinceNanos, refusal.nanos), read.isConsistent);
+    if (read == null) {
+      return null;
+    }
+    Path checked = outermostRead(destination);
+    // A scan of another partition does not renew values that were collected from the destination.
+    String own = placeOf(destination);
+    String needed = reads.keySet().stream().anyMatch(it -> overlap(it, own)) ? own : table;
+    long sinceNanos = read.sinceNanos;
+    for (Path above = checked; above != null; above = above.getParent()) {
+      Refusal refusal = refusals.get(placeOf(above));
+      if (refusal != null && refusal.readAgain.stream().anyMatch(it -> overlap(it, needed))) {
+        sinceNanos = Math.max(sinceNanos, refusal.nanos);
+      }
+    }
+    return new Read(sinceNanos, read.isConsistent, destination.depth() - checked.depth());
   }
 
-  /** Returns the highest directory above the destination that was read, or the destination. */
+  /**
+   * Returns the highest directory above the destination that was read, or the destination. A read
+   * of other partitions counts as a read of their table, because Spark expands a glob into them.
+   */
   public synchronized Path outermostRead(Path destination) {
-    Path outermost = destination;
-    for (Path above = destination; above != null; above = above.getParent()) {
+    Path table = tableOf(destination);
+    String all = placeOf(table);
+    String own = placeOf(destination);
+    boolean readsOthers =
+        reads.keySet().stream().anyMatch(it -> overlap(it, all) && !overlap(it, own));
+    Path outermost = readsOthers || reads.containsKey(EVERYWHERE) ? table : destination;
+    for (Path above = outermost; above != null; above = above.getParent()) {
       outermost = reads.containsKey(placeOf(above)) ? above : outermost;
     }
     return outermost;
   }
 
+  private static Path tableOf(Path destination) {
+    return destination.getName().contains("=") ? tableOf(destination.getParent()) : destination;
+  }
+
   /** Records a STALE_READ. The age stays as it is until {@link #readAgain}. */
   public synchronized void refused(Path destination) {
-    refusals.put(placeOf(destination), new Refusal());
+    refusals.put(placeOf(outermostRead(destination)), new Refusal());
   }
 
   public synchronized boolean hasRefusals() {
@@ -114,13 +145,16 @@ public final class ReadHistory {
 
   /** Records a scan whose files were listed after the refusals so far. */
   public synchronized void readAgain(Set<String> places) {
-    refusalsIn(places).forEach(refusal -> refusal.isReadAgain = true);
+    for (Refusal refusal : refusalsIn(places)) {
+      refusal.readAgain.addAll(
+          refusal.readAgain.size() < MAX_PLACES ? places : Collections.singleton(EVERYWHERE));
+    }
   }
 
   private synchronized List<Refusal> refusalsIn(Set<String> places) {
     List<Refusal> found = new ArrayList<>();
-    refusals.forEach((destination, refusal) -> {
-      if (places.stream().anyMatch(place -> overlap(place, destination))) {
+    refusals.forEach((checked, refusal) -> {
+      if (places.stream().anyMatch(place -> overlap(place, checked))) {
         found.add(refusal);
       }
     });

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
@@ -66,6 +67,28 @@ public final class SessionWrite {
     }
   }
 
+  /**
+   * Names a write whose key is a setting, and returns "" for any other. A restarted stream skips
+   * the batch that used the key, so only the daemon can tell that the next one is no rerun.
+   */
+  public String name() {
+    if (used == null) {
+      return "";
+    }
+    String query = session.sparkContext().getLocalProperty("sql.streaming.queryId");
+    String batch = session.sparkContext().getLocalProperty("streaming.sql.batchId");
+    if (query == null || batch == null) {
+      return "a write outside a stream";
+    }
+    // Such a key was made for its batch. A pooled thread keeps the batch ID that it has inherited.
+    String key = IdempotencyKey.of(conf);
+    if (key.matches(".*" + Pattern.quote(query) + "\\D+\\d+")) {
+      return "";
+    }
+    // The query is left out, because a rerun with a temporary checkpoint has a new ID.
+    return "batch " + batch + " of a stream";
+  }
+
   /** Two concurrent writes both pass {@link #checkKey}, so the later one fails here. */
   public void succeeded() throws CommitbridgeException {
     if (used != null && !used.add(use)) {
@@ -94,9 +117,10 @@ public final class SessionWrite {
     return isDeleted ? null : StaleReads.of(session, destination, statement.plan());
   }
 
-  /** Call this after STALE_READ. */
-  public void wasStale() {
+  /** Call this after STALE_READ. Returns advice for the user. */
+  public String wasStale() {
     StaleReads.refused(session, destination);
+    return StaleReads.advice(session);
   }
 
   private boolean overwritesTable() {

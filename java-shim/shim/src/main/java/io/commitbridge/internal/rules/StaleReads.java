@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
@@ -17,6 +18,7 @@ import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
  * Records an application's scans, so that the daemon can refuse a write whose input a repair has
  * changed. It never calls the daemon. See docs/decisions/0053.
  */
+@CallsByName(".execution.command.RefreshTableCommand tableIdent()")
 final class StaleReads {
   /** The option of a consistent scan that holds {@link Listing#startNanos}. */
   static final String LISTED_AT = "commitbridge.internal.listed-at";
@@ -46,6 +48,22 @@ final class StaleReads {
     for (LogicalPlan node : Plans.nodes(plan)) {
       HISTORY.readAgain(add(node));
     }
+    // A write of constants scans nothing, so its user needs another way to end a refusal.
+    if (HISTORY.hasRefusals() && plan.nodeName().equals("RefreshTableCommand")) {
+      String name = ((TableIdentifier) ByName.call(plan, "tableIdent")).quotedString();
+      for (LogicalPlan node : Plans.nodes(session.table(name).queryExecution().analyzed())) {
+        HISTORY.readAgain(places(node));
+      }
+    }
+  }
+
+  /** Says how the application can write again after a STALE_READ. */
+  static String advice(SparkSession session) {
+    return WITH_EXTENSION.contains(session)
+        ? "Any session of this Spark application may have made that read. If this write does not"
+            + " depend on it, run the SQL statement REFRESH TABLE for the table, and write again"
+        : "Without the extension io.commitbridge.spark.BridgeSessionCheck, that needs a new"
+            + " Spark application";
   }
 
   /**

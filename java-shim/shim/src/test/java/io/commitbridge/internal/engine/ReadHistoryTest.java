@@ -56,9 +56,23 @@ class ReadHistoryTest {
     history.refused(TABLE);
     history.readAgain(Collections.singleton("//lake/u/"));
     assertEquals(2, ageInDays(TABLE));
-    history.readAgain(Collections.singleton("//lake/"));
+    history.readAgain(Collections.singleton(PLACE));
     assertEquals(0, ageInDays(TABLE));
-    assertEquals(2, ageInDays(new Path("s3a://lake/u")));
+    assertEquals(2, ageInDays(new Path("s3a://lake/v")));
+  }
+
+  @Test
+  void readOfAnotherPartitionCoversTheTable() {
+    Path second = new Path(TABLE, "run=2/p=0");
+    history.add(ReadHistory.placeOf(second), daysAgo(1, false));
+    assertEquals(0, history.of(second).age().getLevelsAbove());
+    history.add(PLACE + "run=1/", daysAgo(2, false));
+    assertEquals(2, history.of(second).age().getLevelsAbove());
+    assertEquals(2, ageInDays(second));
+    history.refused(second);
+    history.readAgain(Collections.singleton(PLACE + "run=1/"));
+    assertEquals(0, ageInDays(new Path(TABLE, "run=3")));
+    assertEquals(2, ageInDays(second));
   }
 
   @Test
