@@ -75,9 +75,9 @@ def test_a_repeated_run_succeeds_and_changes_nothing(
 
 def test_a_run_that_is_overtaken_learns_that_at_its_commit(lake: Lake, destination: str) -> None:
     with commitbridge.job(destination, idempotency_key="k", conflict_mode="fail") as slow:
-        slow.filesystem.pipe("slow", b"")
+        slow.filesystem.pipe("slow", b"row")
         with commitbridge.job(destination, idempotency_key="k") as fast:
-            fast.filesystem.pipe("fast", b"")
+            fast.filesystem.pipe("fast", b"row")
     assert pickle.loads(pickle.dumps(slow.published)).already_committed
     assert sorted(lake.read(destination)) == ["_SUCCESS", "fast"]
 
@@ -85,7 +85,8 @@ def test_a_run_that_is_overtaken_learns_that_at_its_commit(lake: Lake, destinati
 def test_a_repeated_run_never_commits_and_survives_a_failed_abort(
     lake: Lake, destination: str, tmp_path: Path
 ) -> None:
-    commitbridge.job(destination, idempotency_key="k").commit()
+    with commitbridge.job(destination, idempotency_key="k") as first:
+        first.filesystem.pipe("a", b"row")
     daemon = OutdatedDaemon(tmp_path, lake.daemon.endpoint, ["CommitJob", "AbortJob"])
     job = commitbridge.job(destination, idempotency_key="k", daemon=daemon.endpoint)
     assert job.commit().already_committed

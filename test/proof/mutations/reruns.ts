@@ -62,7 +62,11 @@ export const rerunMutations: readonly Mutation[] = [
     'key, the first run was committed manually',
     edit(tell, 'decision.byHand === true', 'false'),
   ),
-  mutation('a deleted table counts as written', 'key, the table was deleted', edit(tell, 'sets.added', '[]')),
+  mutation(
+    'a deleted table counts as written',
+    'key, the table was deleted',
+    edit('app/reruns/find-publisher.ts', 'emptied[0] === undefined', 'true'),
+  ),
   mutation(
     'a receipt names no directories',
     'key, a partition was deleted',
