@@ -81,7 +81,8 @@ final class OutputFile {
   }
 
   private void completeIfWhole() {
-    if (!open && underWay == 0 && !stopped) {
+    // The writer may close an empty file inline before the thread that opened its upload gets here.
+    if (!open && underWay == 0 && !stopped && whole == null) {
       parts.sort(Comparator.comparingInt(UploadedPart::getPartNumber));
       whole = ClosedFile.newBuilder().setPending(pending).addAllParts(parts).build();
       // An attempt may have many files, and each waits for commitTask.

@@ -180,11 +180,16 @@ final class UploadSession {
     return part.hasExpireTime() && System.currentTimeMillis() > expiresMs - EXPIRY_MARGIN_MS;
   }
 
+  /** Aborts the open upload of a file that is sent inline instead. */
+  void discard() {
+    abort(pending);
+  }
+
   private void abort(PendingFile upload) {
     try {
       client.abortFile(job, attempt, upload);
     } catch (IOException e) {
-      LOG.warn("Could not abort an upload of an ended task attempt. The daemon aborts it when the"
+      LOG.warn("Could not abort an unused upload. The daemon aborts it when the"
           + " job ends: uri={} error={}", file.uri, e.getMessage());
     }
   }

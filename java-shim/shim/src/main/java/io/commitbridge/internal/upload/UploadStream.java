@@ -139,7 +139,12 @@ final class UploadStream extends OutputStream {
   private void handOver(PartBuffer rest) throws IOException {
     file.requireWritable();
     sizes.closed(total, inline);
-    if (!opensAhead && !session.isOpen() && inline.take(total)) {
+    // Some stores reject an empty part, so an empty file is inline even if it has an upload.
+    if ((total == 0 || !opensAhead && !session.isOpen()) && inline.take(total)) {
+      if (opensAhead) {
+        uploads.awaitOpen(file, progress);
+        session.discard();
+      }
       file.closedInline(rest.toByteString());
       file.buffers.release(rest);
       return;

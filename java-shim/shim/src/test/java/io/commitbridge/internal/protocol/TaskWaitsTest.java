@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.proto.v1.AbortFileRequest;
 import io.commitbridge.proto.v1.AbortTaskRequest;
 import io.commitbridge.proto.v1.ChecksumAlgorithm;
 import io.commitbridge.proto.v1.CommitTaskRequest;
@@ -110,6 +111,15 @@ class TaskWaitsTest extends ProtocolFixture {
     assertArrayEquals(bytes(10), store.bytes("u2"));
     assertFalse(daemon.calls(NeedsTaskCommitRequest.class).stream()
         .anyMatch(NeedsTaskCommitRequest::getMayDeferRecord));
+  }
+
+  @Test
+  void emptyFileIsInlineAndItsUploadIsAborted() throws Exception {
+    write(path("a"), bytes(0));
+    task.commitTask(context);
+    assertEquals(0, store.puts.size());
+    assertEquals("u2", daemon.only(AbortFileRequest.class).getFile().getUploadId());
+    assertTrue(daemon.calls(CommitTaskRequest.class).get(0).getFiles().getFiles(0).hasInline());
   }
 
   @Test
