@@ -8,6 +8,7 @@ import { listCommittedFiles } from '../app/reads/list-committed-files.js';
 import { abortTask } from '../app/task/abort-task.js';
 import { commitJob, type CommitJobResult } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
+import { CommitWithNames } from '../app/job/commit-with-names.js';
 import { CommitWithPendingsets } from '../app/job/commit-with-pendingsets.js';
 import { TaskCommit } from '../app/task/commit-task.js';
 import type { AppContext } from '../app/context.js';
@@ -189,7 +190,7 @@ async function receivePendingsets(
   { principal }: CallContext,
   cancelled: AbortSignal,
 ): Promise<CommitJobResult> {
-  let commit: CommitWithPendingsets | undefined;
+  let commit: CommitWithPendingsets | CommitWithNames | undefined;
   for await (const { header, batch } of messages) {
     if (commit === undefined) {
       if (header === null || header === undefined) {
@@ -199,7 +200,7 @@ async function receivePendingsets(
         );
       }
       const pendingsetCount = decode.wholeNumber(header.pendingsetCount);
-      commit = await CommitWithPendingsets.begin(
+      commit = await (header.namesAttempts ? CommitWithNames : CommitWithPendingsets).begin(
         ctx,
         { job: decode.jobRef(header.job), pendingsetCount, readAge: decode.readAge(header.readAge) },
         principal,
@@ -211,7 +212,8 @@ async function receivePendingsets(
           'every CommitJobWithPendingsets message after the header must contain a batch',
         );
       }
-      commit.add(batch.pendingsets);
+      if (commit instanceof CommitWithNames) commit.add(batch.attempts.map(decode.attemptRef));
+      else commit.add(batch.pendingsets);
     }
   }
   if (commit === undefined)

@@ -85,6 +85,21 @@ describe('exact winners', () => {
     await expectEnd({ a: 'chosen', b: 'b' });
   });
 
+  it('winners that arrive in batches are published exactly, and only if all of them arrive', async () => {
+    const winners = [await job.runTask(0, { a: 'chosen' }, 0), await job.runTask(1, { b: 'b' })];
+    await job.runTask(0, { a: 'zombie' }, 1);
+    const commit = (pendingsetCount: number): Promise<unknown> => {
+      const stream = job.client.commitJobStream();
+      stream.send({ header: { job: job.ref, pendingsetCount, namesAttempts: true } });
+      for (const { ref } of winners) stream.send({ batch: { attempts: [ref] } });
+      return stream.end();
+    };
+    for (const count of [1, 3]) await expectError(commit(count), 'INVALID_FIELD', /announces/);
+    await expectError(commit(10_000_001), 'LIMIT_EXCEEDED');
+    for (let call = 0; call < 2; call++) expect(await commit(2)).toMatchObject({ tasks: '2' });
+    await expectEnd({ a: 'chosen', b: 'b' });
+  });
+
   it('CommitJob accepts an empty exact_winners list', async () => {
     await job.runTask(0, { a: 'a' });
     expect(await job.commit([])).toMatchObject({ files: '0' });

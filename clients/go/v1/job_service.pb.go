@@ -1920,7 +1920,11 @@ type CommitJobHeader struct {
 	// truncated.
 	PendingsetCount int64 `protobuf:"varint,2,opt,name=pendingset_count,json=pendingsetCount,proto3" json:"pendingset_count,omitempty"`
 	// OPTIONAL. Set this if the job's output depends on a read of its destination.
-	ReadAge       *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	ReadAge *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	// OPTIONAL. The batches have `attempts` instead of pendingsets, and
+	// `pendingset_count` is their number, at most 10,000,000. A daemon that
+	// predates this field rejects the call.
+	NamesAttempts bool `protobuf:"varint,4,opt,name=names_attempts,json=namesAttempts,proto3" json:"names_attempts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1976,12 +1980,21 @@ func (x *CommitJobHeader) GetReadAge() *ReadAge {
 	return nil
 }
 
+func (x *CommitJobHeader) GetNamesAttempts() bool {
+	if x != nil {
+		return x.NamesAttempts
+	}
+	return false
+}
+
 // A batch of pendingsets. It has at most Limits.max_batch_bytes, unless it is a
 // single pendingset.
 type Pendingsets struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One pendingset per task, exactly as CommitTask returned it.
-	Pendingsets   [][]byte `protobuf:"bytes,1,rep,name=pendingsets,proto3" json:"pendingsets,omitempty"`
+	Pendingsets [][]byte `protobuf:"bytes,1,rep,name=pendingsets,proto3" json:"pendingsets,omitempty"`
+	// With `names_attempts`, the attempt of each task that the job publishes.
+	Attempts      []*TaskAttemptRef `protobuf:"bytes,2,rep,name=attempts,proto3" json:"attempts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2019,6 +2032,13 @@ func (*Pendingsets) Descriptor() ([]byte, []int) {
 func (x *Pendingsets) GetPendingsets() [][]byte {
 	if x != nil {
 		return x.Pendingsets
+	}
+	return nil
+}
+
+func (x *Pendingsets) GetAttempts() []*TaskAttemptRef {
+	if x != nil {
+		return x.Attempts
 	}
 	return nil
 }
@@ -3588,13 +3608,15 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
 	"\x06header\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batchB\t\n" +
-	"\amessage\"\x9c\x01\n" +
+	"\amessage\"\xc3\x01\n" +
 	"\x0fCommitJobHeader\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12)\n" +
 	"\x10pendingset_count\x18\x02 \x01(\x03R\x0fpendingsetCount\x123\n" +
-	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\"/\n" +
+	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12%\n" +
+	"\x0enames_attempts\x18\x04 \x01(\bR\rnamesAttempts\"l\n" +
 	"\vPendingsets\x12 \n" +
-	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\"\xd0\x01\n" +
+	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\x12;\n" +
+	"\battempts\x18\x02 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xd0\x01\n" +
 	" CommitJobWithPendingsetsResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
@@ -3832,65 +3854,66 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	26, // 28: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
 	52, // 29: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
 	8,  // 30: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	52, // 31: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 32: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	3,  // 33: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	52, // 34: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 35: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 36: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 37: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	52, // 38: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	40, // 39: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	57, // 40: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	52, // 41: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 42: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 43: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 44: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	52, // 45: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	49, // 46: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	57, // 47: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	52, // 48: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 49: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	11, // 50: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	13, // 51: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	15, // 52: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	19, // 53: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	21, // 54: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	24, // 55: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	28, // 56: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	30, // 57: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	32, // 58: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	34, // 59: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	36, // 60: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	38, // 61: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	41, // 62: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	43, // 63: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	45, // 64: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	47, // 65: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	50, // 66: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	10, // 67: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	12, // 68: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	14, // 69: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	18, // 70: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	20, // 71: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	23, // 72: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	27, // 73: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	29, // 74: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	31, // 75: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	33, // 76: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	35, // 77: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	37, // 78: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	39, // 79: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	42, // 80: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	44, // 81: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	46, // 82: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	48, // 83: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	51, // 84: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	67, // [67:85] is the sub-list for method output_type
-	49, // [49:67] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	53, // 31: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	52, // 32: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	52, // 33: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	3,  // 34: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	52, // 35: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	52, // 36: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	52, // 37: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	53, // 38: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	52, // 39: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	40, // 40: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	57, // 41: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	52, // 42: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	52, // 43: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 44: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 45: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	52, // 46: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	49, // 47: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	57, // 48: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	52, // 49: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	9,  // 50: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	11, // 51: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	13, // 52: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	15, // 53: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	19, // 54: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	21, // 55: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	24, // 56: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	28, // 57: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	30, // 58: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	32, // 59: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	34, // 60: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	36, // 61: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	38, // 62: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	41, // 63: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	43, // 64: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	45, // 65: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	47, // 66: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	50, // 67: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	10, // 68: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	12, // 69: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	14, // 70: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	18, // 71: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	20, // 72: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	23, // 73: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	27, // 74: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	29, // 75: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	31, // 76: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	33, // 77: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	35, // 78: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	37, // 79: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	39, // 80: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	42, // 81: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	44, // 82: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	46, // 83: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	48, // 84: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	51, // 85: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	68, // [68:86] is the sub-list for method output_type
+	50, // [50:68] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }

@@ -225,7 +225,8 @@ type JobServiceClient interface {
 	// carries `header`, and each further message carries a `batch`. All
 	// pendingsets are validated and written to the store before the decision.
 	// After the decision, CommitJob, AbortJob and the command line treat the job
-	// like any other.
+	// like any other. With `names_attempts`, this call is instead a CommitJob whose
+	// `exact_winners` do not fit in one message.
 	//
 	// Idempotency: as for CommitJob. A retry must send the same pendingsets. Once
 	// the job is committed, other pendingsets fail with FAILED_PRECONDITION.
@@ -801,7 +802,8 @@ type JobServiceServer interface {
 	// carries `header`, and each further message carries a `batch`. All
 	// pendingsets are validated and written to the store before the decision.
 	// After the decision, CommitJob, AbortJob and the command line treat the job
-	// like any other.
+	// like any other. With `names_attempts`, this call is instead a CommitJob whose
+	// `exact_winners` do not fit in one message.
 	//
 	// Idempotency: as for CommitJob. A retry must send the same pendingsets. Once
 	// the job is committed, other pendingsets fail with FAILED_PRECONDITION.

@@ -52,6 +52,16 @@ export async function commitJob(
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
+  return commitWinners(ctx, job, { exact, read }, cancelled);
+}
+
+/** Concurrent calls with the same winners share one commit. */
+export function commitWinners(
+  ctx: AppContext,
+  job: Job,
+  { exact, read }: { exact: PackedList<TaskAttempt> | undefined; read: CommitRequest['read'] },
+  cancelled?: CallSignal,
+): Promise<CommitJobResult> {
   const digest = exact === undefined ? '' : sha256Hex(Buffer.concat([...exact.blocks()]));
   return ctx.commits.callers.attend(job.token, cancelled, () =>
     ctx.singleFlight.run(`commit ${job.name} ${digest}`, () => commitSetUpJob(ctx, job, { exact, read })),

@@ -293,20 +293,24 @@ class CommitJobWithPendingsetsRequest(_message.Message):
     def __init__(self, header: _Optional[_Union[CommitJobHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ...) -> None: ...
 
 class CommitJobHeader(_message.Message):
-    __slots__ = ("job", "pendingset_count", "read_age")
+    __slots__ = ("job", "pendingset_count", "read_age", "names_attempts")
     JOB_FIELD_NUMBER: _ClassVar[int]
     PENDINGSET_COUNT_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
+    NAMES_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     pendingset_count: int
     read_age: ReadAge
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ...) -> None: ...
+    names_attempts: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., names_attempts: bool = ...) -> None: ...
 
 class Pendingsets(_message.Message):
-    __slots__ = ("pendingsets",)
+    __slots__ = ("pendingsets", "attempts")
     PENDINGSETS_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     pendingsets: _containers.RepeatedScalarFieldContainer[bytes]
-    def __init__(self, pendingsets: _Optional[_Iterable[bytes]] = ...) -> None: ...
+    attempts: _containers.RepeatedCompositeFieldContainer[_common_pb2.TaskAttemptRef]
+    def __init__(self, pendingsets: _Optional[_Iterable[bytes]] = ..., attempts: _Optional[_Iterable[_Union[_common_pb2.TaskAttemptRef, _Mapping]]] = ...) -> None: ...
 
 class CommitJobWithPendingsetsResponse(_message.Message):
     __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by")

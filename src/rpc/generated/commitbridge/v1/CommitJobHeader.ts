@@ -8,10 +8,12 @@ export interface CommitJobHeader {
   'job'?: (_commitbridge_v1_JobRef | null);
   'pendingsetCount'?: (number | string | Long);
   'readAge'?: (_commitbridge_v1_ReadAge | null);
+  'namesAttempts'?: (boolean);
 }
 
 export interface CommitJobHeader__Output {
   'job': (_commitbridge_v1_JobRef__Output | null);
   'pendingsetCount': (string);
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
+  'namesAttempts': (boolean);
 }

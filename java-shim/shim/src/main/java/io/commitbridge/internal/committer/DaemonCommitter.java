@@ -50,7 +50,7 @@ public final class DaemonCommitter implements CommitterCalls {
   private final JobBinding binding;
   private final JobSetup setup;
   private final Rerun rerun;
-  /** Null under Spark's commit protocol, which gives the path of every file to its writer. */
+  /** Null under Spark's commit protocol, which has {@link StrayFiles} instead. */
   private final HadoopWorkPaths hadoopWorkPaths;
   private final FailedCommit failedCommit = new FailedCommit();
   private boolean committed;
@@ -147,23 +147,37 @@ public final class DaemonCommitter implements CommitterCalls {
     CommitJobRequest.Builder request = CommitJobRequest.newBuilder()
         .setExactWinners(ExactWinners.newBuilder().addAllAttempts(winners));
     if (request.build().getSerializedSize() + JOB_REF_BYTES > setup.maxMessageBytes()) {
-      LOG.warn("The list of task attempts exceeds the daemon's message size limit, so the latest"
-          + " committed attempt of each task is published instead: destination={} tasks={}"
-          + " bytes={}", destination, winners.size(), setup.maxMessageBytes());
-      request.clearExactWinners();
+      publish(context, () -> commitInBatches(context, winners));
+    } else {
+      commitJob(context, request);
     }
-    commitJob(context, request);
+  }
+
+  private void commitInBatches(JobContext context, List<TaskAttemptRef> winners)
+      throws IOException {
+    try {
+      answered(client(context).commitJobWithWinners(jobOfDriver(context), winners, rerun.read()));
+    } catch (CommitbridgeException e) {
+      // An older daemon takes the names for pendingsets, and its advice would mislead.
+      if (e.getReason().equals("UNSUPPORTED")) {
+        throw new CommitbridgeException(e.getReason(), "The job was not committed, because the"
+            + " names of its " + winners.size() + " tasks do not fit in one message. Upgrade the"
+            + " daemon, or raise its limits.maxMessage", e);
+      }
+      throw e;
+    }
   }
 
   /** As commitJob, publishing what the tasks' {@link #pendingset} says. */
   public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets) throws IOException {
-    publish(context, () -> {
-      CommitJobWithPendingsetsResponse response =
-          client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets, rerun.read());
-      rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
-      logCommit(response.getFiles(), response.getBytes(), response.getTasks());
-      response.getWarningsList().forEach(LOG::warn);
-    });
+    publish(context, () -> answered(
+        client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets, rerun.read())));
+  }
+
+  private void answered(CommitJobWithPendingsetsResponse response) throws IOException {
+    rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
+    logCommit(response.getFiles(), response.getBytes(), response.getTasks());
+    response.getWarningsList().forEach(LOG::warn);
   }
 
   private void commitJob(JobContext context, CommitJobRequest.Builder request)

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.daemon;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
 import io.commitbridge.internal.engine.ReadHistory.Read;
 import io.commitbridge.proto.v1.ClosedFile;
@@ -16,6 +17,9 @@ import java.util.List;
 
 /** What the calls of several messages send: a header, then batches. */
 final class CommitMessages {
+  /** Even with the longest IDs, these fit the smallest message limit of a daemon, 64 KiB. */
+  private static final int WINNERS_PER_MESSAGE = 200;
+
   private CommitMessages() {}
 
   static List<CommitTaskRequest> ofTask(
@@ -39,12 +43,7 @@ final class CommitMessages {
   static List<CommitJobWithPendingsetsRequest> ofJob(
       JobRef job, List<byte[]> pendingsets, Read read) {
     List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
-    CommitJobHeader.Builder header =
-        CommitJobHeader.newBuilder().setJob(job).setPendingsetCount(pendingsets.size());
-    if (read != null) {
-      header.setReadAge(read.age());
-    }
-    all.add(CommitJobWithPendingsetsRequest.newBuilder().setHeader(header).build());
+    all.add(headerOf(job, pendingsets.size(), false, read));
     Pendingsets.Builder batch = Pendingsets.newBuilder();
     long bytes = 0;
     for (byte[] pendingset : pendingsets) {
@@ -60,6 +59,26 @@ final class CommitMessages {
       all.add(messageOf(batch));
     }
     return all;
+  }
+
+  static List<CommitJobWithPendingsetsRequest> ofWinners(
+      JobRef job, List<TaskAttemptRef> winners, Read read) {
+    List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
+    all.add(headerOf(job, winners.size(), true, read));
+    for (List<TaskAttemptRef> batch : Lists.partition(winners, WINNERS_PER_MESSAGE)) {
+      all.add(messageOf(Pendingsets.newBuilder().addAllAttempts(batch)));
+    }
+    return all;
+  }
+
+  private static CommitJobWithPendingsetsRequest headerOf(
+      JobRef job, int count, boolean namesAttempts, Read read) {
+    CommitJobHeader.Builder header = CommitJobHeader.newBuilder().setJob(job)
+        .setPendingsetCount(count).setNamesAttempts(namesAttempts);
+    if (read != null) {
+      header.setReadAge(read.age());
+    }
+    return CommitJobWithPendingsetsRequest.newBuilder().setHeader(header).build();
   }
 
   private static CommitJobWithPendingsetsRequest messageOf(Pendingsets.Builder batch) {

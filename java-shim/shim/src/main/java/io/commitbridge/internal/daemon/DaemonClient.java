@@ -59,6 +59,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
@@ -185,9 +186,20 @@ public final class DaemonClient {
 
   public CommitJobWithPendingsetsResponse commitJobWithPendingsets(
       JobRef job, List<byte[]> pendingsets, Read read) throws IOException {
+    return commitInBatches(job, () -> CommitMessages.ofJob(job, pendingsets, read));
+  }
+
+  /** As {@link #commitJob}, for more winners than fit in one message. */
+  public CommitJobWithPendingsetsResponse commitJobWithWinners(
+      JobRef job, List<TaskAttemptRef> winners, Read read) throws IOException {
+    return commitInBatches(job, () -> CommitMessages.ofWinners(job, winners, read));
+  }
+
+  private CommitJobWithPendingsetsResponse commitInBatches(
+      JobRef job, Supplier<List<CommitJobWithPendingsetsRequest>> messages) throws IOException {
     return commit("CommitJobWithPendingsets", job, (channel, deadlineMs) ->
         new MessageStream<CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsResponse>(
-            CommitMessages.ofJob(job, pendingsets, read)).send(
+            messages.get()).send(
                 stream -> streaming(channel, deadlineMs).commitJobWithPendingsets(stream)));
   }
 

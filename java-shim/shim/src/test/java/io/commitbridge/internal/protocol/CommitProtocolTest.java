@@ -2,17 +2,26 @@ package io.commitbridge.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.DaemonCommitter;
-import io.commitbridge.proto.v1.*;
+import io.commitbridge.proto.v1.AbortJobRequest;
+import io.commitbridge.proto.v1.AbortScope;
+import io.commitbridge.proto.v1.AbortTaskRequest;
+import io.commitbridge.proto.v1.CommitJobRequest;
+import io.commitbridge.proto.v1.CommitJobWithPendingsetsRequest;
+import io.commitbridge.proto.v1.CommitTaskRequest;
+import io.commitbridge.proto.v1.ConflictMode;
+import io.commitbridge.proto.v1.OpenFileRequest;
+import io.commitbridge.proto.v1.SetupJobRequest;
+import io.commitbridge.proto.v1.SetupTaskRequest;
+import io.commitbridge.proto.v1.TaskAttemptRef;
 import io.commitbridge.spark.BridgeCommitProtocol;
-import io.grpc.Status;
 import io.commitbridge.testing.FakeDaemon;
+import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,15 +215,21 @@ class CommitProtocolTest extends ProtocolFixture {
   }
 
   @Test
-  void moreWinnersThanFitAMessageAreLeftToTheDaemon() throws Exception {
+  void moreWinnersThanFitAMessageAreSentInBatches() throws Exception {
     daemon.maxMessageBytes = 5_000;
     BridgeCommitProtocol driver = setUpJob();
-    TaskCommitMessage[] all = new TaskCommitMessage[100];
+    TaskCommitMessage[] all = new TaskCommitMessage[450];
     for (int i = 0; i < all.length; i++) {
       all[i] = new TaskCommitMessage(DaemonCommitter.attempt(task(i, 0)).toByteArray());
     }
     driver.commitJob(job(), messages(all));
-    assertFalse(daemon.only(CommitJobRequest.class).hasExactWinners());
+    assertEquals(0, daemon.calls(CommitJobRequest.class).size());
+    List<CommitJobWithPendingsetsRequest> sent =
+        daemon.calls(CommitJobWithPendingsetsRequest.class);
+    assertArrayEquals(new int[] {200, 200, 50, 0},
+        sent.stream().mapToInt(message -> message.getBatch().getAttemptsCount()).toArray());
+    assertTrue(sent.get(3).getHeader().getNamesAttempts());
+    assertEquals(450, sent.get(3).getHeader().getPendingsetCount());
   }
 
   @Test
