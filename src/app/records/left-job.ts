@@ -6,8 +6,8 @@ import { commandFor } from '../support/repair-command.js';
 import type { Job } from './job.js';
 
 /**
- * The jar sends this reason when it restarts a batch of a file stream. It asks only whether the earlier run has files that
- * it must delete. An error would keep the stream from ever starting again.
+ * The jar sends this reason when it restarts a batch of a file stream. It asks only whether the earlier run has
+ * visible files. An error would keep the stream from ever starting again.
  */
 export const streamRestartReason = 'its driver is gone and a new driver repeats the write';
 

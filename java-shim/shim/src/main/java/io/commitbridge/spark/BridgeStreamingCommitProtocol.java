@@ -21,8 +21,8 @@ import scala.Option;
  * writes go through Commitbridge.
  *
  * <p>The daemon publishes a batch's files, then Spark's own protocol puts their names into the
- * sink's log ({@code _spark_metadata}), by which Spark reads the sink. A batch that is run again
- * after its driver died takes the place of what was there of it.
+ * sink's log ({@code _spark_metadata}), by which Spark reads the sink. As with Spark's own
+ * protocol, files that the log does not list are kept.
  *
  * <p>Destinations whose scheme isn't in {@link ConfKeys#SCHEMES} are written as by Spark's own
  * protocol alone.

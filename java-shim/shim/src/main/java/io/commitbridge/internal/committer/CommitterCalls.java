@@ -67,7 +67,8 @@ public interface CommitterCalls {
   static <C extends JobContext> CommitterCalls create(
       Path path, C context, PassThroughFactory<C> passThrough) throws IOException {
     TableOptions.ignore(context.getConfiguration());
-    if (Destination.isBridged(path, context.getConfiguration())
+    if (!StrayCommitterFactory.diverts(path, context.getConfiguration())
+        && Destination.isBridged(path, context.getConfiguration())
         && !HCatalogStaging.contains(path, context.getConfiguration())) {
       return new DaemonCommitter(path, context);
     }

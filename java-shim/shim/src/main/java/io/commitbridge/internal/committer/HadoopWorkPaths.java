@@ -1,6 +1,7 @@
 package io.commitbridge.internal.committer;
 
 import io.commitbridge.internal.daemon.Attempts;
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.SparkApplication;
 import io.commitbridge.internal.engine.Threads;
 import java.io.FileNotFoundException;
@@ -63,18 +64,17 @@ final class HadoopWorkPaths {
 
   /** Moves the attempt's files into its Commitbridge work path, so that they are committed too. */
   void moveInto(Path workPath, TaskAttemptContext context) throws IOException {
-    Configuration conf = context.getConfiguration();
-    if (!StoreWrites.arePossible(destination, conf, writesBeforeTask)) {
-      return;
+    if (StoreWrites.arePossible(destination, context.getConfiguration(), writesBeforeTask)) {
+      move(workPath, context);
     }
-    FileSystem fs = destination.getFileSystem(conf);
+  }
+
+  /** As {@link #moveInto}, for a caller that has its own reason to expect files. */
+  void move(Path workPath, TaskAttemptContext context) throws IOException {
+    FileSystem fs = destination.getFileSystem(context.getConfiguration());
     for (Path directory : directories(context)) {
-      FileStatus[] children;
-      try {
-        children = fs.listStatus(directory);
-      } catch (FileNotFoundException | AccessDeniedException | AccessControlException e) {
-        // A task that may not list the directory could not use FileOutputCommitter either.
-        LOG.debug("The task has no files in {}: {}", directory, e.toString());
+      FileStatus[] children = list(fs, directory);
+      if (children == null) {
         continue;
       }
       int files = new TreeCopy(fs, workPath, context).copy(children);
@@ -85,6 +85,28 @@ final class HadoopWorkPaths {
             files, directory);
       }
       delete(directory, context);
+    }
+  }
+
+  boolean areUsed(TaskAttemptContext context) throws IOException {
+    FileSystem fs = destination.getFileSystem(context.getConfiguration());
+    for (Path directory : directories(context)) {
+      FileStatus[] children = list(fs, directory);
+      if (children != null && children.length > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns null if the task has no such directory. */
+  private static FileStatus[] list(FileSystem fs, Path directory) throws IOException {
+    try {
+      return fs.listStatus(directory);
+    } catch (FileNotFoundException | AccessDeniedException | AccessControlException e) {
+      // A task that may not list the directory could not use FileOutputCommitter either.
+      LOG.debug("The task has no files in {}: {}", directory, e.toString());
+      return null;
     }
   }
 
@@ -105,8 +127,12 @@ final class HadoopWorkPaths {
   void abortTask(TaskAttemptContext context) {
     taskWasAborted = true;
     if (StoreWrites.arePossible(destination, context.getConfiguration(), writesBeforeTask)) {
-      delete(FileOutputCommitter.getTaskAttemptPath(context, destination), context);
+      deleteAttempt(context);
     }
+  }
+
+  void deleteAttempt(TaskAttemptContext context) {
+    delete(FileOutputCommitter.getTaskAttemptPath(context, destination), context);
   }
 
   private void delete(Path directory, TaskAttemptContext context) {
@@ -165,10 +191,23 @@ final class HadoopWorkPaths {
     }
   }
 
+  /** For a driver that does not know the names of its attempts. */
+  void deleteEmptyParents(Configuration conf) {
+    Path attempts =
+        new Path(destination, TEMPORARY + "/" + Attempts.jobAttempt(conf) + "/" + TEMPORARY);
+    try {
+      deleteEmpty(destination.getFileSystem(conf), attempts);
+    } catch (IOException e) {
+      LOG.debug("Could not remove {}: {}", attempts, e.toString());
+    }
+  }
+
   /** Deletes a directory and its parents below the destination, as long as they are empty. */
   private void deleteEmpty(FileSystem fs, Path directory) {
     try {
-      for (Path path = directory; path.depth() > destination.depth(); path = path.getParent()) {
+      // Spark's staging directory exists only for the files below it.
+      int kept = destination.depth() - (Destination.isStagingName(destination.getName()) ? 1 : 0);
+      for (Path path = directory; path.depth() > kept; path = path.getParent()) {
         fs.delete(path, false);
       }
     } catch (IOException e) {

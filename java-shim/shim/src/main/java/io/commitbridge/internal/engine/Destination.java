@@ -50,7 +50,7 @@ public final class Destination {
     }
     for (String candidate : bridged) {
       if (candidate.equalsIgnoreCase(scheme)) {
-        return true;
+        return !Mounts.redirect(qualify(path, conf), conf);
       }
     }
     return false;
@@ -67,7 +67,8 @@ public final class Destination {
     if (!isBridged(path, conf)) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The partition at " + path
           + " cannot be committed together with its table, because its scheme is not in "
-          + ConfKeys.SCHEMES + ". Move the partition to the same kind of store as the table");
+          + ConfKeys.SCHEMES + " or a mount table redirects it. Move the partition to the same kind"
+          + " of store as the table");
     }
   }
 
@@ -92,7 +93,8 @@ public final class Destination {
         || isStagingName(lastSegment(conf.get("mapreduce.output.fileoutputformat.outputdir", "")));
   }
 
-  private static boolean isStagingName(String name) {
+  /** Whether Spark gives such a name to the staging directory of a dynamic overwrite. */
+  public static boolean isStagingName(String name) {
     return name.startsWith(SPARK_STAGING);
   }
 

@@ -41,6 +41,12 @@ public final class RunningStatement {
     return writes;
   }
 
+  /** Whether the statement writes with a FileFormat that is not part of Spark. */
+  public boolean hasCustomFormat() {
+    return writes().stream().anyMatch(
+        write -> !write.fileFormat().getClass().getName().startsWith("org.apache.spark.sql."));
+  }
+
   /** Returns the statement's plan, or null if Spark has none. */
   public LogicalPlan plan() {
     return planOf(id);

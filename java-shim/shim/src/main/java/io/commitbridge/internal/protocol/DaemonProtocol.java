@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -23,6 +24,7 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.TaskAttemptID;
 import org.apache.hadoop.mapreduce.TaskID;
 import org.apache.hadoop.mapreduce.TaskType;
+import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.apache.spark.internal.io.FileNameSpec;
 import org.apache.spark.mapred.SparkHadoopMapRedUtil;
 import org.slf4j.Logger;
@@ -64,7 +66,9 @@ public final class DaemonProtocol extends PortableProtocol {
     this.path = path;
     this.dynamicPartitionOverwrite = dynamicPartitionOverwrite;
     this.isBatchOfStream = isBatchOfStream;
-    names = new FileNames(jobId, path);
+    // A stream that was reset uses a batch's token again once gc has deleted the old job. Names
+    // with that token would overwrite the old batch's files.
+    names = new FileNames(isBatchOfStream ? UUID.randomUUID().toString() : jobId, path);
   }
 
   /** That of one batch of a streaming query, see {@link BatchBinding}. */
@@ -226,6 +230,11 @@ public final class DaemonProtocol extends PortableProtocol {
   public TaskCommitMessage commitTask(TaskAttemptContext context) {
     ProtocolCalls task = task(context);
     TaskAttemptID id = context.getTaskAttemptID();
+    try {
+      task.collectStrayFiles(context, !isBatchOfStream);
+    } catch (IOException e) {
+      throw unchecked(e);
+    }
     SparkHadoopMapRedUtil.commitTask(
         task.asOutputCommitter(), context, id.getJobID().getId(), id.getTaskID().getId());
     return new TaskCommitMessage(task.attempt(context));

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.protocol;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.rules.HiveCommit;
 import io.commitbridge.internal.rules.HiveInsert;
 import io.commitbridge.internal.rules.HiveInsert.Kind;
@@ -18,6 +19,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.apache.spark.internal.io.FileNameSpec;
 import scala.Option;
 import scala.Tuple2;
@@ -59,6 +61,7 @@ public final class HiveProtocol extends PortableProtocol {
       if (insert.isOverwrite() && insert.kind() != Kind.DYNAMIC) {
         IdempotencyKey.refuse(insert.directory(), conf, IdempotencyKey.OVERWRITES);
       }
+      Destination.requireBridged(insert.directory(), conf);
       commit = new HiveCommit(jobId, conf);
     } catch (IOException | ReflectiveOperationException e) {
       throw DaemonProtocol.unchecked(e);

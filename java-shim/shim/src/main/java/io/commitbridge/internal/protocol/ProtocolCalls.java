@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.internal.committer.JobSetup;
+import io.commitbridge.internal.committer.StrayFiles;
 import io.commitbridge.internal.committer.TaskSetups;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
@@ -30,6 +31,7 @@ public final class ProtocolCalls {
   /** Of the one attempt that a task's calls are for; made of the whole configuration. */
   private Path workPath;
   private Stores stores;
+  private final StrayFiles strayFiles = new StrayFiles();
   /** What the attempt was set up by; null before. */
   private TaskSetups.Answer setUp;
 
@@ -84,6 +86,7 @@ public final class ProtocolCalls {
    */
   public String setupJob(JobContext context) throws IOException {
     committer.setupJob(context);
+    StrayFiles.setupJob(context.getConfiguration());
     return committer.token();
   }
 
@@ -93,6 +96,7 @@ public final class ProtocolCalls {
    * @param commits what {@link #attempt} gave for each
    */
   public void commitJob(JobContext context, List<byte[]> commits) throws IOException {
+    StrayFiles.endJob(context.getConfiguration());
     List<byte[]> pendingsets = new ArrayList<>();
     List<TaskAttemptRef> winners = new ArrayList<>();
     for (byte[] commit : commits) {
@@ -121,6 +125,7 @@ public final class ProtocolCalls {
   }
 
   public void abortJob(JobContext context) throws IOException {
+    StrayFiles.endJob(context.getConfiguration());
     committer.abortJob(context, JobStatus.State.FAILED);
   }
 
@@ -131,6 +136,12 @@ public final class ProtocolCalls {
 
   public void setupTask(TaskAttemptContext context) throws IOException {
     setUp = committer.setupTaskLikeOthers(context);
+    strayFiles.watch(context);
+  }
+
+  /** See {@link StrayFiles#collect}. */
+  void collectStrayFiles(TaskAttemptContext context, boolean mayPublish) throws IOException {
+    strayFiles.collect(committer, context, mayPublish);
   }
 
   /**
@@ -142,7 +153,11 @@ public final class ProtocolCalls {
   }
 
   public void abortTask(TaskAttemptContext context) throws IOException {
-    committer.abortTask(context);
+    try {
+      committer.abortTask(context);
+    } finally {
+      strayFiles.discard(context);
+    }
   }
 
   /**
@@ -156,7 +171,7 @@ public final class ProtocolCalls {
       workPath = committer.getTaskAttemptPath(context);
     }
     Path folder = directory == null ? workPath : new Path(workPath, directory);
-    return new Path(folder, name).toString();
+    return strayFiles.expect(new Path(folder, name));
   }
 
   /**
@@ -173,7 +188,8 @@ public final class ProtocolCalls {
       stores = new Stores(conf, Progress.of(context));
     }
     stores.requireFit(place, committer.getOutputPath());
-    return new Path(committer.getTaskAttemptPath(context, place.toString()), name).toString();
+    return strayFiles.expect(
+        new Path(committer.getTaskAttemptPath(context, place.toString()), name));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.commitbridge.internal.protocol;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.Threads;
 import io.commitbridge.internal.settings.Settings;
 import java.io.IOException;
 import java.io.Serializable;
@@ -17,9 +16,7 @@ import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
@@ -35,8 +32,8 @@ import scala.collection.Iterator;
  *
  * <p>Where a driver dies before the log has the batch, Spark runs it again. The new run finds the
  * jobs of those before it by their names, which follow from the query, the destination, the batch
- * and the number of the run, and ends them. What one of them had published goes when the log has the
- * new run, not sooner: until then a driver that was thought dead may still name those files there.
+ * and the number of the run, and ends them. Files that they have published are kept, because a
+ * crash before the log entry looks the same as a log that was deleted. See docs/decisions/0065.
  */
 public final class StreamingBatch implements Serializable {
   private static final long serialVersionUID = 1L;
@@ -47,15 +44,12 @@ public final class StreamingBatch implements Serializable {
 
   private final DaemonProtocol protocol;
   private final String path;
-  /** The earlier runs whose files are at the destination. */
-  private final transient List<String> published;
   /** Where a task writes its files, and where they belong. */
   private transient Map<Path, Path> written;
 
-  private StreamingBatch(DaemonProtocol protocol, String path, List<String> published) {
+  private StreamingBatch(DaemonProtocol protocol, String path) {
     this.protocol = protocol;
     this.path = path;
-    this.published = published;
   }
 
   /**
@@ -96,11 +90,16 @@ public final class StreamingBatch implements Serializable {
           published.add(abortedId);
         }
       }
-      return new StreamingBatch(protocol, destination, published);
+      if (!published.isEmpty()) {
+        LOG.warn("Batch {} was published before, but it is not in the sink's log. Its files are"
+            + " kept, so readers that list {} may see rows twice: tokens={}", batch, destination,
+            String.join(",", published));
+      }
+      return new StreamingBatch(protocol, destination);
     }
   }
 
-  /** A UUID, as Spark has in the names of its files; not Java's own from bytes, which needs MD5. */
+  /** Derives a UUID. Java's own method for that needs MD5. */
   private static String id(String text) {
     long high = Long.parseUnsignedLong(Settings.shortHash("high\n" + text), 16);
     long low = Long.parseUnsignedLong(Settings.shortHash("low\n" + text), 16);
@@ -123,10 +122,7 @@ public final class StreamingBatch implements Serializable {
     }
     protocol.publish(context, attempts);
     // A query that is stopped in the midst of it has its batch whole, or its next start writes it again.
-    Interrupts.putOff(() -> {
-      log.accept(statuses(files, context.getConfiguration()));
-      deleteEarlierRuns(context.getConfiguration());
-    });
+    Interrupts.putOff(() -> log.accept(statuses(files, context.getConfiguration())));
   }
 
   /** As the destination's FileSystem would give them, without asking the store. */
@@ -140,30 +136,6 @@ public final class StreamingBatch implements Serializable {
       statuses.add(new FileStatus(file.length, false, 1, blockSize, now, new Path(file.path)));
     }
     return statuses;
-  }
-
-  /** For readers that don't go by the log. The batch is complete, whatever becomes of this. */
-  private void deleteEarlierRuns(Configuration conf) {
-    if (published.isEmpty()) {
-      return;
-    }
-    try {
-      Path directory = new Path(path);
-      FileSystem fs = directory.getFileSystem(conf);
-      RemoteIterator<LocatedFileStatus> files = fs.listFiles(directory, true);
-      List<Path> leftovers = new ArrayList<>();
-      while (files.hasNext()) {
-        Path file = files.next().getPath();
-        if (published.stream().anyMatch(file.getName()::contains)) {
-          leftovers.add(file);
-        }
-      }
-      Threads.forEach(leftovers, file -> fs.delete(file, false));
-    } catch (IOException | RuntimeException e) {
-      LOG.warn("Could not delete the files from an earlier run of a batch. Readers that use the"
-          + " sink's log ignore them: destination={} names=*{}* error={}", path,
-          String.join("*, *", published), e.toString());
-    }
   }
 
   public void abortJob(JobContext context) {
@@ -192,6 +164,11 @@ public final class StreamingBatch implements Serializable {
       if (fs.exists(file.getKey())) {
         files.add(new CommittedFiles.File(
             file.getValue().toString(), fs.getFileStatus(file.getKey()).getLen()));
+      } else if (fs.exists(file.getKey().getParent()) && fs.listStatus(
+          file.getKey().getParent(), other -> !written.containsKey(other)).length > 0) {
+        throw new IOException("The task was not committed, because its format wrote another file"
+            + " in place of " + file.getValue() + ". The sink's log would not list that file."
+            + " Change the format to write to the path that Spark gives it");
       }
     }
     byte[] attempt = (byte[]) protocol.commitTask(context).obj();

@@ -77,16 +77,13 @@ public final class AttemptRegistry {
    *     would be missing from a commit that succeeds
    */
   public static synchronized AttemptFiles forCommit(WorkPath key) throws IOException {
-    AttemptFiles files = ATTEMPTS.get(key);
-    if (files == null) {
-      for (WorkPath other : ATTEMPTS.keySet()) {
-        if (other.isSameOutput(key)) {
-          throw new IOException("Cannot commit the task attempt as " + key + ", because it wrote"
-              + " its files as " + other + ". The job's configuration changed while the task ran");
-        }
+    for (WorkPath other : ATTEMPTS.keySet()) {
+      if (other.isSameOutput(key) && !other.equals(key)) {
+        throw new IOException("Cannot commit the task attempt as " + key + ", because it wrote"
+            + " its files as " + other + ". The job's configuration changed while the task ran");
       }
     }
-    return files;
+    return ATTEMPTS.get(key);
   }
 
   /** Takes the attempt out; its writers can't come back. */

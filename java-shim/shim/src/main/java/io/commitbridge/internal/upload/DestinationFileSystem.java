@@ -1,6 +1,7 @@
 package io.commitbridge.internal.upload;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Mounts;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.settings.Values;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.apache.hadoop.security.token.Token;
  */
 public final class DestinationFileSystem extends RoutingFileSystem {
   /** Before the keys that this class took the place of. */
-  private static final String BEFORE = "fs.commitbridge.before.";
+  private static final String BEFORE = Mounts.WRAPPED;
 
   /** Of the task. The other FileSystem's doesn't know that of work paths. */
   private Configuration task;

@@ -1,13 +1,17 @@
 package io.commitbridge.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
-import io.commitbridge.proto.v1.*;
+import io.commitbridge.proto.v1.AbortJobRequest;
+import io.commitbridge.proto.v1.AbortScope;
+import io.commitbridge.proto.v1.CommitJobRequest;
+import io.commitbridge.proto.v1.ConflictMode;
+import io.commitbridge.proto.v1.JobOptions;
+import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.testing.LocalStoreFileSystem;
 import io.grpc.Status;
 import java.io.ByteArrayInputStream;
@@ -24,7 +28,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
-import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,10 +94,12 @@ class StreamingBatchTest extends ProtocolFixture {
     assertEquals(8, UUID.fromString(token).version());
     assertEquals(2, UUID.fromString(token).variant());
     List<String> expected = Arrays.asList(
-        DESTINATION + "/p=a%20b/part-00000-" + token + "-c000.snappy.parquet 1000",
-        DESTINATION + "/p=c/part-00001-" + token + "-c000.snappy.parquet 2000");
+        DESTINATION + "/p=a%20b/part-00000-UUID-c000.snappy.parquet 1000",
+        DESTINATION + "/p=c/part-00001-UUID-c000.snappy.parquet 2000");
     assertEquals(expected, logged.stream()
-        .map(file -> file.getPath() + " " + file.getLen()).collect(Collectors.toList()));
+        .map(file -> file.getPath() + " " + file.getLen())
+        .map(file -> file.replaceAll("[0-9a-f-]{36}-c000", "UUID-c000"))
+        .collect(Collectors.toList()));
   }
 
   /** A query has one configuration for all its batches, and the sink's log lies at its destination. */
@@ -121,7 +126,7 @@ class StreamingBatchTest extends ProtocolFixture {
   }
 
   @Test
-  void runBeforeIsEndedAndItsFilesGoOnceTheLogHasTheNewOnes() throws Exception {
+  void runBeforeIsEndedAndItsFilesAreKept() throws Exception {
     setUp(3);
     String died = tokens().get(0);
     File table = new File(folder, "table/p=1");
@@ -140,31 +145,34 @@ class StreamingBatchTest extends ProtocolFixture {
     assertNotEquals(died, tokens().get(2));
 
     TaskCommitMessage commit = runTask(again, 0, "p=1", 20);
-    // The log may have the old ones after all, by a driver that was thought dead.
-    assertThrows(IllegalStateException.class,
-        () -> again.commitJob(job(), messages(commit).iterator(), files -> {
-          throw new IllegalStateException("Race while writing batch 3");
-        }));
+    again.commitJob(job(), messages(commit).iterator(), logged::addAll);
     assertTrue(old.exists());
-    again.commitJob(job(), messages(commit).iterator(), files -> assertTrue(old.exists()));
-    assertFalse(old.exists());
     assertTrue(others.exists());
   }
 
   @Test
-  void filesThatARepairLeftOfAnEarlierRunAreDeleted() throws Exception {
-    daemon.published = true;
-    daemon.failNext("SetupJob", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
-    StreamingBatch again = setUp(3);
-    File left = new File(folder, "table/p=1/part-00000-" + tokens().get(0) + ".parquet");
-    assertTrue(left.getParentFile().mkdirs());
-    Files.write(left.toPath(), bytes(10));
-    again.commitJob(job(), messages(runTask(again, 0, "p=1", 20)).iterator(), files -> {});
-    assertFalse(left.exists());
+  void batchWhoseTokenIsFreeAgainGetsNewFileNames() throws Exception {
+    for (int run = 0; run < 2; run++) {
+      StreamingBatch batch = setUp(3);
+      batch.commitJob(job(), messages(runTask(batch, 0, "p=1", 20)).iterator(), logged::addAll);
+    }
+    assertEquals(tokens().get(0), tokens().get(1));
+    assertNotEquals(logged.get(0).getPath(), logged.get(1).getPath());
   }
 
   @Test
-  void runBeforeThatPublishedNothingLeavesNothingToDelete() throws Exception {
+  void fileThatTheLogWouldNotListFailsTheTask() throws Exception {
+    StreamingBatch task = copy(setUp(4));
+    TaskAttemptContext context = task(0, 0);
+    task.setupTask(context);
+    write(task.newTaskTempFile(context, Option.empty(), SPEC) + ".gz", bytes(10));
+    assertTrue(assertThrows(IOException.class, () -> task.commitTask(context)).getMessage()
+        .contains("would not list"));
+    task.abortTask(context);
+  }
+
+  @Test
+  void onlyTheLastOfSeveralAbortedRunsIsEndedAgain() throws Exception {
     daemon.failNext("SetupJob", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
     daemon.failNext("SetupJob", Status.Code.ALREADY_EXISTS, "JOB_EXISTS", 0);
     daemon.failNext("SetupJob", Status.Code.FAILED_PRECONDITION, "JOB_ABORTED", 0);
@@ -173,8 +181,6 @@ class StreamingBatchTest extends ProtocolFixture {
     // The first was looked at by the second.
     assertEquals(tokens().subList(1, 3), daemon.calls(AbortJobRequest.class).stream()
         .map(request -> request.getJob().getTokens(0)).collect(Collectors.toList()));
-    // Nor is it looked for.
-    LocalStoreFileSystem.folder = null;
     batch.commitJob(job(), messages().iterator(), logged::addAll);
     assertEquals(0, logged.size());
   }
