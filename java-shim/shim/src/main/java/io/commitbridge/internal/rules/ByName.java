@@ -119,7 +119,13 @@ final class ByName {
 
   /** Reads a constructor parameter for which Spark has no accessor. */
   static Object field(Object target, String name) throws ReflectiveOperationException {
-    Field field = target.getClass().getDeclaredField(name);
+    return field(target.getClass(), target, name);
+  }
+
+  /** Reads such a parameter of a superclass. */
+  static Object field(Class<?> type, Object target, String name)
+      throws ReflectiveOperationException {
+    Field field = type.getDeclaredField(name);
     field.setAccessible(true);
     return field.get(target);
   }

@@ -101,6 +101,7 @@ final class ConsistentReads {
     for (Map.Entry<LogicalPlan, FileScan> entry : scans.entrySet()) {
       FileScan scan = entry.getValue();
       HadoopFsRelation listed = scan.withFiles(chosen.get(scan), oldestNanos, fileSets);
+      ScanSchemas.check((LogicalRelation) entry.getKey(), scan.sparkIndex(), listed.location());
       replacements.put(entry.getKey(), ByName.copyAt(entry.getKey(), 0, listed));
     }
     return Plans.replace(plan, replacements);

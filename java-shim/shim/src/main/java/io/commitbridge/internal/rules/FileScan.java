@@ -78,6 +78,11 @@ final class FileScan {
     return directories;
   }
 
+  /** Returns the index with the files that Spark has listed itself. */
+  FileIndex sparkIndex() {
+    return index;
+  }
+
   private FileStatusCache sparkCache() throws ReflectiveOperationException {
     return (FileStatusCache) ByName.field(index, "fileStatusCache");
   }
