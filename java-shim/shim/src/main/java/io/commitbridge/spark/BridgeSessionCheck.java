@@ -72,7 +72,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       return plan -> {
         // Not before the first plan: the session's catalog is made after its rules.
         if (!isWatched.getAndSet(true)) {
-          DroppedTables.watch(session);
+          DroppedTables.watch(session, GuardedRules::beforeDrop);
         }
         reads.analyzed(plan);
         return check(session, plan);

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -20,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Managed tables that {@code saveAsTable} drops, with their rows, before it writes. No commit protocol is asked,
- * so all that can be done is to say it, once in the life of a JVM.
+ * Notices the tables that {@code saveAsTable} drops before it writes. No commit protocol is asked
+ * then. If the table's rows are deleted with it, the driver warns once in the life of the JVM.
  */
 public final class DroppedTables implements ExternalCatalogEventListener {
   /** The table property with which Hive 4 deletes the files of an external table on a drop. */
@@ -33,14 +34,17 @@ public final class DroppedTables implements ExternalCatalogEventListener {
 
   private final ExternalCatalogWithListener catalog;
   private final Configuration conf;
+  private final Consumer<CatalogTable> beforeDrop;
 
-  private DroppedTables(ExternalCatalogWithListener catalog, Configuration conf) {
+  private DroppedTables(
+      ExternalCatalogWithListener catalog, Configuration conf, Consumer<CatalogTable> beforeDrop) {
     this.catalog = catalog;
     this.conf = conf;
+    this.beforeDrop = beforeDrop;
   }
 
   /** Watches the catalog that a session shares with others. */
-  public static void watch(SparkSession session) {
+  public static void watch(SparkSession session, Consumer<CatalogTable> beforeDrop) {
     try {
       // Of a class that differs between versions.
       ExternalCatalogWithListener catalog =
@@ -48,7 +52,7 @@ public final class DroppedTables implements ExternalCatalogEventListener {
               .externalCatalog();
       if (WATCHED.add(catalog)) {
         catalog.addListener(
-            new DroppedTables(catalog, session.sparkContext().hadoopConfiguration()));
+            new DroppedTables(catalog, session.sparkContext().hadoopConfiguration(), beforeDrop));
       }
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       LOG.debug("Could not register a listener with Spark's catalog: {}", e.toString());
@@ -63,14 +67,16 @@ public final class DroppedTables implements ExternalCatalogEventListener {
 
   @Override
   public void onEvent(ExternalCatalogEvent event) {
-    if (event instanceof DropTablePreEvent && !SAID.get() && isInSaveAsTable()) {
+    if (event instanceof DropTablePreEvent && isInSaveAsTable()) {
       DropTablePreEvent drop = (DropTablePreEvent) event;
       CatalogTable table = catalog.getTable(drop.database(), drop.name());
-      if (ownsItsFiles(table)
-          && !conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
-          && !table.storage().locationUri().isEmpty()
-          && Destination.isBridged(new Path(table.storage().locationUri().get()), withSessionSchemes())
-          && SAID.compareAndSet(false, true)) {
+      if (conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()
+          || table.storage().locationUri().isEmpty()
+          || !Destination.isBridged(new Path(table.location()), withSessionSchemes())) {
+        return;
+      }
+      beforeDrop.accept(table);
+      if (ownsItsFiles(table) && SAID.compareAndSet(false, true)) {
         LOG.warn("saveAsTable drops the managed table {} before it writes. If the write fails, the"
             + " table and its rows are lost. INSERT OVERWRITE and insertInto keep them until the"
             + " new rows are published", table.identifier().unquotedString());

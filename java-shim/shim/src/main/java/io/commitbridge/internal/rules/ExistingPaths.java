@@ -1,5 +1,6 @@
 package io.commitbridge.internal.rules;
 
+import com.google.common.collect.MapMaker;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Progress;
@@ -9,6 +10,7 @@ import io.commitbridge.internal.store.Stores;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Collections;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
@@ -24,6 +26,11 @@ import org.slf4j.LoggerFactory;
  */
 final class ExistingPaths {
   private static final Logger LOG = LoggerFactory.getLogger(ExistingPaths.class);
+  /**
+   * Whether a write's path existed at first. Adaptive query execution plans a write again after
+   * each stage, and all copies of the command have the same Path object.
+   */
+  private static final Map<Path, Boolean> EXISTED = new MapMaker().weakKeys().makeMap();
 
   private ExistingPaths() {}
 
@@ -36,11 +43,18 @@ final class ExistingPaths {
       return plan;
     }
     boolean mustBeNew = write.mode() == SaveMode.ErrorIfExists;
-    if (!path.getFileSystem(conf).exists(path)) {
+    Boolean existed = EXISTED.get(write.outputPath());
+    if (existed == null) {
+      existed = path.getFileSystem(conf).exists(path);
+      if (existed) {
+        repair(path, conf);
+      }
+      EXISTED.put(write.outputPath(), existed);
+    }
+    if (!existed) {
       // Spark's own test would cost more requests, and could find a job that has died since.
       return asAppend(write, mustBeNew && conf.get(ConfKeys.CONFLICT_MODE) == null);
     }
-    repair(path, conf);
     // The files may be from an earlier run with this key, which only the daemon can tell.
     return mustBeNew && IdempotencyKey.of(conf) != null ? asAppend(write, true) : plan;
   }

@@ -10,8 +10,10 @@ import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.PlanLater;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
@@ -29,6 +31,8 @@ public final class GuardedRules {
       "org.apache.spark.sql.execution.command.SaveAsV1TableCommand";
   private static final String CREATE_TABLE =
       "org.apache.spark.sql.execution.datasources.CreateTable";
+  private static final String CREATE_AS_SELECT =
+      "org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand";
   private static final String FILE_WRITE =
       "org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand";
 
@@ -59,7 +63,7 @@ public final class GuardedRules {
     }
   }
 
-  /** Adjusts analyzed commands. */
+  /** Checks analyzed commands. */
   public static final class Analysis extends Rule<LogicalPlan> {
     private final SparkSession session;
 
@@ -75,17 +79,7 @@ public final class GuardedRules {
           return plan.mapChildren(this::apply);
         }
         KeyedWrites.checkFiles(session, plan);
-        Object mode = ByName.call(plan, "mode");
-        if ((mode == SaveMode.ErrorIfExists || mode == SaveMode.Ignore)
-            && applies(SparkRule.EXISTING_PATHS, session,
-                "The save modes errorifexists and ignore take a dead job's files for a table")) {
-          return ExistingPaths.check(session, plan);
-        }
-        if (isOverwrite(plan) && applies(SparkRule.OTHER_BUCKETS, session,
-            "A static overwrite of partitions in another bucket fails with \"Wrong FS\"")) {
-          return new WriteRule(session).withOtherBuckets(plan);
-        }
-      } catch (ReflectiveOperationException | LinkageError e) {
+      } catch (LinkageError e) {
         warn(plan, e);
       } catch (IOException e) {
         throw ByName.<RuntimeException>raise(e);
@@ -223,7 +217,10 @@ public final class GuardedRules {
     }
   }
 
-  /** Plans commands. An empty result leaves the planning to Spark. */
+  /**
+   * Plans commands. An empty result leaves the planning to Spark. Commands are changed only here,
+   * after other extensions have seen and allowed them. See docs/decisions/0066.
+   */
   public static final class Planning extends SparkStrategy {
     private final SparkSession session;
 
@@ -248,6 +245,11 @@ public final class GuardedRules {
     private List<SparkPlan> plan(LogicalPlan plan)
         throws ReflectiveOperationException, IOException {
       String name = plan.getClass().getName();
+      if (name.equals(FILE_WRITE)) {
+        LogicalPlan write = adjusted(plan);
+        return write == plan
+            ? Collections.emptyList() : Collections.singletonList(new PlanLater(write));
+      }
       if (name.equals(HiveFormats.TABLE) && isAvailable(SparkRule.HIVE_TABLE)) {
         return new HiveInsertStrategy(session).planInsert(plan);
       }
@@ -258,13 +260,49 @@ public final class GuardedRules {
           session, "saveAsTable drops a table before it writes, so a failed write loses it")) {
         return SaveAsTableStrategy.plan(session, plan);
       }
+      if (name.equals(CREATE_AS_SELECT) && isOverwrite(plan)
+          && SparkRule.SAVE_AS_TABLE.isSupported()) {
+        return SaveAsTableStrategy.planNested(plan);
+      }
       return Collections.emptyList();
+    }
+
+    /** The planner passes the result here again, and it must then stay as it is. */
+    private LogicalPlan adjusted(LogicalPlan write) throws ReflectiveOperationException {
+      Object mode = ByName.call(write, "mode");
+      if ((mode == SaveMode.ErrorIfExists || mode == SaveMode.Ignore)
+          && applies(SparkRule.EXISTING_PATHS, session,
+              "The save modes errorifexists and ignore take a dead job's files for a table")) {
+        try {
+          return ExistingPaths.check(session, write);
+        } catch (IOException e) {
+          throw ByName.<RuntimeException>raise(e);
+        }
+      }
+      if (mode == SaveMode.Overwrite && applies(SparkRule.OTHER_BUCKETS, session,
+          "A static overwrite of partitions in another bucket fails with \"Wrong FS\"")) {
+        return new WriteRule(session).withOtherBuckets(write);
+      }
+      return write;
     }
 
     /** Does not warn, because the commit protocol warns about each write that is left to Hive. */
     private boolean isAvailable(SparkRule rule) throws ReflectiveOperationException {
       Configuration conf = configuration(session);
       return isProtocolOurs(conf) && rule.obstacle(conf) == null;
+    }
+  }
+
+  /** Call this before the {@code saveAsTable} of a Spark older than 4.1 drops a table. */
+  public static void beforeDrop(CatalogTable table) {
+    try {
+      SparkSession session = SparkSession.active();
+      if (applies(SparkRule.CACHED_QUERIES, session, "saveAsTable may lose a cached table")) {
+        CachedQueries.uncacheBeforeDrop(session, table);
+      }
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("Could not uncache {} before saveAsTable drops it: {}", table.qualifiedName(),
+          e.toString());
     }
   }
 

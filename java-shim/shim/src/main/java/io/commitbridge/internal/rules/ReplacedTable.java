@@ -20,6 +20,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.catalyst.util.package$;
 import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.command.CommandUtils;
 import org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand;
 import org.apache.spark.sql.execution.command.DropTableCommand;
@@ -63,6 +64,8 @@ public final class ReplacedTable {
   static final String KEEPS_TABLE = "commitbridge.internal.keeps-table";
   private static final String OVERWRITE_MODE = "partitionOverwriteMode";
   private static final String PURGE_UPLOADS = "directory.operations.purge.uploads";
+  private static final String REPAIR = "MSCK REPAIR TABLE";
+  private static final ThreadLocal<ReplacedTable> CURRENT = new ThreadLocal<>();
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedTable.class);
 
   private final RunnableCommand command;
@@ -73,6 +76,8 @@ public final class ReplacedTable {
   private final TableIdentifier name;
   private final URI location;
   private final Configuration conf;
+  /** Null until {@link #replace} has read it. */
+  private CatalogTable old;
 
   /** Reads Spark's {@code SaveAsV1TableCommand}. */
   ReplacedTable(SparkSession session, RunnableCommand command) throws ReflectiveOperationException {
@@ -104,35 +109,70 @@ public final class ReplacedTable {
   }
 
   void replace() throws ReflectiveOperationException {
-    CatalogTable old = (CatalogTable) ByName.call(catalog, "getTableMetadata", name);
-    String reason = unsupported(old);
+    old = (CatalogTable) ByName.call(catalog, "getTableMetadata", name);
+    String reason = unsupported();
     if (reason != null) {
       leaveToSpark(reason);
       return;
     }
     // Spark's analyzer validates the definition and moves the partition columns to the end.
     Option<LogicalPlan> query = Option.apply((LogicalPlan) ByName.call(command, "query"));
-    LogicalPlan plan = state.executePlan(
-        new CreateTable(wanted, SaveMode.Overwrite, query), CommandExecutionMode.SKIP()).analyzed();
+    QueryExecution execution = state.executePlan(
+        new CreateTable(wanted, SaveMode.Overwrite, query), CommandExecutionMode.ALL());
+    LogicalPlan plan = execution.analyzed();
     if (!(plan instanceof CreateDataSourceTableAsSelectCommand)) {
       leaveToSpark("a session extension creates the table with " + plan.nodeName());
-      return;
-    }
-    CreateDataSourceTableAsSelectCommand create = (CreateDataSourceTableAsSelectCommand) plan;
-    boolean tracksPartitions =
-        (Boolean) ByName.call(ByName.call(create.table(), "partitionColumnNames"), "nonEmpty")
-            && state.conf().manageFilesourcePartitions();
-    CatalogTable table = withSchema(create.table(), create.query().schema().asNullable());
-    if (TableDefinitions.areEqual(old, partitionsOf(old), table, tracksPartitions)) {
-      overwriteInPlace(create, old, tracksPartitions);
-    } else if (DroppedTables.ownsItsFiles(old) && dropDiscardsUploads()) {
+    } else if (DroppedTables.ownsItsFiles(old) && dropDiscardsUploads()
+        && !isUnchanged((CreateDataSourceTableAsSelectCommand) plan)) {
       leaveToSpark("its definition changes, and deleting its directory would discard the uploads");
-      return;
     } else {
-      recreate(create, tracksPartitions);
+      // Spark passes the command to other extensions' rules and listeners, then calls overwrite().
+      CURRENT.set(this);
+      try {
+        execution.assertCommandExecuted();
+      } finally {
+        CURRENT.remove();
+      }
+      catalog.refreshTable(name);
     }
-    ByName.callObject(CommandUtils.class, "updateTableStats", session, table);
-    catalog.refreshTable(name);
+  }
+
+  /** Returns the table that this thread is replacing, or null. */
+  static ReplacedTable current() {
+    return CURRENT.get();
+  }
+
+  /** Runs in place of the command, which the optimizer's rules may have changed. */
+  void overwrite(CreateDataSourceTableAsSelectCommand create) throws ReflectiveOperationException {
+    if (isUnchanged(create)) {
+      overwriteInPlace(create);
+    } else {
+      recreate(create);
+    }
+    ByName.callObject(CommandUtils.class, "updateTableStats", session, definitionOf(create));
+  }
+
+  private boolean isUnchanged(CreateDataSourceTableAsSelectCommand create)
+      throws ReflectiveOperationException {
+    return TableDefinitions.areEqual(
+        old, partitionsOf(old), definitionOf(create), tracksPartitions(create));
+  }
+
+  private CatalogTable definitionOf(CreateDataSourceTableAsSelectCommand create)
+      throws ReflectiveOperationException {
+    return withSchema(create.table(), create.query().schema().asNullable());
+  }
+
+  private boolean tracksPartitions(CreateDataSourceTableAsSelectCommand create)
+      throws ReflectiveOperationException {
+    return (Boolean) ByName.call(ByName.call(create.table(), "partitionColumnNames"), "nonEmpty")
+        && state.conf().manageFilesourcePartitions();
+  }
+
+  /** As in Spark's own command, this passes through the optimizer but reaches no listener. */
+  private void addPartitions() {
+    state.executePlan(new RepairTableCommand(name, true, false, REPAIR),
+        CommandExecutionMode.SKIP()).toRdd();
   }
 
   private List<CatalogTablePartition> partitionsOf(CatalogTable table)
@@ -143,7 +183,7 @@ public final class ReplacedTable {
   }
 
   /** Returns why the overwrite is left to Spark, or null. */
-  private String unsupported(CatalogTable old) {
+  private String unsupported() {
     String provider = wanted.provider().get();
     Class<?> source = provider.equalsIgnoreCase("hive")
         ? Object.class : DataSource.lookupDataSource(provider, state.conf());
@@ -168,15 +208,16 @@ public final class ReplacedTable {
             conf.getBoolean("fs.s3a." + PURGE_UPLOADS, false));
   }
 
-  private void leaveToSpark(String reason) {
+  private void leaveToSpark(String reason) throws ReflectiveOperationException {
     LOG.warn("saveAsTable drops the table {} before it writes, because {}. If the write fails, the"
         + " table is gone. INSERT OVERWRITE and insertInto keep it until the new rows are"
         + " published", name.unquotedString(), reason);
+    CachedQueries.uncacheBeforeDrop(session, old);
     run(command);
   }
 
-  private void overwriteInPlace(CreateDataSourceTableAsSelectCommand create, CatalogTable old,
-      boolean tracksPartitions) throws ReflectiveOperationException {
+  private void overwriteInPlace(CreateDataSourceTableAsSelectCommand create)
+      throws ReflectiveOperationException {
     Map<String, String> options = new HashMap<>();
     if (DroppedTables.ownsItsFiles(old)) {
       // Stock Spark's drop deletes every partition, even in dynamic overwrite mode.
@@ -190,8 +231,9 @@ public final class ReplacedTable {
       }
     }
     write(create, options);
-    if (tracksPartitions) {
-      run(new RepairTableCommand(name, true, true, "MSCK REPAIR TABLE"));
+    if (tracksPartitions(create)) {
+      run(new RepairTableCommand(name, false, true, REPAIR));
+      addPartitions();
       // The metastore computes a partition's size again if the old figures are removed.
       List<Object> partitions = new ArrayList<>();
       for (Object partition : partitionsOf(old)) {
@@ -205,7 +247,7 @@ public final class ReplacedTable {
     catalog.alterTableStats(name, Option.empty());
   }
 
-  private void recreate(CreateDataSourceTableAsSelectCommand create, boolean tracksPartitions)
+  private void recreate(CreateDataSourceTableAsSelectCommand create)
       throws ReflectiveOperationException {
     Map<String, String> options = new HashMap<>();
     options.put(DROP_BEFORE_COMMIT, name.database().get() + "." + name.table());
@@ -213,8 +255,8 @@ public final class ReplacedTable {
     // The directory has the new files by now, so it must not be checked for being empty.
     catalog.createTable(ByName.copy(table, "storage",
         ByName.copy(table.storage(), "locationUri", Option.apply(location))), false, false);
-    if (tracksPartitions) {
-      run(new RepairTableCommand(name, true, false, "MSCK REPAIR TABLE"));
+    if (tracksPartitions(create)) {
+      addPartitions();
     }
   }
 

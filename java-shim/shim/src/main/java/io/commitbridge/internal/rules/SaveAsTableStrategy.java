@@ -9,6 +9,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand;
 import org.apache.spark.sql.execution.command.RunnableCommand;
 import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
@@ -18,34 +19,44 @@ import scala.collection.immutable.Seq;
  * since 4.1. Earlier versions drop the table before they plan anything.
  */
 public final class SaveAsTableStrategy {
-  private static final String COMMAND = "SaveAsV1TableCommand";
-
   private SaveAsTableStrategy() {}
 
   /** An empty result leaves the planning to Spark. */
   static List<SparkPlan> plan(SparkSession session, LogicalPlan command)
       throws ReflectiveOperationException {
-    ReplacedTable table = new ReplacedTable(session, (RunnableCommand) command);
-    return table.isBridged()
-        ? Collections.singletonList(new Execution(table)) : Collections.emptyList();
+    return planIf(new ReplacedTable(session, (RunnableCommand) command).isBridged(), command);
   }
 
-  /** The physical plan, in the forms of both Scalas. */
+  /** Plans the CreateDataSourceTableAsSelectCommand that {@link ReplacedTable} has submitted. */
+  static List<SparkPlan> planNested(LogicalPlan command) {
+    return planIf(ReplacedTable.current() != null, command);
+  }
+
+  private static List<SparkPlan> planIf(boolean isBridged, LogicalPlan command) {
+    return isBridged ? Collections.singletonList(new Execution((RunnableCommand) command))
+        : Collections.emptyList();
+  }
+
+  /** The physical plan, in the forms of both Scalas. Java cannot extend ExecutedCommandExec. */
   public static final class Execution extends SparkPlan {
     private static final long serialVersionUID = 1L;
 
-    private final transient ReplacedTable table;
+    private final transient RunnableCommand command;
 
     /** Public for Spark, which copies plans. */
-    public Execution(ReplacedTable table) {
-      this.table = table;
+    public Execution(RunnableCommand command) {
+      this.command = command;
     }
 
     /** What Spark calls for a command. */
     @Override
     public InternalRow[] executeCollect() {
       try {
-        table.replace();
+        if (command instanceof CreateDataSourceTableAsSelectCommand) {
+          ReplacedTable.current().overwrite((CreateDataSourceTableAsSelectCommand) command);
+        } else {
+          new ReplacedTable(Catalogs.activeSession(), command).replace();
+        }
         return new InternalRow[0];
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("saveAsTable failed because Commitbridge does not know this"
@@ -60,7 +71,7 @@ public final class SaveAsTableStrategy {
 
     @Override
     public String nodeName() {
-      return "Execute " + COMMAND;
+      return "Execute " + ((LogicalPlan) command).nodeName();
     }
 
     @Override
@@ -91,7 +102,7 @@ public final class SaveAsTableStrategy {
 
     @Override
     public Object productElement(int index) {
-      return table;
+      return command;
     }
 
     @Override

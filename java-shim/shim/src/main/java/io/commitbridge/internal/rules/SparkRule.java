@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * has everything that its classes use. Those classes are given by name, because they may not load.
  */
 public enum SparkRule {
+  CACHED_QUERIES(ConfKeys.SPARK_SAVE_AS_TABLE, "CachedQueries"),
   CONSISTENT_READS(ConfKeys.SPARK_CONSISTENT_READS, "ConsistentReads"),
   EXISTING_PATHS(ConfKeys.SPARK_SAVE_MODES, "ExistingPaths"),
   HIVE_TABLE(ConfKeys.SPARK_HIVE_WRITES, "HiveInsertStrategy", "HiveCommit", "PartitionLookup"),

@@ -24,6 +24,7 @@ final class WriteRule {
     Path path = write.outputPath();
     Configuration conf = Catalogs.state(session).newHadoopConf();
     if (write.dynamicPartitionOverwrite()
+        || write.options().valuesIterator().contains(AnyBucketFileSystem.class.getName())
         || write.catalogTable().isEmpty()
         || write.catalogTable().get().partitionSchema().fields().length == 0
         || !Destination.isBridged(path, conf)) {

@@ -1,0 +1,27 @@
+package io.commitbridge.internal.rules;
+
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.internal.SharedState;
+
+/**
+ * Spark's own {@code saveAsTable} plans a table's cached queries again between its drop and its
+ * create. That fails if a query lists partitions, and the catalog is then left without the table.
+ */
+@CallsByName({
+    ".SparkSession sharedState()",
+    ".execution.CacheManager uncacheQuery(Dataset,boolean)"})
+final class CachedQueries {
+  private CachedQueries() {}
+
+  /** Uncaches the queries of a partitioned table, as DROP TABLE does. */
+  static void uncacheBeforeDrop(SparkSession session, CatalogTable table)
+      throws ReflectiveOperationException {
+    if (table.partitionSchema().fields().length > 0) {
+      ByName.call(((SharedState) ByName.call(session, "sharedState")).cacheManager(),
+          "uncacheQuery", session.table(table.identifier().quotedString()), true);
+      // The lookup has cached the old definition, and the session may not be the one that writes.
+      Catalogs.state(session).catalog().invalidateCachedTable(table.identifier());
+    }
+  }
+}
