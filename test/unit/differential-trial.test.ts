@@ -54,6 +54,7 @@ it.each([
   ['skips the daemon with some warning', { log: ['WARN no'] }],
   ['skips the daemon with a documented warning', elsewhere],
   ['skips the daemon silently', { log: [] }],
+  ['shows other commands to extensions', { log: committed, inspected: ['rule Other'] }],
   ['reports commits but does nothing', { log: committed, isIdle: true }],
 ])('every differential program fails a product that %s', (_name, product) => {
   expect(trial(product)).toEqual({ passed: 0, hasEnoughCommits: false });
@@ -86,6 +87,12 @@ it.each([
 
 it.each([
   [[], ['t row [1]', 't row [2]'], 'a write bypasses the daemon'],
+  [committed, ['t cannot be read'], 'written rows are missing'],
+  [
+    committed,
+    ['t cannot be read', ...[1, 2].map((id) => `t cannot be read, but has row [${id}]`)],
+    undefined,
+  ],
   [committed, ['t row [1]'], 'written rows are missing'],
   [committed, ['t row [1]', 't row [2]'], undefined],
 ])('if stock cannot reach a partition, the log %j and the state %j give: %s', (log, state, kind) => {
@@ -94,4 +101,13 @@ it.each([
   expect(judge({ store: 'disk', conf: {}, statements }, stock, [{ log, state }], true).difference?.kind).toBe(
     kind,
   );
+});
+
+it.each([
+  [{ log: committed }, 'a denied write succeeds'],
+  [{ log: [], error: 'denied', state: ['file $here/t/new'] }, 'a failed write changes the state'],
+  [{ log: [], error: 'denied' }, undefined],
+])('if a rule denies a write, the result %j gives: %s', (result, kind) => {
+  const statements = [{ sql: 'insert into $db.t select 1', isFaulty: true, denies: 'InsertInto' }];
+  expect(judge({ store: 'disk', conf: {}, statements }, [], [result], true).difference?.kind).toBe(kind);
 });

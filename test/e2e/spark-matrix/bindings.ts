@@ -23,6 +23,9 @@ export const bindings: Record<Binding, StepConf> = {
   },
 };
 
+/** Adds another vendor's extension, which reports and denies the commands of a `program` step. */
+export const inspector = { 'spark.sql.extensions': 'io.commitbridge.it.differential.Inspector' };
+
 export const consistentReadsKey = 'commitbridge.spark.consistent-reads';
 export const consistentReads: StepConf = { [consistentReadsKey]: 'true' };
 

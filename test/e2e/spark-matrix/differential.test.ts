@@ -87,6 +87,33 @@ describe.each(hiveVersions())(
       if (lab.keepsTables) expect(outcomes).toEqual(['committed', outcome]);
     });
 
+    it('other extensions see the commands and source tables of each write that the jar adjusts', async () => {
+      const query = 'select id, 1 p from $db.u';
+      const table = {
+        query,
+        format: 'json',
+        table: '$db.t',
+        path: '$here/t',
+        partition_by: 'p',
+        mode: 'overwrite',
+      } as const;
+      const statements: Program['statements'] = [
+        { sql: 'create table $db.u using json as select 1 id' },
+        { save: { query, format: 'json', path: '$here/new', mode: 'errorifexists' } },
+        { save: table },
+        { save: table },
+        { sql: `insert overwrite $db.t ${query}` },
+        { sql: `insert overwrite directory '$here/new' stored as textfile ${query}` },
+      ];
+      const { difference, outcomes } = await lab.compare({
+        store: 'disk',
+        conf: consistentReads,
+        statements,
+      });
+      expect(difference).toBeUndefined();
+      expect(outcomes).toEqual(statements.map(() => 'committed'));
+    });
+
     generatedPrograms(() => lab, ['s3', 'disk'], fresh);
 
     it('no multipart upload remains open after all Spark programs have run', async () => {

@@ -64,20 +64,20 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
       expect(warnings).toEqual([expect.stringContaining('INSERT OVERWRITE') as string]);
     });
 
-  if (keepsTables)
-    it.each([
-      ['filtered', 'cache table part as select * from filtered where p = 1', {}],
-      ['consistent', 'cache table consistent', consistentReads],
-    ])(
-      'saveAsTable adds a column to a partitioned table whose %s read is cached',
-      async (table, cache, conf) => {
-        const write = { ...save, table, path: uri(`cached-${table}`), partition_by: 'p', conf };
-        await stage().run({ ...write, query: 'select 1 id, 1 p' });
-        await stage().run({ do: 'sql', statements: [cache], conf });
-        await stage().run({ ...write, query: 'select 2 id, 3 added, 1 p' });
-        expect(await stage().sql(`select * from ${table} where p = 1`)).toEqual(['[2,3,1]']);
-      },
-    );
+  it.each([
+    ['filtered', 'cache table part as select * from filtered where p = 1', {}],
+    ['consistent', 'cache table consistent', consistentReads],
+    ['unruled', 'cache table unruled', { ...consistentReads, 'commitbridge.spark.save-as-table': 'false' }],
+  ])(
+    'saveAsTable adds a column to a partitioned table whose %s read is cached',
+    async (table, cache, conf) => {
+      const write = { ...save, table, path: uri(`cached-${table}`), partition_by: 'p', conf };
+      await stage().run({ ...write, query: 'select 1 id, 1 p' });
+      await stage().run({ do: 'sql', statements: [cache], conf });
+      await stage().run({ ...write, query: 'select 2 id, 3 added, 1 p' });
+      expect(await stage().sql(`select * from ${table} where p = 1`)).toEqual(['[2,3,1]']);
+    },
+  );
 
   it('a failed saveAsTable to an explicit path keeps the old rows, and on Spark 4.1 or later also the catalog entry', async () => {
     const external = { ...save, path: uri('external'), table: 'external' };

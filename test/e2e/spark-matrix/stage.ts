@@ -228,6 +228,10 @@ export class Stage {
     return texts;
   }
 
+  async delete(directory: string): Promise<void> {
+    await this.reader(bucket).purge(`${directory}/`);
+  }
+
   async openUploads(directory: string): Promise<number> {
     return (await this.reader(bucket).listUploads(`${directory}/`)).length;
   }

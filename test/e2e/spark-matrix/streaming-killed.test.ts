@@ -3,6 +3,7 @@ import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { testSeed } from '../../../scripts/lib/seed.mjs';
 import type { StreamStep } from '../../support/spark/index.js';
 import { Gate } from '../spark/gate.js';
+import { idsAfterReset, streamState } from './reset-stream.js';
 import { Stage, uri } from './stage.js';
 import { versions, newest } from './versions.js';
 
@@ -49,7 +50,7 @@ describe.each(versions())(
       return texts.map((row) => row.slice(1, -1)).sort();
     };
 
-    it('a streaming query that is killed after publishing a batch but before logging it has no duplicate files after a restart', async () => {
+    it('a streaming query that is killed after publishing a batch but before logging it logs each row once, and keeps the first copy', async () => {
       const rows = await makeSource('between', 2);
       const gate = new Gate(stage.observer, { kind: 'put', key: /^between\/_spark_metadata\/./ });
       const written = stage.run(stream('between', { files_per_batch: 2 }));
@@ -64,9 +65,16 @@ describe.each(versions())(
       await stage.restartSpark();
       await stage.run(stream('between', { files_per_batch: 2 }));
       expect(await logged('between')).toEqual(rows);
-      expect(await stage.parquetIds('between')).toEqual(rows);
-      const now = await stage.exactFiles('between');
-      expect(now.filter((file) => first.includes(file))).toEqual([]);
+      expect(await stage.exactFiles('between')).toEqual(expect.arrayContaining(first));
+      expect(stage.spark.log).toContain('Batch 0 was published before');
+    });
+
+    it.each(
+      Array.from({ length: 2 ** streamState.length }, (_, bits) => [
+        streamState.filter((_name, bit) => (bits >> bit) % 2 === 1),
+      ]),
+    )('a stream keeps its files if it restarts without %j', async (deleted) => {
+      expect(await idsAfterReset(stage, deleted)).toContain('1');
     });
 
     it(`a streaming query that is killed ${kills} times at different store requests writes each row once and leaves no open upload`, async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { expectOverwriteDespiteKill } from '../../support/spark/table-on-a-store.js';
 import { consistentReads, uploaded } from './bindings.js';
+import { existingInstallation } from './existing-installation.js';
 import { dynamic, replacedIds, six, thirty } from './overwrites.js';
 import { uri } from './stage.js';
 import { tour } from './tour.js';
@@ -73,6 +74,8 @@ describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
       expect(await partitionsWith(1)).toEqual(['[1]']);
       expect(await partitionsWith(2, consistentReads)).toEqual(['[0]', '[1]']);
     });
+
+    existingInstallation(stage);
 
     it('an overwrite has each row once although its executor is killed', () =>
       expectOverwriteDespiteKill(stage().spark, uri('killed')));

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { SparkVersion } from '../../support/spark/index.js';
-import { uploaded } from './bindings.js';
+import { inspector, uploaded } from './bindings.js';
 import { replacedTables } from './replaced-tables.js';
 import { Stage, uri } from './stage.js';
 import { tableOptions } from './table-options.js';
@@ -15,6 +15,7 @@ export function tour(version: SparkVersion, more: (stage: () => Stage) => void):
   beforeAll(async () => {
     stage = await Stage.start(version, {
       conf: {
+        ...inspector,
         'spark.sql.catalogImplementation': 'hive',
         'spark.hadoop.hive.exec.dynamic.partition.mode': 'nonstrict',
       },

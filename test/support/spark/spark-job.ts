@@ -156,6 +156,7 @@ export interface ProgramStep {
     save?: Omit<SaveStep, 'do'>;
     holds?: string[];
     reuses?: boolean;
+    denies?: string;
     observe: boolean;
   }[];
   /** Whether a new read by table name avoids the session's stale listing after a write by path. */
@@ -180,6 +181,8 @@ export interface StatementResult {
   error?: string;
   /** The lines that the jar logged on the driver, each prefixed with its level. */
   log: string[];
+  /** The commands and tables that another extension saw. See `Inspector.java`. */
+  inspected?: string[];
   /** One line per row, catalog entry and file. Present only if the statement has `observe` set. */
   state?: string[];
 }

@@ -24,3 +24,7 @@ export function movedPartitions(
     return location === defaultDirectory ? [] : [{ spec, location, defaultDirectory }];
   });
 }
+
+export function isFile(change: string): boolean {
+  return /^\w+: file /.test(change);
+}

@@ -1,41 +1,15 @@
 import { SeededRandom } from '../../../proof/seeded-random.js';
 import type { SaveStep, SparkFormat, StepConf } from '../../../support/spark/index.js';
-import type { Program, Statement } from './program.js';
-
-/** Session settings that Spark's write commands read, each with a value that is not its default. */
-const settings: [key: string, value: string, chance: number][] = [
-  ['hive.exec.dynamic.partition.mode', 'nonstrict', 0.95],
-  ['spark.sql.sources.partitionOverwriteMode', 'dynamic', 0.3],
-  ['spark.sql.hive.convertMetastoreParquet', 'false', 0.5],
-  ['spark.sql.hive.convertMetastoreOrc', 'false', 0.5],
-  ['spark.sql.hive.convertInsertingPartitionedTable', 'false', 0.2],
-  ['spark.sql.hive.manageFilesourcePartitions', 'false', 0.05],
-  ['spark.sql.statistics.size.autoUpdate.enabled', 'true', 0.15],
-  ['spark.sql.optimizer.plannedWrite.enabled', 'false', 0.15],
-  ['spark.sql.adaptive.enabled', 'false', 0.3],
-  ['spark.sql.files.maxRecordsPerFile', '1', 0.1],
-  ['spark.sql.maxConcurrentOutputFileWriters', '2', 0.1],
-  ['spark.sql.caseSensitive', 'true', 0.05],
-  ['hive.exec.compress.output', 'true', 0.1],
-  ['hive.exec.stagingdir', '.staging', 0.05],
-  ['hive.exec.max.dynamic.partitions', '2', 0.03],
-  ['mapreduce.fileoutputcommitter.marksuccessfuljobs', 'false', 0.1],
-];
-const storedOptions: Record<string, string>[] = [
-  { 'commitbridge.conflict-mode': 'replace' },
-  { 'commitbridge.conflict-mode': 'replace' },
-  { 'commitbridge.conflict-mode': 'replace' },
-  { 'commitbridge.conflict-mode': 'fail' },
-  { partitionOverwriteMode: 'dynamic' },
-  { maxRecordsPerFile: '1' },
-];
-const sourceFormats: SparkFormat[] = ['parquet', 'json', 'csv', 'orc'];
-const hiveFormats = [
-  ...Array<string>(4).fill("row format delimited fields terminated by '|' stored as textfile"),
-  ...['textfile', 'parquet', 'orc', 'sequencefile', 'rcfile'].map((format) => `stored as ${format}`),
-];
-const partitionings = [[], [], ['p'], ['p'], ['p'], ['p'], ['Day'], ['p', 'q']];
-const values = ['a', 'b', 'c d', 'x/y=%'];
+import {
+  columnLists,
+  hiveFormats,
+  partitionings,
+  settings,
+  sourceFormats,
+  storedOptions,
+  values,
+} from './choices.js';
+import { replacesCachedTable, type Program, type Statement } from './program.js';
 
 /** Makes the program of a seed. The same seed always gives the same program. */
 export function generate(seed: number): Program {
@@ -83,7 +57,8 @@ class Generator {
     this.insert();
     for (let rounds = 1 + this.random.below(2); rounds > 0; rounds--) {
       for (const change of changes) if (this.chance(0.7)) change();
-      if (this.chance(0.35)) otherWrite();
+      if (this.chance(0.25)) this.cache();
+      if (this.chance(0.45)) otherWrite();
       else this.insert();
     }
     if (this.chance(0.2)) this.sql('drop table $db.t');
@@ -102,7 +77,7 @@ class Generator {
         alter(`add columns (${column} string)`);
         this.columns.push(column);
       },
-      () => this.sql(this.pick(['analyze table $db.t compute statistics', 'cache table $db.t'])),
+      () => this.sql('analyze table $db.t compute statistics'),
       () => {
         this.sql('drop table $db.t');
         this.create();
@@ -218,7 +193,7 @@ class Generator {
       this.isHive = false;
       if (this.chance(0.15)) this.format = this.pick(sourceFormats);
       if (this.chance(0.15)) this.partitionBy = this.pick(partitionings);
-      if (this.chance(0.15)) this.columns = ['id', 'v', 'added'];
+      if (this.chance(0.5)) this.columns = [...this.pick(columnLists)];
       if (this.chance(0.1)) this.location = this.pick(['', '$here/t', '$here/db/t']);
     }
     // A conflict mode on a write intentionally differs from stock Spark, so pass it only while the directory is empty.
@@ -226,6 +201,15 @@ class Generator {
     const options = Object.entries(this.options).filter(([key]) => isNew || !key.startsWith('commitbridge.'));
     const save = { ...this.target(), ...this.layout(), mode, options: Object.fromEntries(options) };
     this.write((query) => ({ save: { ...save, query, path: this.location } }));
+    // Only stock keeps the old table's queries cached. Later statements must start from equal caches.
+    if (replacesCachedTable(this.statements, this.statements.length - 1)) this.sql('clear cache');
+  }
+
+  private cache(): void {
+    const [column] = this.partitionBy;
+    const filter = column === undefined ? 'id > 10' : `${column} = '${this.focus}'`;
+    const part = `part${this.statements.length} as select * from $db.t where ${filter}`;
+    this.sql(`cache table ${this.pick(['$db.t', part])}`);
   }
 
   private target(): { table: string; format: SparkFormat } {
@@ -236,7 +220,7 @@ class Generator {
     return this.partitionBy.length > 0 ? { partition_by: this.partitionBy.join(',') } : {};
   }
 
-  /** Adds a write. Sometimes the same write with a failing task is added before it. */
+  /** Adds a write. Sometimes the same write comes first with a failing task, or is denied by a rule. */
   private write(statementOf: (query: string) => Statement, dynamic = this.partitionBy): void {
     const rows = this.rows();
     const query = this.query(dynamic, rows);
@@ -244,6 +228,10 @@ class Generator {
       const last = this.firstId() + rows - 1;
       const faulty = query.replace('id,', `if(id = ${last}, raise_error('on purpose'), id) id,`);
       this.statements.push({ ...statementOf(faulty), isFaulty: true });
+    } else if (this.chance(0.1)) {
+      const denied = statementOf(query);
+      const createsTable = denied.save?.table !== undefined && denied.save.insert_into !== true;
+      this.statements.push({ ...denied, isFaulty: true, denies: createsTable ? 'AsSelect' : 'InsertInto' });
     }
     this.statements.push(statementOf(query));
   }

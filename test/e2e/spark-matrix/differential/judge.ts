@@ -1,10 +1,11 @@
 import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
+import { beyondStock, keepsDefaultDirectory, updatesSerde, withoutExtraSizes } from './departures.js';
 import { diff } from './diff.js';
-import { reasonOf, refusals, warnings } from './documented-reasons.js';
-import { captured, movedPartitions } from './facts.js';
-import { takesCurrentFiles, wholeTable } from './mixed-listings.js';
-import { dropsTable, isWrite, type Program, type Statement } from './program.js';
+import { reasonOf, refusals, warnings, type Write } from './documented-reasons.js';
+import { captured, isFile } from './facts.js';
+import { diffFromTable, takesCurrentFiles } from './mixed-listings.js';
+import { dropsTable, isWrite, replacesCachedTable, type Program, type Statement } from './program.js';
 
 export interface Verdict {
   /** The first unexpected difference between the Commitbridge run and the stock run, if there is one. */
@@ -12,12 +13,6 @@ export interface Verdict {
   /** How each compared write ended, such as committed by the daemon, left to stock Spark, or refused. */
   outcomes: string[];
 }
-
-/**
- * Errors of stock Spark for a partition on another filesystem. Commitbridge supports that, so the runs cannot be
- * compared.
- */
-const beyondStock = /Wrong FS|Failed to rename .* absolute locations/;
 
 /**
  * Whether a statement is left out of the stock run. If a task fails, stock Spark may have deleted the old data, and it
@@ -41,146 +36,208 @@ export function judge(
   bridged: StatementResult[],
   keepsTables: boolean,
 ): Verdict {
-  const outcomes: string[] = [];
-  let before: string[] = [];
+  const trial = new Trial(program, [...stock], bridged, keepsTables);
+  for (const index of program.statements.keys()) {
+    const verdict = trial.check(index);
+    if (verdict !== undefined) return verdict;
+  }
+  return trial.ended();
+}
+
+/** One statement of the bridged run. */
+interface Step extends Write {
+  index: number;
+  ours: StatementResult;
+  state: string[];
+  changes: string[];
+}
+
+/** Each check returns a verdict if the comparison ends at its statement. */
+class Trial {
+  private readonly outcomes: string[] = [];
   /** A difference in metadata or file names. It is reported only if no later statement gives wrong rows. */
-  let minor: Verdict['difference'];
-  const ended = (...last: string[]): Verdict => ({
-    outcomes: [...outcomes, ...last],
-    ...(minor && { difference: minor }),
-  });
-  const remaining = [...stock];
-  /** The test refreshes a table that stock cannot read, which also changes stock's DataFrames. */
-  let wasRefreshed = false;
-  for (const [index, statement] of program.statements.entries()) {
-    const ours = bridged[index];
-    if (ours === undefined) throw new Error(`Statement ${index} has no bridged result.`);
-    const differs = (kind: string, details: string[]): Verdict => ({
-      outcomes,
-      difference: { statement: index, kind, details },
-    });
+  private minor: Verdict['difference'];
+  /** False once only stock's DataFrames have been refreshed, by the test or through stock's cache. */
+  private comparesFrames = true;
+
+  constructor(
+    private readonly program: Program,
+    private readonly remainingStock: StatementResult[],
+    private readonly bridged: StatementResult[],
+    private readonly keepsTables: boolean,
+  ) {}
+
+  ended(...last: string[]): Verdict {
+    return { outcomes: [...this.outcomes, ...last], ...(this.minor && { difference: this.minor }) };
+  }
+
+  check(index: number): Verdict | undefined {
+    const step = this.stepAt(index);
+    const { statement, ours } = step;
+    const warned = ours.log.filter(isWarning);
+    if (reasonsOf(step).includes(undefined))
+      return this.differs(step, 'a warning has no documented reason', warned);
+    if (statement.denies !== undefined && ours.error === undefined)
+      return this.differs(step, 'a denied write succeeds', step.changes);
+    if (replacesCachedTable(this.program.statements, index)) this.comparesFrames = false;
+    if (leavesNoTrace(statement, ours)) return this.checkFault(step);
+    if (bypassesDaemon(step))
+      return this.differs(step, 'a write bypasses the daemon', [...ours.log, ...step.changes]);
+
+    const theirs = this.remainingStock.shift();
+    if (theirs === undefined) throw new Error(`Statement ${index} has no stock result.`);
+    const verdict =
+      ours.error === undefined
+        ? this.checkSuccess(step, theirs)
+        : this.checkFailure(step, ours.error, theirs);
+    if (theirs.state?.some(isStale) === true) this.comparesFrames = false;
+    return verdict;
+  }
+
+  private stepAt(index: number): Step {
+    const [statement, ours] = [this.program.statements[index], this.bridged[index]];
+    if (statement === undefined || ours === undefined)
+      throw new Error(`Statement ${index} has no bridged result.`);
+    const before = afterRefresh(this.bridged[index - 1]?.state ?? []);
     const state = ours.state ?? [];
     const changes = diff(before, state, 'before', 'after');
-    const write = { store: program.store, statement, before, keepsTables };
-    before = afterRefresh(state);
-
-    const warned = ours.log.filter(isWarning);
-    const reasons = warned.map((line) => reasonOf(line, warnings, write));
-    if (reasons.includes(undefined)) return differs('a warning has no documented reason', warned);
-
-    if (leavesNoTrace(statement, ours)) {
-      const lost = dropsTable(statement) && !keepsTables ? [] : changes;
-      if (lost.length > 0) return differs('a failed write changes the state', lost);
-      // A write that Spark skips, for example because of IF NOT EXISTS, runs no task. Spark then skips the retry too.
-      const written = diff(state, bridged[index + 1]?.state ?? state, 'before', 'after').filter(isFile);
-      if (ours.error === undefined && written.length > 0) return differs('a failed task is ignored', written);
-      outcomes.push(ours.error === undefined ? 'skipped' : 'failed task, nothing lost');
-      continue;
-    }
-
-    const theirs = remaining.shift();
-    if (theirs === undefined) throw new Error(`Statement ${index} has no stock result.`);
-    const seen = theirs.state ?? [];
-    const comparesFrames = !wasRefreshed;
-    wasRefreshed ||= seen.some(isStale);
-    // Consistent reads do not cover every table. If the bridged cache is stale too, both runs must agree as they are.
-    const avoidsCache = program.conf[consistentReadsKey] === 'true' && !state.some(isStale);
-    if (avoidsCache && seen.some(isStale)) outcomes.push('compared with stock after a refresh of its cache');
-    const fromStock = withoutExtraSizes(
-      diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'),
-    );
-    const commits = ours.log.filter((line) => line.startsWith('INFO Job committed')).length;
-    const leftToHive = reasons.filter((reason) => reason?.isLeftToHive === true).length;
-    const isSkipped = commits === 0 && maySkip(statement) && !changes.some(isFile);
-    const hasWritten = ours.error === undefined && isWrite(statement) && !isSkipped;
-    if (hasWritten && commits + leftToHive < jobsOf(statement))
-      return differs('a write bypasses the daemon', [...ours.log, ...changes]);
-    /** Stock is no oracle from here on, but the table must have the rows that were just written. */
-    const departs = (outcome: string): Verdict => {
-      const lost = hasWritten ? missingIds(statement, afterRefresh(state)) : [];
-      return lost.length > 0 ? differs('written rows are missing', lost) : ended(outcome);
+    return {
+      store: this.program.store,
+      keepsTables: this.keepsTables,
+      index,
+      statement,
+      ours,
+      before,
+      state,
+      changes,
     };
-    if (ours.error === undefined && theirs.error !== undefined) {
-      if (!beyondStock.test(theirs.error)) return differs('only stock fails', [theirs.error]);
-      return departs('succeeds on another filesystem, where stock fails');
-    }
-    if (ours.error !== undefined && theirs.error === undefined) {
-      const reason = reasonOf(ours.error, refusals, write);
-      if (reason === undefined) return differs('only the bridged run fails', [ours.error]);
-      if (changes.length > 0) return differs('a refused write changes the state', changes);
-      return ended(`refused: ${reason.name}`);
-    }
-    if (ours.error === undefined) {
-      if (keepsDefaultDirectory(statement, state, fromStock)) {
-        return departs('keeps files outside the partition, which stock deletes');
-      }
-      if (updatesSerde(state, fromStock)) return departs('updates a SerDe that stock leaves stale');
-      const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
-      if (rows.length > 0) return differs('the rows differ', rows);
-      for (const [number, frame] of (comparesFrames ? (theirs.frames ?? []) : []).entries()) {
-        const cause = /FileNotFound|\[[A-Z_.]+]/.exec(frame.error ?? '')?.[0] ?? 'another error';
-        outcomes.push(
-          frame.error === undefined ? 'DataFrame compared' : `DataFrame fails in stock: ${cause}`,
-        );
-        if (frame.error !== undefined) continue;
-        const { facts = [], error } = ours.frames?.[number] ?? { error: 'no result' };
-        const isCurrent = takesCurrentFiles({ program, bridged, index, number }, frame.facts, changes);
-        if (isCurrent) outcomes.push('DataFrame has the current table, where stock mixes two listings');
-        const expected = isCurrent ? wholeTable(state) : frame.facts;
-        const details =
-          error === undefined ? diff(expected, facts, isCurrent ? 'table' : 'stock', 'bridged') : [error];
-        if (details.length > 0) return differs('a DataFrame differs', [`DataFrame ${number}`, ...details]);
-      }
-      if (fromStock.length > 0) minor ??= differs('the metadata or the files differ', fromStock).difference;
-      if (isWrite(statement)) {
-        if (new Set(warned).size < warned.length) return differs('a warning is repeated', warned);
-        if (reasons[0] === undefined) outcomes.push(isSkipped ? 'skipped' : 'committed');
-        else outcomes.push(`warned: ${reasons[0].name}`);
-      }
-    } else if (fromStock.length > 0 && statement.isFaulty !== true) {
-      const kept =
-        dropsTable(statement) || beyondStock.test(theirs.error ?? '') ? changes.filter(isFile) : changes;
-      if (kept.length > 0) return differs('both fail, and the states differ', [ours.error, ...fromStock]);
-      return ended('both fail, and only stock loses data');
-    } else if (isWrite(statement)) {
-      outcomes.push('both fail');
-    }
   }
-  return ended();
+
+  private checkFault(step: Step): Verdict | undefined {
+    const { statement, ours, state, index } = step;
+    const lost = dropsTable(statement) && !this.keepsTables ? [] : step.changes;
+    if (lost.length > 0) return this.differs(step, 'a failed write changes the state', lost);
+    // A write that Spark skips, for example because of IF NOT EXISTS, runs no task. Spark then skips the retry too.
+    const written = diff(state, this.bridged[index + 1]?.state ?? state, 'before', 'after').filter(isFile);
+    if (ours.error === undefined && written.length > 0)
+      return this.differs(step, 'a failed task is ignored', written);
+    const fault = statement.denies === undefined ? 'failed task' : 'denied';
+    this.outcomes.push(ours.error === undefined ? 'skipped' : `${fault}, nothing lost`);
+    return undefined;
+  }
+
+  private checkFailure(step: Step, error: string, theirs: StatementResult): Verdict | undefined {
+    const { statement, changes } = step;
+    if (theirs.error === undefined) {
+      const reason = reasonOf(error, refusals, step);
+      if (reason === undefined) return this.differs(step, 'only the bridged run fails', [error]);
+      if (changes.length > 0) return this.differs(step, 'a refused write changes the state', changes);
+      return this.ended(`refused: ${reason.name}`);
+    }
+    const fromStock = this.compareStates(step, theirs);
+    if (fromStock.length > 0 && statement.isFaulty !== true) {
+      const kept = dropsTable(statement) || beyondStock.test(theirs.error) ? changes.filter(isFile) : changes;
+      if (kept.length > 0)
+        return this.differs(step, 'both fail, and the states differ', [error, ...fromStock]);
+      return this.ended('both fail, and only stock loses data');
+    }
+    if (isWrite(statement)) this.outcomes.push('both fail');
+    return undefined;
+  }
+
+  private checkSuccess(step: Step, theirs: StatementResult): Verdict | undefined {
+    const { statement, ours, state } = step;
+    if (theirs.error !== undefined) {
+      if (beyondStock.test(theirs.error))
+        return this.departs(step, 'succeeds on another filesystem, where stock fails');
+      if (
+        replacesCachedTable(this.program.statements, step.index) &&
+        theirs.error.includes('NoSuchTableException')
+      )
+        return this.departs(step, 'keeps a cached table, which stock loses');
+      return this.differs(step, 'only stock fails', [theirs.error]);
+    }
+    const unseen = diff(theirs.inspected ?? [], ours.inspected ?? [], 'stock', 'bridged');
+    if (unseen.length > 0) return this.differs(step, 'an extension sees other commands', unseen);
+    const fromStock = this.compareStates(step, theirs);
+    if (keepsDefaultDirectory(statement, state, fromStock))
+      return this.departs(step, 'keeps files outside the partition, which stock deletes');
+    if (updatesSerde(state, fromStock)) return this.departs(step, 'updates a SerDe that stock leaves stale');
+    const rows = fromStock.filter((fact) => /^\w+: \w+ (row |cannot be read)/.test(fact));
+    if (rows.length > 0) return this.differs(step, 'the rows differ', rows);
+    if (fromStock.length > 0)
+      this.minor ??= this.differs(step, 'the metadata or the files differ', fromStock).difference;
+    return this.checkFrames(step, theirs) ?? this.countWrite(step);
+  }
+
+  private compareStates({ state }: Step, { state: seen = [] }: StatementResult): string[] {
+    // Consistent reads do not cover every table. If the bridged cache is stale too, both runs must agree as they are.
+    const avoidsCache = this.program.conf[consistentReadsKey] === 'true' && !state.some(isStale);
+    if (avoidsCache && seen.some(isStale))
+      this.outcomes.push('compared with stock after a refresh of its cache');
+    return withoutExtraSizes(diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'));
+  }
+
+  private checkFrames(step: Step, { frames = [] }: StatementResult): Verdict | undefined {
+    const { program, bridged, outcomes } = this;
+    for (const [number, frame] of (this.comparesFrames ? frames : []).entries()) {
+      const cause = /FileNotFound|\[[A-Z_.]+]/.exec(frame.error ?? '')?.[0] ?? 'another error';
+      outcomes.push(frame.error === undefined ? 'DataFrame compared' : `DataFrame fails in stock: ${cause}`);
+      if (frame.error !== undefined) continue;
+      const { facts = [], error } = step.ours.frames?.[number] ?? { error: 'no result' };
+      const isCurrent = takesCurrentFiles(
+        { program, bridged, index: step.index, number },
+        frame.facts,
+        step.changes,
+      );
+      if (isCurrent) outcomes.push('DataFrame has the current table, where stock mixes two listings');
+      const found = isCurrent
+        ? diffFromTable(bridged.slice(0, step.index + 1), facts)
+        : diff(frame.facts, facts, 'stock', 'bridged');
+      const details = error === undefined ? found : [error];
+      if (details.length > 0)
+        return this.differs(step, 'a DataFrame differs', [`DataFrame ${number}`, ...details]);
+    }
+    return undefined;
+  }
+
+  private countWrite(step: Step): Verdict | undefined {
+    if (!isWrite(step.statement)) return undefined;
+    const warned = step.ours.log.filter(isWarning);
+    if (new Set(warned).size < warned.length) return this.differs(step, 'a warning is repeated', warned);
+    const [reason] = reasonsOf(step);
+    if (reason === undefined) this.outcomes.push(hasWritten(step) ? 'committed' : 'skipped');
+    else this.outcomes.push(`warned: ${reason.name}`);
+    return undefined;
+  }
+
+  /** Stock is no oracle from here on, but the table must have the rows that were just written. */
+  private departs(step: Step, outcome: string): Verdict {
+    const lost = hasWritten(step) ? missingRows(step) : [];
+    return lost.length > 0 ? this.differs(step, 'written rows are missing', lost) : this.ended(outcome);
+  }
+
+  private differs({ index }: Step, kind: string, details: string[]): Verdict {
+    return { outcomes: this.outcomes, difference: { statement: index, kind, details } };
+  }
 }
 
-/**
- * In a dynamic overwrite of an external Hive table, stock Spark deletes a partition's default directory even if the
- * partition is elsewhere. That directory may hold another partition, so Commitbridge keeps it.
- */
-function keepsDefaultDirectory({ sql = '', save }: Statement, state: string[], fromStock: string[]): boolean {
-  const isOverwrite =
-    save?.mode === 'overwrite' || /insert overwrite \$db\.t (?!partition \([^)]*['1]\))/.test(sql);
-  if (!isOverwrite || !state.includes('t type EXTERNAL Some(hive)')) return false;
-  const unused = movedPartitions(state).map(({ defaultDirectory }) => `bridged: file ${defaultDirectory}/`);
-  const files = fromStock.filter(isFile);
-  return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
+function reasonsOf(step: Step): ReturnType<typeof reasonOf>[] {
+  return step.ours.log.filter(isWarning).map((line) => reasonOf(line, warnings, step));
 }
 
-/** Hive 4 records no size when it loads an existing dynamic partition. Commitbridge has Hive record it. */
-function withoutExtraSizes(fromStock: string[]): string[] {
-  const unsized = fromStock.flatMap(
-    (fact) => /^stock: (\w+ partition .* statistics) None$/.exec(fact)?.[1] ?? [],
-  );
-  return fromStock.filter(
-    (fact) =>
-      !unsized.some((name) => fact === `stock: ${name} None` || fact.startsWith(`bridged: ${name} Some`)),
-  );
+function commitsOf({ log }: StatementResult): number {
+  return log.filter((line) => line.startsWith('INFO Job committed')).length;
 }
 
-/** Hive 4 keeps an existing dynamic partition's old SerDe, although the new files were written with the table's. */
-function updatesSerde(state: string[], fromStock: string[]): boolean {
-  const options = fromStock.flatMap((fact) => /^bridged: t partition .* option (.*)$/.exec(fact)?.[1] ?? []);
-  return (
-    options.length > 0 &&
-    options.every((option) => state.includes(`t option ${option}`)) &&
-    !fromStock.some(isFile)
-  );
+function hasWritten({ statement, ours, changes }: Step): boolean {
+  const isSkipped = commitsOf(ours) === 0 && maySkip(statement) && !changes.some(isFile);
+  return ours.error === undefined && isWrite(statement) && !isSkipped;
+}
+
+function bypassesDaemon(step: Step): boolean {
+  const leftToHive = reasonsOf(step).filter((reason) => reason?.isLeftToHive === true).length;
+  return hasWritten(step) && commitsOf(step.ours) + leftToHive < jobsOf(step.statement);
 }
 
 /**
@@ -197,11 +254,10 @@ function isStale(fact: string): boolean {
   return fact.endsWith(' cannot be read until a refresh');
 }
 
-/** A generated query takes its ids from a range. Stock cannot read a table either if a partition's directory is missing. */
-function missingIds({ sql, save }: Statement, state: string[]): string[] {
-  if (state.includes('t cannot be read')) return [];
+/** A generated query takes its ids from a range. An unreadable table still reports the rows of its readable partitions. */
+function missingRows({ statement: { sql, save }, state }: Step): string[] {
   const [, first = 0, end = 0] = /range\((\d+), (\d+)/.exec(sql ?? save?.query ?? '')?.map(Number) ?? [];
-  const found = captured(state, /^t row \[(\d+)/);
+  const found = captured(afterRefresh(state), /^t (?:cannot be read, but has )?row \[(\d+)/);
   return Array.from({ length: end - first }, (_, index) => String(first + index)).filter(
     (id) => !found.includes(id),
   );
@@ -219,8 +275,4 @@ function jobsOf({ sql = '' }: Statement): number {
 function isWarning(line: string): boolean {
   // A warning about a scan says nothing about how the write was committed.
   return line.startsWith('WARN ') && !line.includes('does not cover the scan');
-}
-
-function isFile(change: string): boolean {
-  return /^\w+: file /.test(change);
 }

@@ -12,7 +12,7 @@ import {
   type SparkVersion,
   type StatementResult,
 } from '../../../support/spark/index.js';
-import { consistentReadsKey, recommended, stock } from '../bindings.js';
+import { consistentReadsKey, inspector, recommended, stock } from '../bindings.js';
 import { withoutUuid } from '../stage.js';
 import { adlsConf, adlsRoot, adlsStore, type AdlsAddresses } from './adls.js';
 import { judge, leavesNoTrace, type Verdict } from './judge.js';
@@ -94,6 +94,7 @@ export class Lab {
         ],
         conf: {
           ...recommended,
+          ...inspector,
           ...serialDeletes('spark.hadoop.'),
           ...metastore.conf,
           'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
@@ -192,10 +193,11 @@ export class Lab {
         .replaceAll(here, '$here')
         .replaceAll(away, '$away')
         .replaceAll(database, '$db');
-    return step.statements.slice(1).map(({ error, log, state, frames }) => ({
+    return step.statements.slice(1).map(({ error, log, state, frames, inspected = [] }) => ({
       ...(frames && { frames: frames.map((frame) => ({ ...frame, facts: frame.facts.map(general) })) }),
       ...(error === undefined ? {} : { error: general(error) }),
       log: log.map(general),
+      inspected: inspected.map(general),
       ...(state === undefined
         ? {}
         : {

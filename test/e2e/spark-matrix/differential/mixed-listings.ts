@@ -38,8 +38,16 @@ export function takesCurrentFiles(
   );
 }
 
+/** Compares a DataFrame with the last state. It keeps its old columns, so only ids are compared if they have changed. */
+export function diffFromTable(results: StatementResult[], frame: string[]): string[] {
+  const schemas = new Set(results.flatMap(({ state = [] }) => captured(state, /^t schema (.*)$/)));
+  const compared = (facts: string[]): string[] =>
+    schemas.size > 1 ? facts.map((fact) => fact.replace(/^(row \[\w+).*/, '$1')) : facts;
+  return diff(compared(wholeTable(results.at(-1)?.state ?? [])), compared(frame), 'table', 'bridged');
+}
+
 /** Returns the rows and input files of a new DataFrame of the partitioned table. */
-export function wholeTable(state: string[]): string[] {
+function wholeTable(state: string[]): string[] {
   const directories = directoriesOf(state);
   const inputs = captured(state, /^file (.*\/[^._/][^/]*)$/)
     .map((file) => encodeURI(file))

@@ -7,8 +7,10 @@ import type { SaveStep, StepConf } from '../../../support/spark/index.js';
 export interface Statement {
   sql?: string;
   save?: Omit<SaveStep, 'do'>;
-  /** A task of this write fails on purpose. The same write without the fault follows. */
+  /** This write fails on purpose, in a task unless `denies` is set. The same write without the fault follows. */
   isFaulty?: boolean;
+  /** An optimizer rule denies the commands whose name contains this text. */
+  denies?: string;
   /** The DataFrames to create after the statement. See frames.ts. */
   holds?: string[];
   /** Whether to read the rows and `inputFiles()` of all DataFrames so far. */
@@ -29,12 +31,19 @@ export function dropsTable({ save }: Statement): boolean {
   return save?.table !== undefined && save.mode === 'overwrite' && save.insert_into !== true;
 }
 
+/** Whether the statement is a `saveAsTable` that replaces a table whose queries may be cached. */
+export function replacesCachedTable(statements: Statement[], index: number): boolean {
+  const last = statements.slice(0, index).findLast(({ sql = '' }) => /^(cache table|clear cache)/.test(sql));
+  return dropsTable(statements[index] ?? {}) && last?.sql?.startsWith('cache') === true;
+}
+
 /** Formats a program so that a person can type it into a Spark shell. */
 export function formatProgram({ store, conf, statements }: Program): string {
   return [
     `-- store: ${store}`,
     ...Object.entries(conf).map(([key, value]) => `set ${key}=${value};`),
-    ...statements.flatMap(({ sql, save, holds = [], reuses = false }) => [
+    ...statements.flatMap(({ sql, save, denies, holds = [], reuses = false }) => [
+      ...(denies === undefined ? [] : [`-- a rule denies *${denies}* in the next statement`]),
       save === undefined ? `${sql ?? ''};` : formatSave(save),
       ...holds.map((source) => `-- hold a DataFrame of the table, by ${source.replace('/', 'LOCATION/')}`),
       ...(reuses ? ['-- read all DataFrames'] : []),

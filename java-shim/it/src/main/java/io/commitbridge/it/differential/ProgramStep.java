@@ -24,7 +24,9 @@ public final class ProgramStep {
     Frames frames = new Frames(spark, tables, step.get("database").asText());
     for (JsonNode statement : step.get("statements")) {
       ObjectNode outcome = results.addObject();
-      try (JarLog log = new JarLog(outcome.putArray("log")::add)) {
+      try (JarLog log = new JarLog(outcome.putArray("log")::add);
+          Inspector.Watch watch = new Inspector.Watch(
+              spark, statement.path("denies").asText(), outcome.putArray("inspected")::add)) {
         if (statement.has("sql")) {
           spark.sql(statement.get("sql").asText());
         } else {
@@ -48,5 +50,7 @@ public final class ProgramStep {
         }
       }
     }
+    // All sessions share the cache, and each later write would search it.
+    spark.catalog().clearCache();
   }
 }

@@ -8,6 +8,8 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
@@ -43,7 +45,10 @@ final class State {
           addPartition(name, partitions.next());
         }
       }
-      addRows(name, database + "." + name);
+      if (!addRows(name, database + "." + name) && table.partitionSchema().fields().length > 0) {
+        catalog.listPartitions(database, name, Option.empty())
+            .foreach(partition -> addReadableRows(name, database + "." + name, partition));
+      }
     }
   }
 
@@ -78,25 +83,48 @@ final class State {
     }
   }
 
-  private void addRows(String name, String qualifiedName) {
+  /** Returns whether the table can be read. */
+  private boolean addRows(String name, String qualifiedName) {
     try {
       for (Row row : tables.rows(qualifiedName)) {
         facts.accept(name + " row " + row);
       }
+      return true;
     } catch (Exception e) {
-      addRowsAfterRefresh(name, qualifiedName);
+      return addRowsAfterRefresh(name, qualifiedName);
     }
   }
 
-  private void addRowsAfterRefresh(String name, String qualifiedName) {
+  private boolean addRowsAfterRefresh(String name, String qualifiedName) {
     try {
       spark.catalog().refreshTable(qualifiedName);
       for (Row row : spark.table(qualifiedName).collectAsList()) {
         facts.accept(name + " cannot be read until a refresh, then row " + row);
       }
       facts.accept(name + " cannot be read until a refresh");
+      return true;
     } catch (Exception e) {
       facts.accept(name + " cannot be read");
+      return false;
+    }
+  }
+
+  /** One partition without a directory makes a Hive table unreadable, but not its other ones. */
+  private boolean addReadableRows(
+      String name, String qualifiedName, CatalogTablePartition partition) {
+    try {
+      Dataset<Row> rows = spark.table(qualifiedName);
+      for (Iterator<Tuple2<String, String>> it = partition.spec().iterator(); it.hasNext(); ) {
+        Tuple2<String, String> value = it.next();
+        Column column = rows.col(value._1());
+        rows = rows.where(value._2().equals("__HIVE_DEFAULT_PARTITION__")
+            ? column.isNull().or(column.equalTo(value._2())) : column.equalTo(value._2()));
+      }
+      rows.collectAsList()
+          .forEach(row -> facts.accept(name + " cannot be read, but has row " + row));
+      return true;
+    } catch (Exception e) {
+      return false;
     }
   }
 
