@@ -34,8 +34,11 @@ final class Executable {
           + " executable file at that path. Correct the path, or unset the key");
     }
     String platform = platform();
-    try (InputStream carried = Executable.class.getResourceAsStream(
-        "/io/commitbridge/daemon/" + platform + "/" + NAME)) {
+    String resource = "io/commitbridge/daemon/" + platform + "/" + NAME;
+    // If this jar is on the driver's class path, its own loader does not see spark.jars.
+    ClassLoader own = Executable.class.getClassLoader();
+    ClassLoader loader = own.getResource(resource) != null ? own : conf.getClassLoader();
+    try (InputStream carried = loader.getResourceAsStream(resource)) {
       if (carried != null) {
         Path file = folder.resolve(NAME);
         Files.copy(carried, file);
