@@ -6,13 +6,14 @@ import { errorReply, without, type Behaviour } from '../support/gateway/gateway.
  * A HEAD of a gzipped object has no length (rclone/rclone#8137), and a PUT gets a version ID (rustfs/rustfs#7999). The weak
  * ETag is an assumption.
  */
-const likeR2: Behaviour = async ({ kind }, forward) => {
+const likeR2: Behaviour = async ({ kind, key }, forward) => {
   const reply = await forward();
   const { headers } = reply;
   if (kind === 'put') return { ...reply, headers: { ...headers, 'x-amz-version-id': '7e6d' } };
-  if (kind !== 'head' || headers['content-encoding'] !== 'gzip') return reply;
+  // The fake does not return the Content-Encoding, so every data file counts as gzipped.
+  if (kind !== 'head' || reply.status !== 200 || !/^t\/[a-z]/.test(key)) return reply;
   const weak = { ...reply, headers: { ...headers, etag: `W/${headers.etag}` } };
-  return without(weak, 'content-length', 'content-encoding');
+  return without(weak, 'content-length');
 };
 
 it.each([true, false])(
