@@ -29,7 +29,7 @@ export const runJob: typeof api.runJob = async (
   const staging = await configured(() => chosenStaging(options.staging, process.env));
   const access = daemon === undefined ? { store, ...(staging !== undefined && { staging }) } : { daemon };
   return withConnection(uri, daemon, { store: options.store, staging }, (connection) =>
-    runJobOn(connection, { destination: uri, options, client: 'node', access }, work),
+    runJobOn(connection, { destination: uri, options, client: 'node', access, listPaths: true }, work),
   );
 };
 

@@ -67,7 +67,7 @@ type JobOptions struct {
 	Attributes *ObjectAttributes
 }
 
-// Published counts the files, bytes and tasks that a commit published.
+// Published counts the files, bytes and tasks that a commit published. See also Job.Changes.
 type Published struct{ Files, Bytes, Tasks int64 }
 
 // Job is a set of files that all appear when it is committed, or not at all. It is safe for concurrent use. A Job
@@ -82,6 +82,7 @@ type Job struct {
 	replaces bool
 	outcome  atomic.Int32
 	repeated atomic.Bool
+	changes  atomic.Pointer[v1.FileChanges]
 
 	mutex    sync.Mutex
 	own      *Attempt
@@ -263,6 +264,7 @@ func (j *Job) Commit(ctx context.Context) (Published, error) {
 		return Published{}, j.explain(err)
 	}
 	j.committed = true
+	j.changes.Store(answer.GetChanges())
 	j.learn(OutcomePublished)
 	if answer.GetAlreadyCommitted() {
 		j.markRepeated(ctx, answer.GetCommittedBy())

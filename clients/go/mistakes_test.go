@@ -66,8 +66,14 @@ func TestOverwriteWithMissingReceiptsIsRefused(t *testing.T) {
 	expectError(t, err, "no receipt of task m-000001")
 	expectObjects(t, key, map[string]string{"old": "rows"})
 
+	if _, known := job.Changes(); known {
+		t.Error("the job has changes before its commit")
+	}
 	job.Skip(second)
 	commit(t, job)
+	if changes, known := job.Changes(); !known || changes != (commitbridge.FileChanges{Added: 1, Deleted: 1}) {
+		t.Errorf("got the changes %+v, known: %t", changes, known)
+	}
 	expectObjects(t, key, map[string]string{"m-000000": "rows"})
 }
 

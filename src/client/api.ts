@@ -152,6 +152,22 @@ export interface Published {
   readonly alreadyCommitted?: boolean;
   /** With `alreadyCommitted`, the token of the run that was published. */
   readonly committedBy?: string;
+  /** What the commit did. It is not enumerable, and is undefined with a daemon of an earlier release. */
+  readonly changes?: FileChanges | undefined;
+  /**
+   * The sorted URIs of the published files, or their absolute paths on a disk. It is not enumerable. It is undefined if the
+   * daemon did not send the names, for example because they exceed 16 MiB.
+   */
+  readonly paths?: readonly string[] | undefined;
+}
+
+export interface FileChanges {
+  /** The published files whose names were free. */
+  readonly added: number;
+  /** The published files that overwrote a file of the same name. */
+  readonly replaced: number;
+  /** The old files that were deleted, without the replaced ones. */
+  readonly deleted: number;
 }
 
 export declare class CommitbridgeError extends Error {

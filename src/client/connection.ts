@@ -3,6 +3,7 @@ import type { AttemptRef } from '../app/requests/attempt-ref.js';
 import type { FileRef } from '../app/requests/file-ref.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
 import type { Partitions } from '../core/destination/partitions.js';
+import type { FileChanges } from '../core/job/file-changes.js';
 import type { JobOptions } from '../core/records/job-record.js';
 
 /**
@@ -17,7 +18,7 @@ export interface Connection {
   limits(destination: string): Promise<Limits>;
   /** @param signal ends the job's waits for the repair of other jobs. */
   setupJob(job: JobRef, setup: JobSetup, signal?: AbortSignal): Promise<JobAnswer>;
-  commitJob(job: JobRef, winners: readonly AttemptRef[]): Promise<Committed>;
+  commitJob(job: JobRef, winners: readonly AttemptRef[], listPaths: boolean): Promise<Committed>;
   /** Says what the job is waiting for. The text is empty if the job does not wait. */
   explainWait(job: JobRef): Promise<string>;
   /** Returns true if the job was published before, and therefore stays. */
@@ -42,7 +43,10 @@ export interface JobAnswer {
   readonly committedBy?: string | undefined;
 }
 
-export type Committed = JobAnswer & Totals;
+export interface Committed extends JobAnswer, Totals {
+  readonly changes?: FileChanges | undefined;
+  readonly publishedPaths?: { readonly paths: readonly string[] } | undefined;
+}
 
 export interface Limits {
   readonly maxParts: number;

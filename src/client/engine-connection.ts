@@ -41,8 +41,8 @@ export function connectToEngine(
       call(job.destination, () =>
         setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal),
       ),
-    commitJob: (job, exactWinners) =>
-      call(job.destination, () => commitJob(ctx, { job, exactWinners }, principal)),
+    commitJob: (job, exactWinners, listPaths) =>
+      call(job.destination, () => commitJob(ctx, { job, exactWinners, listPaths }, principal)),
     explainWait: (job) =>
       call(job.destination, async () => (await getCommitStatus(ctx, job, principal)).explanation),
     abortJob: (job, reason) =>

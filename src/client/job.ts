@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AttemptRef } from '../app/requests/attempt-ref.js';
+import { readerPath } from '../core/destination/file-list.js';
+import { noChanges } from '../core/job/file-changes.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { quote } from '../core/uri.js';
 import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
@@ -22,6 +24,8 @@ export interface JobRequest {
   readonly refuseExistingPartitions?: () => Promise<void>;
   /** Receives an explanation of each long wait. */
   readonly onWait?: (explanation: string) => void;
+  /** Whether the result needs `paths`. */
+  readonly listPaths?: boolean;
   /** How other processes reach the job. */
   readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
 }
@@ -41,23 +45,35 @@ export async function runJobOn(
   const stopReports = request.onWait && reportWaits(session, request.onWait);
   try {
     const earlier = await setUp(session, request);
-    const { files, bytes, warnings, committedBy } =
+    const committed =
       earlier === undefined
-        ? await commit(session, await write(session, request, work))
+        ? await commit(session, await write(session, request, work), request)
         : await discardRepeated(session, earlier);
-    emitWarnings(warnings);
-    return {
-      token,
-      destination,
-      files,
-      bytes,
-      ...(options.idempotencyKey !== undefined && { alreadyCommitted: committedBy !== undefined }),
-      ...(committedBy !== undefined && { committedBy }),
-    };
+    emitWarnings(committed.warnings);
+    return resultOf(token, request, committed);
   } finally {
     stopReports?.();
     session.close();
   }
+}
+
+function resultOf(token: string, { destination, options }: JobRequest, committed: Committed): Published {
+  const { files, bytes, committedBy, changes, publishedPaths } = committed;
+  const isRepeated = committedBy !== undefined;
+  const result = {
+    token,
+    destination,
+    files,
+    bytes,
+    ...(options.idempotencyKey !== undefined && { alreadyCommitted: isRepeated }),
+    ...(isRepeated && { committedBy }),
+  };
+  const paths = publishedPaths?.paths.map((path) => readerPath(destination, path)).sort();
+  // These are not enumerable, because programs compare, log and store the whole result.
+  return Object.defineProperties(result, {
+    changes: { value: isRepeated ? { ...noChanges } : changes },
+    paths: { value: isRepeated ? [] : paths },
+  });
 }
 
 const statusIntervalMs = 2_000;
@@ -159,9 +175,13 @@ async function write(
 }
 
 /** Rejects only if nothing is published, or with the reason OUTCOME_UNKNOWN. */
-async function commit(session: Session, winners: readonly AttemptRef[]): Promise<Committed> {
+async function commit(
+  session: Session,
+  winners: readonly AttemptRef[],
+  { listPaths = false }: JobRequest,
+): Promise<Committed> {
   const { connection, job, signal, token } = session;
-  const commitJob = (): Promise<Committed> => connection.commitJob(job, winners);
+  const commitJob = (): Promise<Committed> => connection.commitJob(job, winners, listPaths);
   // A commit may wait for minutes for its turn. An abort races it in the store, and exactly one of them wins.
   let interruption: Promise<unknown> | undefined;
   const interrupt = (): void => {

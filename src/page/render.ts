@@ -124,6 +124,10 @@ function sectionOf({ standing, count, jobs }: Group, { at, isComplete }: PageVie
   </section> `;
 }
 
+function countDetail(name: string, count: number | undefined): Html | undefined {
+  return count === undefined ? undefined : detail(name, count.toLocaleString('en-US'));
+}
+
 function cardOf(job: JobCard, at: string): Html {
   const { token, jobAttempt, destination, description, why, lastError, files, bytes, tasks } = job;
   return html`<li class="card">
@@ -133,10 +137,10 @@ function cardOf(job: JobCard, at: string): Html {
     ${lastError === undefined ? undefined : html`<p>Last error on this daemon: ${lastError}</p>`}
     <dl>
       ${detail('Job', html`<code>${token}</code>${jobAttempt === 0 ? '' : `, attempt ${jobAttempt}`}`)}
-      ${detail('State', shownState(job))}
-      ${files === undefined ? undefined : detail('Files', files.toLocaleString('en-US'))}
+      ${detail('State', shownState(job))} ${countDetail('Files', files)} ${countDetail('Added', job.added)}
+      ${countDetail('Replaced', job.replaced)} ${countDetail('Deleted', job.deleted)}
       ${bytes === undefined ? undefined : detail('Size', showSize(bytes))}
-      ${tasks === undefined ? undefined : detail('Tasks committed', tasks.toLocaleString('en-US'))}
+      ${countDetail('Tasks committed', tasks)}
       ${job.setUpAt === undefined ? undefined : detail('Set up', ago(job.setUpAt, at))}
       ${detail('Last activity', ago(job.lastSignAt, at))}
     </dl>

@@ -52,6 +52,9 @@ export interface JobCard {
   readonly setUpAt?: string;
   readonly lastSignAt: string;
   readonly files?: number;
+  readonly added?: number;
+  readonly replaced?: number;
+  readonly deleted?: number;
   readonly bytes?: number;
   readonly tasks?: number;
 }
@@ -172,9 +175,14 @@ function cardOf(job: WatchedJob, { why, next }: Omit<Classification, 'standing'>
     ...(createdAt === '' ? {} : { setUpAt: createdAt }),
     lastSignAt: isoTime(job.lastSignMs),
     ...(files === undefined ? {} : { files }),
+    ...changesOf(job),
     ...(bytes === undefined ? {} : { bytes }),
     ...(tasks === undefined ? {} : { tasks }),
   };
+}
+
+function changesOf({ added, replaced = 0, deleted = 0 }: WatchedJob): Partial<JobCard> {
+  return added === undefined ? {} : { added, replaced, deleted };
 }
 
 /** A failed job's abort reason and its last error often quote each other. If so, this keeps only the longer text. */

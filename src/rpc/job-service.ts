@@ -71,11 +71,11 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       return {};
     }),
 
-    CommitJob: unary(ctx, ({ job, exactWinners, readAge }, { principal }, call) => {
+    CommitJob: unary(ctx, ({ job, exactWinners, readAge, listPaths }, { principal }, call) => {
       const winners = exactWinners === null ? undefined : decode.takeAttempts(exactWinners);
       return commitJob(
         ctx,
-        { job: decode.jobRef(job), exactWinners: winners, readAge: decode.readAge(readAge) },
+        { job: decode.jobRef(job), exactWinners: winners, readAge: decode.readAge(readAge), listPaths },
         principal,
         cancellationOf(call),
       );

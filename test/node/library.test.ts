@@ -46,6 +46,19 @@ const setups: typeof onS3 = [
 ];
 
 describe.each(setups)('runJob on %s', (_name, lake, options) => {
+  it('runJob reports its changes and paths, and keeps the shape of its result', async () => {
+    const table = lake.newTable();
+    const write = (...names: string[]): ReturnType<typeof runJob> =>
+      runJob(table, { ...options(), conflictMode: 'replace' }, (job) =>
+        Promise.all(names.map((name) => job.writeFile(name, 'x'))),
+      );
+    await write('a', 'b', 'p=1/c', 'p=1/d');
+    const result = await write('z', 'p=é 2/y', 'a');
+    expect(result.changes).toEqual({ added: 2, replaced: 1, deleted: 3 });
+    expect(result.paths).toEqual(['a', 'p=é 2/y', 'z'].map((name) => `${table}/${name}`));
+    expect(Object.keys(result)).toEqual(['token', 'destination', 'files', 'bytes']);
+  });
+
   it('runJob publishes one of several runs with the same idempotency key', async () => {
     const table = lake.newTable();
     const keyed = { ...options(), conflictMode: 'replace', idempotencyKey: 'day 1' } as const;

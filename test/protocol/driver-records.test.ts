@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { commitReply } from '../support/commit-reply.js';
+import { pendingsetsReply } from '../support/commit-reply.js';
 import {
   closeAllDaemons,
   expectError,
@@ -152,7 +152,7 @@ describe('CommitJobWithPendingsets', () => {
     }
     sets.push(await driverHeldTask(10, {}));
     const seen = watchRequests();
-    expect(await job.submit(...sets)).toEqual(commitReply({ files: 20, bytes: 30, tasks: 11 }));
+    expect(await job.submit(...sets)).toEqual(pendingsetsReply({ files: 20, bytes: 30, tasks: 11 }));
     await expectEnd(expected);
     const claims = seen.filter(({ key }) => key.includes('/claims/'));
     expect(claims.map(({ op }) => op).filter((op) => op === 'put')).toEqual(['put']);
@@ -169,7 +169,7 @@ describe('CommitJobWithPendingsets', () => {
     expect(answers).toEqual([answers[0], answers[0]]);
     await expectEnd({ a: 'a' });
     expect(await job.submit(set)).toEqual(answers[0]);
-    expect(await job.commit()).toEqual(answers[0]);
+    expect(await job.commit()).toEqual({ ...answers[0], publishedPaths: null });
     await expectEnd({ a: 'a' });
   });
 

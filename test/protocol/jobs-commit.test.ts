@@ -26,7 +26,8 @@ describe('jobs commit of a job that was not decided', () => {
   async function committedInPart() {
     await first.setup();
     const attempt = await first.runTask(0, { a: 'a' });
-    expect(await commitByHand()).toEqual({ files: 1, bytes: 1, tasks: 1, warnings: [] });
+    const changes = { added: 1, replaced: 0, deleted: 0 };
+    expect(await commitByHand()).toEqual({ files: 1, bytes: 1, tasks: 1, changes, warnings: [] });
     return attempt;
   }
 

@@ -1627,7 +1627,10 @@ type CommitJobRequest struct {
 	// task that never committed then goes unnoticed, and its output is missing.
 	ExactWinners *ExactWinners `protobuf:"bytes,2,opt,name=exact_winners,json=exactWinners,proto3" json:"exact_winners,omitempty"`
 	// OPTIONAL. Set this if the job's output depends on a read of its destination.
-	ReadAge       *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	ReadAge *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
+	// OPTIONAL. Asks for `published_paths`. The caller MUST then accept a response
+	// of 32 MiB.
+	ListPaths     bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1681,6 +1684,13 @@ func (x *CommitJobRequest) GetReadAge() *ReadAge {
 		return x.ReadAge
 	}
 	return nil
+}
+
+func (x *CommitJobRequest) GetListPaths() bool {
+	if x != nil {
+		return x.ListPaths
+	}
+	return false
 }
 
 // The attempts that a job publishes.
@@ -1738,7 +1748,8 @@ type CommitJobResponse struct {
 	Bytes int64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The number of tasks published.
 	Tasks int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
-	// Says that the table is damaged or blocked, and may get no success marker.
+	// Says that the table is damaged or blocked, and may get no success marker, or
+	// that an overwrite kept hidden files.
 	// A client SHOULD show these to its user. A retry may omit them.
 	Warnings []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// True if an earlier job with this idempotency key was published. This job
@@ -1746,9 +1757,15 @@ type CommitJobResponse struct {
 	// answer. The client reports success, and need not call AbortJob.
 	AlreadyCommitted bool `protobuf:"varint,5,opt,name=already_committed,json=alreadyCommitted,proto3" json:"already_committed,omitempty"`
 	// With `already_committed`, the token of the job that was published.
-	CommittedBy   string `protobuf:"bytes,6,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	CommittedBy string `protobuf:"bytes,6,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
+	// Absent if an earlier release answers or has decided the job, and with
+	// `already_committed`.
+	Changes *FileChanges `protobuf:"bytes,7,opt,name=changes,proto3" json:"changes,omitempty"`
+	// Set if the request has `list_paths`. It is absent if the paths exceed 16 MiB,
+	// with `already_committed`, and from an earlier release. A retry may omit it.
+	PublishedPaths *PublishedPaths `protobuf:"bytes,8,opt,name=published_paths,json=publishedPaths,proto3" json:"published_paths,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *CommitJobResponse) Reset() {
@@ -1823,6 +1840,131 @@ func (x *CommitJobResponse) GetCommittedBy() string {
 	return ""
 }
 
+func (x *CommitJobResponse) GetChanges() *FileChanges {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
+func (x *CommitJobResponse) GetPublishedPaths() *PublishedPaths {
+	if x != nil {
+		return x.PublishedPaths
+	}
+	return nil
+}
+
+// What a commit does to the files of its table, according to its plan. The counts
+// exclude directories, and the marker and manifests that the daemon writes.
+type FileChanges struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The published files whose names were free.
+	Added int64 `protobuf:"varint,1,opt,name=added,proto3" json:"added,omitempty"`
+	// The published files that overwrote a file of the same name.
+	Replaced int64 `protobuf:"varint,2,opt,name=replaced,proto3" json:"replaced,omitempty"`
+	// The old files that were deleted, without the replaced ones.
+	Deleted       int64 `protobuf:"varint,3,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FileChanges) Reset() {
+	*x = FileChanges{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FileChanges) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FileChanges) ProtoMessage() {}
+
+func (x *FileChanges) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FileChanges.ProtoReflect.Descriptor instead.
+func (*FileChanges) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *FileChanges) GetAdded() int64 {
+	if x != nil {
+		return x.Added
+	}
+	return 0
+}
+
+func (x *FileChanges) GetReplaced() int64 {
+	if x != nil {
+		return x.Replaced
+	}
+	return 0
+}
+
+func (x *FileChanges) GetDeleted() int64 {
+	if x != nil {
+		return x.Deleted
+	}
+	return 0
+}
+
+// All files that a job published.
+type PublishedPaths struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Relative to the destination, in any order. A file elsewhere has its URI.
+	Paths         []string `protobuf:"bytes,1,rep,name=paths,proto3" json:"paths,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PublishedPaths) Reset() {
+	*x = PublishedPaths{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PublishedPaths) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PublishedPaths) ProtoMessage() {}
+
+func (x *PublishedPaths) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PublishedPaths.ProtoReflect.Descriptor instead.
+func (*PublishedPaths) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *PublishedPaths) GetPaths() []string {
+	if x != nil {
+		return x.Paths
+	}
+	return nil
+}
+
 // A message of the stream that CommitJobWithPendingsets reads.
 type CommitJobWithPendingsetsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1839,7 +1981,7 @@ type CommitJobWithPendingsetsRequest struct {
 
 func (x *CommitJobWithPendingsetsRequest) Reset() {
 	*x = CommitJobWithPendingsetsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1851,7 +1993,7 @@ func (x *CommitJobWithPendingsetsRequest) String() string {
 func (*CommitJobWithPendingsetsRequest) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1864,7 +2006,7 @@ func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsRequest.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CommitJobWithPendingsetsRequest) GetMessage() isCommitJobWithPendingsetsRequest_Message {
@@ -1931,7 +2073,7 @@ type CommitJobHeader struct {
 
 func (x *CommitJobHeader) Reset() {
 	*x = CommitJobHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1943,7 +2085,7 @@ func (x *CommitJobHeader) String() string {
 func (*CommitJobHeader) ProtoMessage() {}
 
 func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1956,7 +2098,7 @@ func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CommitJobHeader) GetJob() *JobRef {
@@ -2001,7 +2143,7 @@ type Pendingsets struct {
 
 func (x *Pendingsets) Reset() {
 	*x = Pendingsets{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2013,7 +2155,7 @@ func (x *Pendingsets) String() string {
 func (*Pendingsets) ProtoMessage() {}
 
 func (x *Pendingsets) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2026,7 +2168,7 @@ func (x *Pendingsets) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pendingsets.ProtoReflect.Descriptor instead.
 func (*Pendingsets) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Pendingsets) GetPendingsets() [][]byte {
@@ -2052,7 +2194,8 @@ type CommitJobWithPendingsetsResponse struct {
 	Bytes int64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The number of tasks published.
 	Tasks int64 `protobuf:"varint,3,opt,name=tasks,proto3" json:"tasks,omitempty"`
-	// Says that the table is damaged or blocked, and may get no success marker.
+	// Says that the table is damaged or blocked, and may get no success marker, or
+	// that an overwrite kept hidden files.
 	// A client SHOULD show these to its user. A retry may omit them.
 	Warnings []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// True if an earlier job with this idempotency key was published. This job
@@ -2060,14 +2203,16 @@ type CommitJobWithPendingsetsResponse struct {
 	// answer. The client reports success, and need not call AbortJob.
 	AlreadyCommitted bool `protobuf:"varint,5,opt,name=already_committed,json=alreadyCommitted,proto3" json:"already_committed,omitempty"`
 	// With `already_committed`, the token of the job that was published.
-	CommittedBy   string `protobuf:"bytes,6,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
+	CommittedBy string `protobuf:"bytes,6,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
+	// As in CommitJobResponse.
+	Changes       *FileChanges `protobuf:"bytes,7,opt,name=changes,proto3" json:"changes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CommitJobWithPendingsetsResponse) Reset() {
 	*x = CommitJobWithPendingsetsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2079,7 +2224,7 @@ func (x *CommitJobWithPendingsetsResponse) String() string {
 func (*CommitJobWithPendingsetsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2092,7 +2237,7 @@ func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CommitJobWithPendingsetsResponse) GetFiles() int64 {
@@ -2137,6 +2282,13 @@ func (x *CommitJobWithPendingsetsResponse) GetCommittedBy() string {
 	return ""
 }
 
+func (x *CommitJobWithPendingsetsResponse) GetChanges() *FileChanges {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
 // The request of GetCommitStatus.
 type GetCommitStatusRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2148,7 +2300,7 @@ type GetCommitStatusRequest struct {
 
 func (x *GetCommitStatusRequest) Reset() {
 	*x = GetCommitStatusRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2160,7 +2312,7 @@ func (x *GetCommitStatusRequest) String() string {
 func (*GetCommitStatusRequest) ProtoMessage() {}
 
 func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2173,7 +2325,7 @@ func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetCommitStatusRequest) GetJob() *JobRef {
@@ -2200,7 +2352,7 @@ type GetCommitStatusResponse struct {
 
 func (x *GetCommitStatusResponse) Reset() {
 	*x = GetCommitStatusResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2212,7 +2364,7 @@ func (x *GetCommitStatusResponse) String() string {
 func (*GetCommitStatusResponse) ProtoMessage() {}
 
 func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2225,7 +2377,7 @@ func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
@@ -2258,7 +2410,7 @@ type AbortJobRequest struct {
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2270,7 +2422,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2283,7 +2435,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -2318,7 +2470,7 @@ type AbortJobResponse struct {
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2330,7 +2482,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2343,7 +2495,7 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
@@ -2364,7 +2516,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2376,7 +2528,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2389,7 +2541,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -2410,7 +2562,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2422,7 +2574,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2435,7 +2587,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -2456,7 +2608,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2468,7 +2620,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2481,7 +2633,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -2502,7 +2654,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2514,7 +2666,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2527,7 +2679,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -2553,7 +2705,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2565,7 +2717,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2578,7 +2730,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -2611,7 +2763,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2623,7 +2775,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2636,7 +2788,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 // The request of ListFiles.
@@ -2661,7 +2813,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2673,7 +2825,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2686,7 +2838,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -2738,7 +2890,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2750,7 +2902,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2763,7 +2915,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -2802,7 +2954,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2814,7 +2966,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2827,7 +2979,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -2888,7 +3040,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2900,7 +3052,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2913,7 +3065,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -2953,7 +3105,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2965,7 +3117,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2978,7 +3130,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 // The request of DescribeDeletions.
@@ -2992,7 +3144,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3004,7 +3156,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3017,7 +3169,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -3044,7 +3196,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3056,7 +3208,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3069,7 +3221,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -3113,7 +3265,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3125,7 +3277,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3138,7 +3290,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -3166,7 +3318,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3178,7 +3330,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3191,7 +3343,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -3216,7 +3368,7 @@ type ListCommittedFilesRequest struct {
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3228,7 +3380,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3241,7 +3393,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -3277,7 +3429,7 @@ type ListCommittedFilesResponse struct {
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3289,7 +3441,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3302,7 +3454,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -3344,7 +3496,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3356,7 +3508,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3369,7 +3521,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -3412,7 +3564,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3424,7 +3576,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3437,7 +3589,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -3456,7 +3608,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3468,7 +3620,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3481,7 +3633,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -3591,20 +3743,30 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x122\n" +
 	"\x05files\x18\x03 \x03(\v2\x1c.commitbridge.v1.PendingFileR\x05files\"\x13\n" +
-	"\x11AbortTaskResponse\"\xb6\x01\n" +
+	"\x11AbortTaskResponse\"\xd5\x01\n" +
 	"\x10CommitJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12B\n" +
 	"\rexact_winners\x18\x02 \x01(\v2\x1d.commitbridge.v1.ExactWinnersR\fexactWinners\x123\n" +
-	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\"K\n" +
+	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12\x1d\n" +
+	"\n" +
+	"list_paths\x18\x04 \x01(\bR\tlistPaths\"K\n" +
 	"\fExactWinners\x12;\n" +
-	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xc1\x01\n" +
+	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xc3\x02\n" +
 	"\x11CommitJobResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
 	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\x12\x1a\n" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12+\n" +
 	"\x11already_committed\x18\x05 \x01(\bR\x10alreadyCommitted\x12!\n" +
-	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\"\x9e\x01\n" +
+	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\x126\n" +
+	"\achanges\x18\a \x01(\v2\x1c.commitbridge.v1.FileChangesR\achanges\x12H\n" +
+	"\x0fpublished_paths\x18\b \x01(\v2\x1f.commitbridge.v1.PublishedPathsR\x0epublishedPaths\"Y\n" +
+	"\vFileChanges\x12\x14\n" +
+	"\x05added\x18\x01 \x01(\x03R\x05added\x12\x1a\n" +
+	"\breplaced\x18\x02 \x01(\x03R\breplaced\x12\x18\n" +
+	"\adeleted\x18\x03 \x01(\x03R\adeleted\"&\n" +
+	"\x0ePublishedPaths\x12\x14\n" +
+	"\x05paths\x18\x01 \x03(\tR\x05paths\"\x9e\x01\n" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
 	"\x06header\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batchB\t\n" +
@@ -3616,14 +3778,15 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x0enames_attempts\x18\x04 \x01(\bR\rnamesAttempts\"l\n" +
 	"\vPendingsets\x12 \n" +
 	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\x12;\n" +
-	"\battempts\x18\x02 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xd0\x01\n" +
+	"\battempts\x18\x02 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\x88\x02\n" +
 	" CommitJobWithPendingsetsResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
 	"\x05tasks\x18\x03 \x01(\x03R\x05tasks\x12\x1a\n" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12+\n" +
 	"\x11already_committed\x18\x05 \x01(\bR\x10alreadyCommitted\x12!\n" +
-	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\"C\n" +
+	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\x126\n" +
+	"\achanges\x18\a \x01(\v2\x1c.commitbridge.v1.FileChangesR\achanges\"C\n" +
 	"\x16GetCommitStatusRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"X\n" +
 	"\x17GetCommitStatusResponse\x12\x1b\n" +
@@ -3761,7 +3924,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -3787,40 +3950,42 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*CommitJobRequest)(nil),                 // 21: commitbridge.v1.CommitJobRequest
 	(*ExactWinners)(nil),                     // 22: commitbridge.v1.ExactWinners
 	(*CommitJobResponse)(nil),                // 23: commitbridge.v1.CommitJobResponse
-	(*CommitJobWithPendingsetsRequest)(nil),  // 24: commitbridge.v1.CommitJobWithPendingsetsRequest
-	(*CommitJobHeader)(nil),                  // 25: commitbridge.v1.CommitJobHeader
-	(*Pendingsets)(nil),                      // 26: commitbridge.v1.Pendingsets
-	(*CommitJobWithPendingsetsResponse)(nil), // 27: commitbridge.v1.CommitJobWithPendingsetsResponse
-	(*GetCommitStatusRequest)(nil),           // 28: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 29: commitbridge.v1.GetCommitStatusResponse
-	(*AbortJobRequest)(nil),                  // 30: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 31: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 32: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 33: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 34: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 35: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 36: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 37: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 38: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 39: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 40: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 41: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 42: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 43: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 44: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 45: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 46: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 47: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 48: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 49: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 50: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 51: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 52: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 53: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 54: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 55: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 56: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 57: google.protobuf.Timestamp
+	(*FileChanges)(nil),                      // 24: commitbridge.v1.FileChanges
+	(*PublishedPaths)(nil),                   // 25: commitbridge.v1.PublishedPaths
+	(*CommitJobWithPendingsetsRequest)(nil),  // 26: commitbridge.v1.CommitJobWithPendingsetsRequest
+	(*CommitJobHeader)(nil),                  // 27: commitbridge.v1.CommitJobHeader
+	(*Pendingsets)(nil),                      // 28: commitbridge.v1.Pendingsets
+	(*CommitJobWithPendingsetsResponse)(nil), // 29: commitbridge.v1.CommitJobWithPendingsetsResponse
+	(*GetCommitStatusRequest)(nil),           // 30: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 31: commitbridge.v1.GetCommitStatusResponse
+	(*AbortJobRequest)(nil),                  // 32: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 33: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 34: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 35: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 36: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 37: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 38: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 39: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 40: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 41: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 42: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 43: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 44: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 45: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 46: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 47: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 48: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 49: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 50: commitbridge.v1.ListCommittedFilesResponse
+	(*CommittedFile)(nil),                    // 51: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 52: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 53: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 54: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 55: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 56: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 57: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 58: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 59: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -3830,90 +3995,93 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	5,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
 	7,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	7,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	52, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	4,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	8,  // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	52, // 10: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 11: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	54, // 12: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	52, // 13: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 14: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	54, // 10: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	55, // 11: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	56, // 12: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	54, // 13: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	55, // 14: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	16, // 15: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
 	17, // 16: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	52, // 17: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	53, // 18: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	55, // 19: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	52, // 20: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 21: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	56, // 22: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	52, // 23: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 17: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	55, // 18: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	57, // 19: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	54, // 20: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	55, // 21: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	58, // 22: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	54, // 23: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
 	22, // 24: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
 	8,  // 25: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	53, // 26: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	25, // 27: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
-	26, // 28: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	52, // 29: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	8,  // 30: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	53, // 31: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	52, // 32: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 33: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	3,  // 34: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	52, // 35: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 36: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 37: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 38: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	52, // 39: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	40, // 40: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	57, // 41: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	52, // 42: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	52, // 43: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 44: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 45: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	52, // 46: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	49, // 47: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	57, // 48: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	52, // 49: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 50: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	11, // 51: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	13, // 52: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	15, // 53: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	19, // 54: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	21, // 55: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	24, // 56: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	28, // 57: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	30, // 58: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	32, // 59: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	34, // 60: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	36, // 61: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	38, // 62: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	41, // 63: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	43, // 64: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	45, // 65: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	47, // 66: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	50, // 67: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	10, // 68: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	12, // 69: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	14, // 70: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	18, // 71: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	20, // 72: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	23, // 73: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	27, // 74: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	29, // 75: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	31, // 76: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	33, // 77: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	35, // 78: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	37, // 79: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	39, // 80: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	42, // 81: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	44, // 82: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	46, // 83: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	48, // 84: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	51, // 85: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	68, // [68:86] is the sub-list for method output_type
-	50, // [50:68] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	55, // 26: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	24, // 27: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
+	25, // 28: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
+	27, // 29: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
+	28, // 30: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	54, // 31: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	8,  // 32: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
+	55, // 33: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	24, // 34: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
+	54, // 35: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 36: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	3,  // 37: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	54, // 38: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 39: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 40: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	55, // 41: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	54, // 42: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	42, // 43: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	59, // 44: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	54, // 45: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 46: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 47: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 48: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	54, // 49: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	51, // 50: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	59, // 51: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	54, // 52: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	9,  // 53: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	11, // 54: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	13, // 55: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	15, // 56: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	19, // 57: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	21, // 58: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	26, // 59: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	30, // 60: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	32, // 61: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	34, // 62: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	36, // 63: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	38, // 64: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	40, // 65: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	43, // 66: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	45, // 67: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	47, // 68: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	49, // 69: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	52, // 70: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	10, // 71: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	12, // 72: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	14, // 73: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	18, // 74: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	20, // 75: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	23, // 76: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	29, // 77: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	31, // 78: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	33, // 79: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	35, // 80: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	37, // 81: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	39, // 82: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	41, // 83: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	44, // 84: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	46, // 85: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	48, // 86: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	50, // 87: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	53, // 88: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	71, // [71:89] is the sub-list for method output_type
+	53, // [53:71] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -3927,7 +4095,7 @@ func file_commitbridge_v1_job_service_proto_init() {
 		(*CommitTaskRequest_Header)(nil),
 		(*CommitTaskRequest_Files)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[20].OneofWrappers = []any{
+	file_commitbridge_v1_job_service_proto_msgTypes[22].OneofWrappers = []any{
 		(*CommitJobWithPendingsetsRequest_Header)(nil),
 		(*CommitJobWithPendingsetsRequest_Batch)(nil),
 	}
@@ -3937,7 +4105,7 @@ func file_commitbridge_v1_job_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   48,
+			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

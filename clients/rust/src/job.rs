@@ -33,6 +33,17 @@ pub struct Published {
     pub tasks: i64,
 }
 
+/// What a commit did to the files of its destination; see [`Job::changes`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FileChanges {
+    /// The published files whose names were free.
+    pub added: i64,
+    /// The published files that overwrote a file of the same name.
+    pub replaced: i64,
+    /// The old files that were deleted, without the replaced ones.
+    pub deleted: i64,
+}
+
 /// A set of files that all appear when the job is committed, or not at all. A job that is dropped publishes nothing,
 /// but its uploads stay open until the daemon's `gc` aborts them. [`Job::abort`] removes them immediately.
 pub struct Job {
@@ -45,6 +56,7 @@ pub struct Job {
     setup_warnings: Vec<String>,
     /// The warnings of the setup and the commit together.
     warnings: OnceCell<Vec<String>>,
+    changes: OnceCell<FileChanges>,
     outcome: KnownOutcome,
     is_repeated: AtomicBool,
     /// Keeps `create` from beginning the job's own attempt after a commit has found none.
@@ -93,6 +105,7 @@ impl Job {
             receipts: Mutex::default(),
             setup_warnings,
             warnings: OnceCell::new(),
+            changes: OnceCell::new(),
             outcome: KnownOutcome::default(),
             is_repeated: AtomicBool::new(false),
             committing: RwLock::default(),
@@ -108,6 +121,11 @@ impl Job {
     /// nothing. If this is true at the start, the program can skip its work. It can also become true at the commit.
     pub fn already_committed(&self) -> bool {
         self.is_repeated.load(SeqCst)
+    }
+
+    /// What the commit did. It is `None` before the commit succeeds, and with a daemon of an earlier release.
+    pub fn changes(&self) -> Option<FileChanges> {
+        self.changes.get().copied().or_else(|| self.already_committed().then(FileChanges::default))
     }
 
     pub(crate) fn mark_repeated(&self) {
@@ -200,7 +218,7 @@ impl Job {
         let winner =
             |Receipt { task, attempt_number, attempt_id, .. }| TaskAttemptRef { task, attempt_number, attempt_id };
         let exact_winners = Some(ExactWinners { attempts: receipts.into_iter().map(winner).collect() });
-        let request = CommitJobRequest { job: Some(self.job.clone()), exact_winners, read_age: None };
+        let request = CommitJobRequest { job: Some(self.job.clone()), exact_winners, ..Default::default() };
         self.outcome.learn(Outcome::Unknown);
         let answer: Result<CommitJobResponse, _> = self.connection.call("JobService/CommitJob", &[request], JOB).await;
         // Only this error shows that nothing was decided.
@@ -211,6 +229,9 @@ impl Job {
         self.outcome.learn(Outcome::Published);
         if answer.already_committed {
             self.mark_repeated();
+        }
+        if let Some(crate::v1::FileChanges { added, replaced, deleted }) = answer.changes {
+            self.changes.set(FileChanges { added, replaced, deleted }).ok();
         }
         self.add_commit_warnings(&answer.warnings);
         Ok(Published { files: answer.files, bytes: answer.bytes, tasks: answer.tasks })

@@ -43,7 +43,7 @@ pub use attributes::ObjectAttributes;
 pub use daemon::Daemon;
 pub use error::Error;
 pub use file::{File, FileOptions};
-pub use job::{Job, Published};
+pub use job::{FileChanges, Job, Published};
 pub use outcome::Outcome;
 pub use setup::{ConflictMode, ConflictScope, JobBuilder, JobOptions};
 pub use task::{Receipt, Task};

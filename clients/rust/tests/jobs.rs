@@ -239,7 +239,9 @@ async fn an_overwrite_with_missing_receipts_is_refused() {
     assert_eq!(objects("omitted"), one("old", "rows"));
 
     job.skip(&second);
+    assert_eq!(job.changes(), None);
     job.commit().await.unwrap();
+    assert_eq!(job.changes(), Some(commitbridge::FileChanges { added: 1, replaced: 0, deleted: 1 }));
     assert_eq!(objects("omitted"), one("m-000000", "rows"));
 }
 

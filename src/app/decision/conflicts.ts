@@ -8,6 +8,7 @@ import type { AppContext } from '../context.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
+import { keptFilesWarnings } from './kept-files.js';
 import { listConflicts, type Directory } from './list-conflicts.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import { OutputDirectories } from './output-directories.js';
@@ -19,6 +20,9 @@ export interface Conflicts {
   readonly deletions: DeletionList;
   /** Maps URI to ETag for the deleted files that have the name of a real directory that the job needs. */
   readonly blockers: ReadonlyMap<string, string>;
+  /** How many of the deletions are files. */
+  readonly deletedFiles: number;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -33,6 +37,7 @@ export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys
   const blockers = new Map<string, string>();
   const own = new OwnKeys(keys);
   const needed = new OutputDirectories(job.destination, keys);
+  let deletedFiles = 0;
   const add = async (object: Deletion): Promise<void> => {
     if (object.key.endsWith('/')) {
       if (!(await needed.has({ ...object, key: object.key.slice(0, -1) }))) deletions.add(object);
@@ -42,6 +47,7 @@ export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys
     if ((await hasRealDirectories(ctx, object)) && (await needed.has(object)))
       blockers.set(uriOf(object), object.etag);
     deletions.add(object);
+    deletedFiles++;
   };
 
   // `replace` may find the same objects again.
@@ -50,12 +56,15 @@ export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys
     if (conflictMode !== 'append') removed.add(uriOf(object));
     await add(object);
   }
-  if (conflictMode === 'append') return { deletions, blockers };
+  if (conflictMode === 'append') return { deletions, blockers, deletedFiles, warnings: [] };
 
   const directories = await directoriesOf(job, keys);
-  for await (const object of listConflicts(ctx, job, directories, { withHidden: replaceHidden, needed }))
+  const spared = conflictMode === 'replace' && !replaceHidden ? new DeletionList() : undefined;
+  const emptying = { withHidden: replaceHidden, needed, spared };
+  for await (const object of listConflicts(ctx, job, directories, emptying))
     if (removed.size === 0 || !removed.has(uriOf(object))) await add(object);
-  return { deletions, blockers };
+  const isGone = async (file: StoreUri): Promise<boolean> => removed.has(uriOf(file)) || own.has(file);
+  return { deletions, blockers, deletedFiles, warnings: await keptFilesWarnings(spared ?? [], isGone) };
 }
 
 /** Yields each existing object that the job's removals name, once. */

@@ -1,4 +1,5 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
+import type { FileChanges } from '../../core/job/file-changes.js';
 import type { JobState } from '../../core/job/job-state.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
@@ -29,6 +30,7 @@ import { waitInQueue, whileUndecided } from './wait-in-queue.js';
 export interface CommitRequest extends NamedWinners {
   /** Set if the job's output depends on a read of its destination. */
   readonly read?: Read | undefined;
+  readonly listPaths?: boolean | undefined;
 }
 
 /** A retry cannot cure these errors, so they abort the job. */
@@ -50,6 +52,7 @@ export interface Decided extends Known {
 
 interface Judged {
   readonly affected: Affected;
+  readonly changes: FileChanges;
   readonly warnings: readonly string[];
 }
 
@@ -103,6 +106,7 @@ export async function decide(
     bytes,
     overwrites: plan.overwrites.length,
     deletions: plan.deletions.length,
+    changes: judged.changes,
     decidedAt: isoNow(ctx.clock),
     byHand: named.byHand,
   });
@@ -175,7 +179,7 @@ async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Win
   const judged = judgeConflicts(ctx, job, keys);
   // In mode `fail`, wait for this check first. It may fail quickly, and the next check can cost one request per key.
   if (job.record.options.conflictMode === 'fail') await judged;
-  const [{ deletions, blockers }, found, warnings] = await allDone(
+  const [{ deletions, blockers, deletedFiles, warnings }, found, spellings] = await allDone(
     judged,
     findOverwrites(ctx, keys),
     checkPartitionSpellings(ctx, job, keys),
@@ -192,7 +196,11 @@ async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Win
   await planDirectories(ctx, job, keys, overwrittenEtags);
   const others = [...overwrittenEtags.keys()].filter((uri) => uri !== trial).sort();
   const overwrites = trial === undefined ? others : [trial, ...others];
-  return { affected: { deletions, overwrites, overwrittenEtags }, warnings };
+  return {
+    affected: { deletions, overwrites, overwrittenEtags },
+    changes: { added: winners.files - found.size, replaced: found.size, deleted: deletedFiles },
+    warnings: [...spellings, ...warnings],
+  };
 }
 
 /** Aborts the job because of a permanent error. If another call has already decided, that decision applies. */

@@ -15,6 +15,7 @@ import type { Job } from '../records/job.js';
 import { headFile } from '../requests/head-file.js';
 import { listAll } from '../support/list-all.js';
 import { allDone, deferFailure, mapAhead } from '../support/map-limit.js';
+import { mayAffectReaders } from './kept-files.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import type { OutputDirectories } from './output-directories.js';
 
@@ -32,6 +33,8 @@ export interface Directory {
 interface Emptying {
   readonly withHidden: boolean;
   readonly needed: OutputDirectories;
+  /** Receives the hidden files that are not deleted, in listing order. */
+  readonly spared?: DeletionList | undefined;
 }
 
 /** A page of a listing can take most of a megabyte, so fewer listings than Completes are in flight. */
@@ -47,12 +50,21 @@ export async function* listConflicts(
   ctx: AppContext,
   job: Job,
   directories: readonly Directory[],
-  { withHidden, needed }: Emptying,
+  { withHidden, needed, spared }: Emptying,
 ): AsyncGenerator<Deletion> {
   const limit = Math.min(maxListings, ctx.options.completeConcurrency);
-  const list = (directory: Directory): Promise<DeletionList> =>
-    conflictsIn(ctx, job, directory, { withHidden: withHidden && !directory.isShallow, needed });
-  for await (const found of mapAhead(outermost(directories), limit, list)) yield* found;
+  const list = async (directory: Directory): Promise<readonly [DeletionList, Iterable<Deletion>]> => {
+    const how = {
+      withHidden: withHidden && !directory.isShallow,
+      needed,
+      spared: spared && new DeletionList(),
+    };
+    return [await conflictsIn(ctx, job, directory, how), how.spared ?? []];
+  };
+  for await (const [found, hidden] of mapAhead(outermost(directories), limit, list)) {
+    for (const file of hidden) spared?.add(file);
+    yield* found;
+  }
 }
 
 /** Drops the directories that are inside another one, and sorts the rest in listing order. */
@@ -72,7 +84,7 @@ async function conflictsIn(
   ctx: AppContext,
   job: Job,
   { uri, isShallow, mayBeFile }: Directory,
-  { withHidden, needed }: Emptying,
+  { withHidden, needed, spared }: Emptying,
 ): Promise<DeletionList> {
   const { scheme, bucket, key: directory } = uri;
   const store = ctx.roots.storeOf(uri);
@@ -112,7 +124,11 @@ async function conflictsIn(
     const mayUse = ctx.roots.mayUse(object, job.record.principal);
     if (mayUse && isConflict(object)) add(object);
     else if (mayUse && key.endsWith('/') && isVisible(parentKey(key))) directoryMarkers.push(object);
-    else for (let above = parentKey(key); above !== ''; above = parentKey(above)) occupied.add(above);
+    else {
+      for (let above = parentKey(key); above !== ''; above = parentKey(above)) occupied.add(above);
+      if (mayUse && mayAffectReaders(directory, key) && !rewritten.has(formatUri(object)))
+        spared?.add(object);
+    }
   }
   if (mustBeEmpty || isShallow) return found;
   // A user may have created any other real directory, with permissions of its own.

@@ -2,9 +2,11 @@ import { readOf, type ReadAge } from '../../core/job/stale-read.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
+import type { FileChanges } from '../../core/job/file-changes.js';
 import { jobStep } from '../../core/job/job-rules.js';
 import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import { PackedList } from '../../core/collections/packed-list.js';
+import type { Change } from '../../core/records/change-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { CallSignal } from '../../ports/call-signal.js';
@@ -20,6 +22,7 @@ import { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { reportResult } from '../support/report-result.js';
 import { taskRecordsOf } from '../task-records/modes.js';
+import { pathsAmong, readPaths, type PublishedPaths } from './published-paths.js';
 import { refuseOtherWinners } from './refuse-other-winners.js';
 import { withAdvice } from './stuck-commit.js';
 
@@ -33,6 +36,8 @@ export interface CommitJobResult extends RerunAnswer {
   readonly files: number;
   readonly bytes: number;
   readonly tasks: number;
+  readonly changes?: FileChanges;
+  readonly publishedPaths?: PublishedPaths;
   readonly warnings: string[];
 }
 
@@ -41,6 +46,7 @@ export interface CommitJobInput {
   /** May be iterated only once. */
   readonly exactWinners: Iterable<AttemptRef> | undefined;
   readonly readAge?: ReadAge | undefined;
+  readonly listPaths?: boolean | undefined;
 }
 
 export async function commitJob(
@@ -52,19 +58,25 @@ export async function commitJob(
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
-  return commitWinners(ctx, job, { exact, read }, cancelled);
+  return commitWinners(ctx, job, { exact, read, listPaths: input.listPaths }, cancelled);
 }
 
 /** Concurrent calls with the same winners share one commit. */
 export function commitWinners(
   ctx: AppContext,
   job: Job,
-  { exact, read }: { exact: PackedList<TaskAttempt> | undefined; read: CommitRequest['read'] },
+  {
+    exact,
+    read,
+    listPaths = false,
+  }: { exact: PackedList<TaskAttempt> | undefined } & Pick<CommitRequest, 'read' | 'listPaths'>,
   cancelled?: CallSignal,
 ): Promise<CommitJobResult> {
   const digest = exact === undefined ? '' : sha256Hex(Buffer.concat([...exact.blocks()]));
   return ctx.commits.callers.attend(job.token, cancelled, () =>
-    ctx.singleFlight.run(`commit ${job.name} ${digest}`, () => commitSetUpJob(ctx, job, { exact, read })),
+    ctx.singleFlight.run(`commit ${job.name} ${digest} ${listPaths}`, () =>
+      commitSetUpJob(ctx, job, { exact, read, listPaths }),
+    ),
   );
 }
 
@@ -92,14 +104,13 @@ export async function commitSetUpJob(
     ),
   );
   if (result.alreadyCommitted === true) return result;
-  const { files, bytes, tasks, warnings } = result;
   ctx.logger.info('job committed', {
     job: job.token,
     job_attempt: job.number,
-    files,
+    files: result.files,
     duration_ms: Math.round(ctx.clock.monotonicMs() - startedAt),
   });
-  return { files, bytes, tasks, warnings };
+  return result;
 }
 
 async function commit(ctx: AppContext, found: Job, named: CommitRequest): Promise<CommitJobResult> {
@@ -108,18 +119,27 @@ async function commit(ctx: AppContext, found: Job, named: CommitRequest): Promis
   });
   if ('committedBy' in ended)
     return { files: 0, bytes: 0, tasks: 0, warnings: [], alreadyCommitted: true, ...ended };
-  const { job, decision, isOwnPlan, warnings } = ended;
+  const { job, decision, isOwnPlan, warnings, added } = ended;
   // This check comes after the publication, because the AbortJob that follows a refusal would roll the job back.
   if (!isOwnPlan) await refuseOtherWinners(job, decision, named);
-  return { ...decision, warnings };
+  const { files, bytes, tasks, changes } = decision;
+  const result = { files, bytes, tasks, warnings, ...(changes && { changes }) };
+  if (named.listPaths !== true) return result;
+  const publishedPaths = added === undefined ? await readPaths(job, decision) : pathsAmong(job, [added]);
+  return { ...result, ...(publishedPaths && { publishedPaths }) };
 }
 
-interface Published {
-  readonly job: Job;
-  readonly decision: CommitDecision;
+/** What a call remembers of its own planning. */
+interface Planning {
   /** The decision names the plan that this call made. */
   readonly isOwnPlan: boolean;
+  readonly added: Iterable<Change> | undefined;
   readonly warnings: string[];
+}
+
+interface Published extends Planning {
+  readonly job: Job;
+  readonly decision: CommitDecision;
 }
 
 /**
@@ -138,7 +158,7 @@ async function publishInQueue(
     const isCurrent =
       job.record.hmacKey === found.record.hmacKey && isExclusive(job.record) === isExclusive(found.record);
     if (!isCurrent) return job;
-    const { publication, state, isOwnPlan, warnings } = await beginPublication(ctx, job, queue, seen, named);
+    const { publication, state, ...planning } = await beginPublication(ctx, job, queue, seen, named);
     if (state.state === 'aborted' && state.committedBy !== undefined) {
       // The call succeeds, so no AbortJob follows.
       abortLeftovers(ctx, job);
@@ -147,8 +167,8 @@ async function publishInQueue(
     return {
       job,
       decision: await publication.run(state),
-      isOwnPlan,
-      warnings: [...warnings, ...(await tableWarnings(ctx, queue))],
+      ...planning,
+      warnings: [...planning.warnings, ...(await tableWarnings(ctx, queue))],
     };
   });
   return result instanceof Job ? publishInQueue(ctx, result, named) : result;
@@ -161,12 +181,7 @@ async function beginPublication(
   queue: CommitQueue,
   seen: JobState,
   named: CommitRequest,
-): Promise<{
-  readonly publication: Publication;
-  readonly state: JobState;
-  readonly isOwnPlan: boolean;
-  readonly warnings: readonly string[];
-}> {
+): Promise<Planning & { readonly publication: Publication; readonly state: JobState }> {
   // A job attempt that adopted a commit never writes its own decision, even if the adopted decision is gone.
   const mayDecide = jobStep('commitJob', seen).step === 'decide' && job.decidedBy.number === job.number;
   // List the queue while the winners are read.
@@ -177,12 +192,12 @@ async function beginPublication(
   // Another call may have ended the job and listed its records before this call stored its own. Clean up again.
   const isLate = taskRecordsOf(ctx, job).writesAtJobCommit && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
-  const isOwnPlan = decided?.planned !== undefined;
   return {
     publication: new Publication(ctx, job, queue, decided, named.byHand !== true),
     state,
-    isOwnPlan,
-    warnings: decided?.warnings ?? [],
+    isOwnPlan: decided?.planned !== undefined,
+    added: decided?.planned?.sets.added,
+    warnings: [...(decided?.warnings ?? [])],
   };
 }
 

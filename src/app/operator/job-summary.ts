@@ -1,13 +1,14 @@
 import type { TableState } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
+import type { FileChanges } from '../../core/job/file-changes.js';
 import { hasEnded, whyLeft, type JobState } from '../../core/job/job-state.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { stagingName } from '../records/roots.js';
 import { isUnreadable } from '../support/refusals.js';
 
-/** What an operator sees of a job. */
-export interface JobSummary {
+/** What an operator sees of a job. It has the counts of {@link FileChanges} once it is done. */
+export interface JobSummary extends Partial<FileChanges> {
   readonly token: JobToken;
   readonly jobAttempt: number;
   readonly destination: string;
@@ -85,6 +86,7 @@ export function summaryOf(attempt: JobAttempt, job: JobRecord | undefined, state
     ...factsOf(attempt, job),
     state: isLeft ? 'left' : state.state,
     ...sizeOf(state),
+    ...(state.state === 'done' && !isLeft && state.decision.changes),
     ...reasonOf(state),
     ...(committedBy !== undefined && { committedBy }),
   };

@@ -1,4 +1,4 @@
-import type { Published } from '../../client/api.js';
+import type { FileChanges, Published } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
 import { connectToDaemon } from '../../client/daemon/daemon-connection.js';
 import { connectToEngine } from '../../client/engine-connection.js';
@@ -18,7 +18,7 @@ import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { growHeapSlowly } from '../heap.js';
 import { type CliIo, print } from '../io.js';
 import { loadCommandConfig } from '../load-config.js';
-import { openClientLogger } from '../open-logger.js';
+import { openClientLogger, openLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
 import { stopOnSignal } from '../stop-signals.js';
 import { withConfiguration, withoutConfiguration } from '../wording.js';
@@ -71,13 +71,19 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
       );
     } else {
       const published = await publish(connection, request, inventory, deps);
-      const { committedBy } = published;
+      const { committedBy, changes } = published;
       output(
-        { dryRun: false, ...published, skipped },
+        { dryRun: false, ...published, skipped, ...changes },
         committedBy === undefined ? `Published ${amount}` : alreadyCommitted(destination, committedBy),
       );
+      if (changes !== undefined && parsed.values['json'] !== true) noteChanges(io, changes);
     }
   });
+}
+
+/** This goes to stderr, because scripts parse the single line on stdout. */
+function noteChanges(io: CliIo, { added, replaced, deleted }: FileChanges): void {
+  if (replaced + deleted > 0) note(io, `Files: ${added} added, ${replaced} replaced, ${deleted} deleted.`);
 }
 
 function alreadyCommitted(destination: string, token: string): string {
@@ -116,12 +122,20 @@ async function withConnection(
     use(connection).finally(() => connection.close());
   if (daemon !== undefined) return useAndClose(connectToDaemon(daemon, deps.io.env, withConfiguration));
   const isReadOnly = parsed.values['dry-run'] === true;
-  const { config: loaded, isDerived } = loadCommandConfig(
+  const {
+    config: loaded,
+    isDerived,
+    effective,
+  } = loadCommandConfig(
     { ...parsed, root: { location: source.destination, isExact: false, isWritten: !isReadOnly } },
     deps,
   );
   const wording = isDerived ? withoutConfiguration : withConfiguration;
-  const logger = openClientLogger(loaded, deps.io, wording);
+  // A level in a configuration file is meant for the daemon that shares the file.
+  const asksForInfo = effective.some(
+    ({ path, shown, origin }) => path === 'log.level' && shown === 'info' && /^(?:flag|env) /.test(origin),
+  );
+  const logger = asksForInfo ? openLogger(loaded, deps.io) : openClientLogger(loaded, deps.io, wording);
   try {
     const search = { buildApp: deps.buildApp, logger, destination: source.destination, isReadOnly };
     const config = await resolveStagings(loaded, search);

@@ -22,6 +22,8 @@ export const longTimeoutMs = 3_600_000;
 const channelOptions = {
   // The library retries by itself, because it knows the error reasons and the other addresses.
   'grpc.enable_retries': 0,
+  // The response of CommitJob lists the published paths.
+  'grpc.max_receive_message_length': 32 * 1024 * 1024,
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 2_000,
   'grpc.enable_http_proxy': 0,

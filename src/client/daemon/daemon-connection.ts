@@ -5,7 +5,7 @@ import type { Environment } from '../../config/credentials.js';
 import type { Wording } from '../../core/text/advice.js';
 import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { decodeAlgorithm } from '../../rpc/checksums.js';
-import type { Daemon } from '../api.js';
+import type { Daemon, FileChanges } from '../api.js';
 import type { Connection, JobAnswer, Limits, Totals } from '../connection.js';
 import { failure } from '../errors.js';
 import { protocolVersion } from '../job-options.js';
@@ -31,10 +31,16 @@ export function connectToDaemon(daemon: Daemon, env: Environment, wording?: Word
         throw error;
       }
     },
-    async commitJob(job, winners) {
-      const request = { job: wireJob(job), exactWinners: { attempts: [...winners] } };
+    async commitJob(job, winners, listPaths) {
+      const request = { job: wireJob(job), exactWinners: { attempts: [...winners] }, listPaths };
       const response = await channels.call(jobService.CommitJob, [request], longTimeoutMs);
-      return { ...totalsOf(response), ...answerOf(response) };
+      const { changes, publishedPaths } = response;
+      return {
+        ...totalsOf(response),
+        ...answerOf(response),
+        ...(changes && { changes: changesOf(changes) }),
+        ...(publishedPaths && { publishedPaths }),
+      };
     },
     async explainWait(job) {
       const { waitsFor, explanation } = await channels.call(jobService.GetCommitStatus, [
@@ -91,4 +97,8 @@ function answerOf(response: JobAnswer & { readonly alreadyCommitted: boolean }):
 
 function totalsOf({ files, bytes }: { readonly files: string; readonly bytes: string }): Totals {
   return { files: Number(files), bytes: Number(bytes) };
+}
+
+function changesOf({ added, replaced, deleted }: Record<keyof FileChanges, string>): FileChanges {
+  return { added: Number(added), replaced: Number(replaced), deleted: Number(deleted) };
 }

@@ -17,12 +17,16 @@ export interface FileListEntry {
 
 /** Sorts the files by name, and spells them like their directory. */
 export function fileList(directory: string, files: Iterable<RelativeFile>): FileListEntry[] {
-  const prefix = directory.replace(/^file:\/\//, '');
   return [...files]
     .sort((a, b) => (a.path < b.path ? -1 : 1))
     .map(({ path, sizeBytes, lastModifiedMs }) => ({
-      uri: `${prefix}/${path}`,
+      uri: readerPath(directory, path),
       size: sizeBytes,
       modified: isoTime(lastModifiedMs),
     }));
+}
+
+/** Spells a file below a directory as {@link FileListEntry.uri}. */
+export function readerPath(directory: string, path: string): string {
+  return `${directory.replace(/^file:\/\//, '')}/${path}`;
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { FileChanges } from '../job/file-changes.js';
 import { decodeJson, encodeJson } from './codec.js';
 
 /**
@@ -19,6 +20,8 @@ export type Decision =
        */
       readonly overwrites: number;
       readonly deletions: number;
+      /** Only reports use this. Earlier releases ignore it, and their decisions lack it. */
+      readonly changes?: FileChanges | undefined;
       readonly decidedAt: string;
       /**
        * Set if an operator ran `jobs commit`. The output may then be incomplete, because only the driver knew
@@ -51,6 +54,7 @@ const schema = z.discriminatedUnion('decision', [
     bytes: count,
     overwrites: count,
     deletions: count,
+    changes: z.object({ added: count, replaced: count, deleted: count }).optional(),
     byHand: z.literal(true).optional(),
   }),
   z.object({

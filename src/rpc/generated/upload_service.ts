@@ -28,6 +28,7 @@ import type { CommittedFile as _commitbridge_v1_CommittedFile, CommittedFile__Ou
 import type { DescribeDeletionsRequest as _commitbridge_v1_DescribeDeletionsRequest, DescribeDeletionsRequest__Output as _commitbridge_v1_DescribeDeletionsRequest__Output } from './commitbridge/v1/DescribeDeletionsRequest.js';
 import type { DescribeDeletionsResponse as _commitbridge_v1_DescribeDeletionsResponse, DescribeDeletionsResponse__Output as _commitbridge_v1_DescribeDeletionsResponse__Output } from './commitbridge/v1/DescribeDeletionsResponse.js';
 import type { ExactWinners as _commitbridge_v1_ExactWinners, ExactWinners__Output as _commitbridge_v1_ExactWinners__Output } from './commitbridge/v1/ExactWinners.js';
+import type { FileChanges as _commitbridge_v1_FileChanges, FileChanges__Output as _commitbridge_v1_FileChanges__Output } from './commitbridge/v1/FileChanges.js';
 import type { FindOmittedTasksRequest as _commitbridge_v1_FindOmittedTasksRequest, FindOmittedTasksRequest__Output as _commitbridge_v1_FindOmittedTasksRequest__Output } from './commitbridge/v1/FindOmittedTasksRequest.js';
 import type { FindOmittedTasksResponse as _commitbridge_v1_FindOmittedTasksResponse, FindOmittedTasksResponse__Output as _commitbridge_v1_FindOmittedTasksResponse__Output } from './commitbridge/v1/FindOmittedTasksResponse.js';
 import type { GetCommitStatusRequest as _commitbridge_v1_GetCommitStatusRequest, GetCommitStatusRequest__Output as _commitbridge_v1_GetCommitStatusRequest__Output } from './commitbridge/v1/GetCommitStatusRequest.js';
@@ -58,6 +59,7 @@ import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Outpu
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { Pendingsets as _commitbridge_v1_Pendingsets, Pendingsets__Output as _commitbridge_v1_Pendingsets__Output } from './commitbridge/v1/Pendingsets.js';
 import type { Protection as _commitbridge_v1_Protection, Protection__Output as _commitbridge_v1_Protection__Output } from './commitbridge/v1/Protection.js';
+import type { PublishedPaths as _commitbridge_v1_PublishedPaths, PublishedPaths__Output as _commitbridge_v1_PublishedPaths__Output } from './commitbridge/v1/PublishedPaths.js';
 import type { ReadAge as _commitbridge_v1_ReadAge, ReadAge__Output as _commitbridge_v1_ReadAge__Output } from './commitbridge/v1/ReadAge.js';
 import type { RecoverTaskRequest as _commitbridge_v1_RecoverTaskRequest, RecoverTaskRequest__Output as _commitbridge_v1_RecoverTaskRequest__Output } from './commitbridge/v1/RecoverTaskRequest.js';
 import type { RecoverTaskResponse as _commitbridge_v1_RecoverTaskResponse, RecoverTaskResponse__Output as _commitbridge_v1_RecoverTaskResponse__Output } from './commitbridge/v1/RecoverTaskResponse.js';
@@ -117,6 +119,7 @@ export interface ProtoGrpcType {
       DescribeDeletionsRequest: MessageTypeDefinition<_commitbridge_v1_DescribeDeletionsRequest, _commitbridge_v1_DescribeDeletionsRequest__Output>
       DescribeDeletionsResponse: MessageTypeDefinition<_commitbridge_v1_DescribeDeletionsResponse, _commitbridge_v1_DescribeDeletionsResponse__Output>
       ExactWinners: MessageTypeDefinition<_commitbridge_v1_ExactWinners, _commitbridge_v1_ExactWinners__Output>
+      FileChanges: MessageTypeDefinition<_commitbridge_v1_FileChanges, _commitbridge_v1_FileChanges__Output>
       FindOmittedTasksRequest: MessageTypeDefinition<_commitbridge_v1_FindOmittedTasksRequest, _commitbridge_v1_FindOmittedTasksRequest__Output>
       FindOmittedTasksResponse: MessageTypeDefinition<_commitbridge_v1_FindOmittedTasksResponse, _commitbridge_v1_FindOmittedTasksResponse__Output>
       GetCommitStatusRequest: MessageTypeDefinition<_commitbridge_v1_GetCommitStatusRequest, _commitbridge_v1_GetCommitStatusRequest__Output>
@@ -147,6 +150,7 @@ export interface ProtoGrpcType {
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       Pendingsets: MessageTypeDefinition<_commitbridge_v1_Pendingsets, _commitbridge_v1_Pendingsets__Output>
       Protection: MessageTypeDefinition<_commitbridge_v1_Protection, _commitbridge_v1_Protection__Output>
+      PublishedPaths: MessageTypeDefinition<_commitbridge_v1_PublishedPaths, _commitbridge_v1_PublishedPaths__Output>
       ReadAge: MessageTypeDefinition<_commitbridge_v1_ReadAge, _commitbridge_v1_ReadAge__Output>
       RecoverTaskRequest: MessageTypeDefinition<_commitbridge_v1_RecoverTaskRequest, _commitbridge_v1_RecoverTaskRequest__Output>
       RecoverTaskResponse: MessageTypeDefinition<_commitbridge_v1_RecoverTaskResponse, _commitbridge_v1_RecoverTaskResponse__Output>

@@ -164,6 +164,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeDecision,
     decodeDecision as never,
   ),
+  'decision-commit-changes.json': format(
+    { ...commit, changes: { added: 1, replaced: 1, deleted: 1 } },
+    encodeDecision,
+    decodeDecision as never,
+  ),
   'decision-abort.json': format(
     { decision: 'abort', reason: 'FAILED', decidedAt: at } as const,
     encodeDecision,

@@ -16,6 +16,12 @@ function tagsOf(page: string): Set<string> {
 }
 
 describe('the status page', () => {
+  it('the status page shows how many files a job added, replaced and deleted', () => {
+    const view = viewWith([job('a', 'done', { files: 3, added: 2, replaced: 1, deleted: 37 })]);
+    const text = renderPage(view, false).replaceAll(/(?:<[^>]*>|\s)+/g, ' ');
+    expect(text).toContain('Files 3 Added 2 Replaced 1 Deleted 37');
+  });
+
   it('the status page escapes HTML in names, so that they cannot inject elements or attributes', () => {
     const sceneOf = (text: string) =>
       renderPage(

@@ -15,6 +15,7 @@ from commitbridge._daemon import Daemon, read_text
 _OPTIONS = (
     # `_rpc` does the retries, because it knows the error reasons and the other endpoints.
     ("grpc.enable_retries", 0),
+    ("grpc.max_receive_message_length", 32 * 1024 * 1024),  # CommitJob lists the published paths.
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 2_000),
     # The daemon is on the local network, so ignore any HTTP proxy in the environment.

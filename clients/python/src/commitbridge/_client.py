@@ -107,7 +107,9 @@ class JobClient:
         return answer
 
     def commit_job(self, winners: Iterable[TaskAttemptRef]) -> CommitJobResponse:
-        request = CommitJobRequest(job=self._job, exact_winners=ExactWinners(attempts=winners))
+        request = CommitJobRequest(
+            job=self._job, exact_winners=ExactWinners(attempts=winners), list_paths=True
+        )
         answer = self._call_watched("CommitJob", request, CommitJobResponse, _JOB_SECONDS)
         for warning in answer.warnings:
             logging.getLogger("commitbridge").warning("%s", warning)

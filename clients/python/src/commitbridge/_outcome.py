@@ -12,6 +12,7 @@ from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError
 from commitbridge._unpublished import is_silent
 from commitbridge.v1.common_pb2 import TaskAttemptRef
+from commitbridge.v1.job_service_pb2 import CommitJobResponse
 
 Outcome = Literal["published", "not published", "unknown"]
 
@@ -23,14 +24,37 @@ _REFUSALS = (
 _log = logging.getLogger("commitbridge")
 
 
-class Published(NamedTuple):
-    """The numbers of files, bytes and tasks that a commit published."""
+class FileChanges(NamedTuple):
+    """What a commit did to the files of its destination."""
 
+    added: int
+    """The published files whose names were free."""
+    replaced: int
+    """The published files that overwrote a file of the same name."""
+    deleted: int
+    """The old files that were deleted, without the replaced ones."""
+
+
+class _Totals(NamedTuple):
     files: int
     bytes: int
     tasks: int
 
-    # This is not a field, because programs unpack the tuple.
+
+class Published(_Totals):
+    """The numbers of files, bytes and tasks that a commit published.
+
+    Its other attributes are not part of the tuple, because programs unpack and compare that.
+    """
+
+    changes: FileChanges | None = None
+    """None with a daemon of an earlier release."""
+    paths: list[str] | None = None
+    """The sorted URIs of the published files, or their paths on a disk.
+
+    None if the daemon did not send the names, for example because they exceed 16 MiB.
+    """
+
     @property
     def already_committed(self) -> bool:
         """Whether another run with the same idempotency key was published instead of this one."""
@@ -39,6 +63,23 @@ class Published(NamedTuple):
 
 class AlreadyCommitted(Published):
     """The result of a repeated run. Its numbers are 0."""
+
+
+def _published(answer: CommitJobResponse, destination: str) -> Published:
+    result = Published(answer.files, answer.bytes, answer.tasks)
+    if answer.HasField("changes"):
+        changes = answer.changes
+        result.changes = FileChanges(changes.added, changes.replaced, changes.deleted)
+    if answer.HasField("published_paths"):
+        base = destination.removeprefix("file://").removeprefix("localhost")
+        result.paths = sorted(f"{base}/{path}" for path in answer.published_paths.paths)
+    return result
+
+
+def _nothing_published() -> Published:
+    result = AlreadyCommitted(0, 0, 0)
+    result.changes, result.paths = FileChanges(0, 0, 0), []
+    return result
 
 
 class Ending:
@@ -67,9 +108,9 @@ class Ending:
             raise
         if answer.already_committed:
             self.mark_repeated(answer.committed_by)
-            return AlreadyCommitted(0, 0, 0)
+            return _nothing_published()
         self._learn("published")
-        return Published(answer.files, answer.bytes, answer.tasks)
+        return _published(answer, self._destination)
 
     def discard_repeated(self) -> Published:
         """Never commits: if the key expired first, an overwrite could empty the table."""
@@ -77,7 +118,7 @@ class Ending:
             self.abort(f"already committed by job {self.committed_by}")
         except CommitbridgeError as error:
             _log.warning("Job %s stays open until gc aborts it: %s", self._token, error)
-        return AlreadyCommitted(0, 0, 0)
+        return _nothing_published()
 
     def abort(self, reason: str) -> bool:
         """Returns False if this job was published before."""

@@ -253,14 +253,16 @@ class AbortTaskResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class CommitJobRequest(_message.Message):
-    __slots__ = ("job", "exact_winners", "read_age")
+    __slots__ = ("job", "exact_winners", "read_age", "list_paths")
     JOB_FIELD_NUMBER: _ClassVar[int]
     EXACT_WINNERS_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
+    LIST_PATHS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     exact_winners: ExactWinners
     read_age: ReadAge
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ...) -> None: ...
+    list_paths: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., list_paths: bool = ...) -> None: ...
 
 class ExactWinners(_message.Message):
     __slots__ = ("attempts",)
@@ -269,20 +271,40 @@ class ExactWinners(_message.Message):
     def __init__(self, attempts: _Optional[_Iterable[_Union[_common_pb2.TaskAttemptRef, _Mapping]]] = ...) -> None: ...
 
 class CommitJobResponse(_message.Message):
-    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by")
+    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by", "changes", "published_paths")
     FILES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     TASKS_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     ALREADY_COMMITTED_FIELD_NUMBER: _ClassVar[int]
     COMMITTED_BY_FIELD_NUMBER: _ClassVar[int]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    PUBLISHED_PATHS_FIELD_NUMBER: _ClassVar[int]
     files: int
     bytes: int
     tasks: int
     warnings: _containers.RepeatedScalarFieldContainer[str]
     already_committed: bool
     committed_by: str
-    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ...) -> None: ...
+    changes: FileChanges
+    published_paths: PublishedPaths
+    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., changes: _Optional[_Union[FileChanges, _Mapping]] = ..., published_paths: _Optional[_Union[PublishedPaths, _Mapping]] = ...) -> None: ...
+
+class FileChanges(_message.Message):
+    __slots__ = ("added", "replaced", "deleted")
+    ADDED_FIELD_NUMBER: _ClassVar[int]
+    REPLACED_FIELD_NUMBER: _ClassVar[int]
+    DELETED_FIELD_NUMBER: _ClassVar[int]
+    added: int
+    replaced: int
+    deleted: int
+    def __init__(self, added: _Optional[int] = ..., replaced: _Optional[int] = ..., deleted: _Optional[int] = ...) -> None: ...
+
+class PublishedPaths(_message.Message):
+    __slots__ = ("paths",)
+    PATHS_FIELD_NUMBER: _ClassVar[int]
+    paths: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, paths: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitJobWithPendingsetsRequest(_message.Message):
     __slots__ = ("header", "batch")
@@ -313,20 +335,22 @@ class Pendingsets(_message.Message):
     def __init__(self, pendingsets: _Optional[_Iterable[bytes]] = ..., attempts: _Optional[_Iterable[_Union[_common_pb2.TaskAttemptRef, _Mapping]]] = ...) -> None: ...
 
 class CommitJobWithPendingsetsResponse(_message.Message):
-    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by")
+    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by", "changes")
     FILES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     TASKS_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     ALREADY_COMMITTED_FIELD_NUMBER: _ClassVar[int]
     COMMITTED_BY_FIELD_NUMBER: _ClassVar[int]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
     files: int
     bytes: int
     tasks: int
     warnings: _containers.RepeatedScalarFieldContainer[str]
     already_committed: bool
     committed_by: str
-    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ...) -> None: ...
+    changes: FileChanges
+    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., changes: _Optional[_Union[FileChanges, _Mapping]] = ...) -> None: ...
 
 class GetCommitStatusRequest(_message.Message):
     __slots__ = ("job",)

@@ -8,10 +8,12 @@ export interface CommitJobRequest {
   'job'?: (_commitbridge_v1_JobRef | null);
   'exactWinners'?: (_commitbridge_v1_ExactWinners | null);
   'readAge'?: (_commitbridge_v1_ReadAge | null);
+  'listPaths'?: (boolean);
 }
 
 export interface CommitJobRequest__Output {
   'job': (_commitbridge_v1_JobRef__Output | null);
   'exactWinners': (_commitbridge_v1_ExactWinners__Output | null);
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
+  'listPaths': (boolean);
 }

@@ -1,5 +1,7 @@
 // Original file: proto/commitbridge/v1/job_service.proto
 
+import type { FileChanges as _commitbridge_v1_FileChanges, FileChanges__Output as _commitbridge_v1_FileChanges__Output } from '../../commitbridge/v1/FileChanges.js';
+import type { PublishedPaths as _commitbridge_v1_PublishedPaths, PublishedPaths__Output as _commitbridge_v1_PublishedPaths__Output } from '../../commitbridge/v1/PublishedPaths.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CommitJobResponse {
@@ -9,6 +11,8 @@ export interface CommitJobResponse {
   'warnings'?: (string)[];
   'alreadyCommitted'?: (boolean);
   'committedBy'?: (string);
+  'changes'?: (_commitbridge_v1_FileChanges | null);
+  'publishedPaths'?: (_commitbridge_v1_PublishedPaths | null);
 }
 
 export interface CommitJobResponse__Output {
@@ -18,4 +22,6 @@ export interface CommitJobResponse__Output {
   'warnings': (string)[];
   'alreadyCommitted': (boolean);
   'committedBy': (string);
+  'changes': (_commitbridge_v1_FileChanges__Output | null);
+  'publishedPaths': (_commitbridge_v1_PublishedPaths__Output | null);
 }

@@ -1,5 +1,6 @@
 // Original file: proto/commitbridge/v1/job_service.proto
 
+import type { FileChanges as _commitbridge_v1_FileChanges, FileChanges__Output as _commitbridge_v1_FileChanges__Output } from '../../commitbridge/v1/FileChanges.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CommitJobWithPendingsetsResponse {
@@ -9,6 +10,7 @@ export interface CommitJobWithPendingsetsResponse {
   'warnings'?: (string)[];
   'alreadyCommitted'?: (boolean);
   'committedBy'?: (string);
+  'changes'?: (_commitbridge_v1_FileChanges | null);
 }
 
 export interface CommitJobWithPendingsetsResponse__Output {
@@ -18,4 +20,5 @@ export interface CommitJobWithPendingsetsResponse__Output {
   'warnings': (string)[];
   'alreadyCommitted': (boolean);
   'committedBy': (string);
+  'changes': (_commitbridge_v1_FileChanges__Output | null);
 }

@@ -21,6 +21,7 @@ import io.commitbridge.proto.v1.CommitJobResponse;
 import io.commitbridge.proto.v1.CommitJobWithPendingsetsResponse;
 import io.commitbridge.proto.v1.CommitTaskResponse;
 import io.commitbridge.proto.v1.ExactWinners;
+import io.commitbridge.proto.v1.FileChanges;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.SetupTaskResponse;
@@ -176,7 +177,8 @@ public final class DaemonCommitter implements CommitterCalls {
 
   private void answered(CommitJobWithPendingsetsResponse response) throws IOException {
     rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
-    logCommit(response.getFiles(), response.getBytes(), response.getTasks());
+    logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
+        response.hasChanges() ? describe(response.getChanges()) : "");
     response.getWarningsList().forEach(LOG::warn);
   }
 
@@ -186,15 +188,21 @@ public final class DaemonCommitter implements CommitterCalls {
       CommitJobResponse response =
           client(context).commitJob(request.setJob(jobOfDriver(context)).build(), rerun.read());
       rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
-      logCommit(response.getFiles(), response.getBytes(), response.getTasks());
+      logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
+          response.hasChanges() ? describe(response.getChanges()) : "");
       response.getWarningsList().forEach(LOG::warn);
     });
   }
 
-  private void logCommit(long files, long bytes, long tasks) {
+  private static String describe(FileChanges changes) {
+    return " added=" + changes.getAdded() + " replaced=" + changes.getReplaced()
+        + " deleted=" + changes.getDeleted();
+  }
+
+  private void logCommit(long files, long bytes, long tasks, String changes) {
     if (!rerun.isAlreadyCommitted()) {
-      LOG.info("Job committed: destination={} files={} bytes={} tasks={}", destination, files, bytes,
-          tasks);
+      LOG.info("Job committed: destination={} files={} bytes={} tasks={}{}", destination, files,
+          bytes, tasks, changes);
     }
   }
 

@@ -1,0 +1,4 @@
+/** What a commit does to the files of its table. `added` and `replaced` together are the published files. */
+export type FileChanges = Readonly<Record<'added' | 'replaced' | 'deleted', number>>;
+
+export const noChanges: FileChanges = { added: 0, replaced: 0, deleted: 0 };
