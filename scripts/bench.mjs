@@ -16,6 +16,7 @@ const java = ['jdk', 'java', 'maven'];
 const benchmarks = {
   beside: { tools: [], make: () => undefined },
   commit: { tools: java, make: () => undefined },
+  heap: { tools: [], make: () => undefined },
   jobs: { tools: [], make: () => undefined },
   window: { tools: [], make: () => undefined },
   publish: { tools: [], make: () => undefined },

@@ -65,6 +65,7 @@ export async function abortJob(
       }
     },
   );
+  if (input.scope === 'this-and-earlier') ctx.jobs.retire(token);
   // Skip this if only earlier attempts are aborted, because a later attempt may have uploads in the destination.
   if (!published && input.scope === 'this-and-earlier') await abortListedUploads(ctx, last);
   if (left === undefined) return { published };

@@ -103,6 +103,7 @@ export async function commitSetUpJob(
       reportingWaits(ctx, job, (reporting) => commit(reporting, job, named)),
     ),
   );
+  ctx.jobs.retire(job.token);
   if (result.alreadyCommitted === true) return result;
   ctx.logger.info('job committed', {
     job: job.token,

@@ -40,6 +40,8 @@ const cacheLimits = { jobs: 20_000, bytes: 64 * 1024 * 1024 };
 const cacheTtlMs = 10 * 60 * 1_000;
 /** The approximate heap overhead of a cache entry, in addition to its strings. */
 const entryOverheadBytes = 1_000;
+/** The jobs that ended last stay cached, because retries and late tasks still refer to them. */
+const maxEndedJobs = 100;
 
 /**
  * Resolves a client's job reference to a job. job.json is cached, because only its removals change and a
@@ -48,6 +50,9 @@ const entryOverheadBytes = 1_000;
 export class JobDirectory {
   readonly #jobs = new Map<string, CacheEntry>();
   readonly #lookUps = new SingleFlight();
+  readonly #ended: JobToken[] = [];
+  /** The last calls of expired entries, oldest first. Without them, the status page could call a job stuck too soon. */
+  readonly #earlierCalls = new Map<JobToken, number>();
   #bytes = 0;
 
   constructor(
@@ -106,9 +111,9 @@ export class JobDirectory {
     this.#cache(address, job);
   }
 
-  /** The time of the last call for each cached job, on the monotonic clock. */
+  /** The time of the last call for each recent job, on the monotonic clock. */
   lastCalls(): Map<JobToken, number> {
-    const calls = new Map<JobToken, number>();
+    const calls = new Map(this.#earlierCalls);
     for (const { job, calledAtMs } of this.#jobs.values())
       calls.set(job.token, Math.max(calledAtMs, calls.get(job.token) ?? -Infinity));
     return calls;
@@ -122,6 +127,14 @@ export class JobDirectory {
     for (const [name, entry] of this.#jobs) {
       if (entry.tokens.length > 1 && entry.job.name === job.name) this.#drop(name);
     }
+  }
+
+  /** Frees the entries of a job that this daemon has ended, once enough other jobs have ended too. */
+  retire(token: JobToken): void {
+    this.#earlierCalls.delete(token);
+    if (this.#ended.push(token) <= maxEndedJobs) return;
+    const oldest = this.#ended.shift();
+    for (const [name, { job }] of this.#jobs) if (job.token === oldest) this.#drop(name);
   }
 
   async #lookUp(address: JobAddress): Promise<Job> {
@@ -158,9 +171,23 @@ export class JobDirectory {
     const nowMs = this.clock.monotonicMs();
     this.#jobs.set(name, { tokens: address.tokens, job, bytes, readAtMs: nowMs, calledAtMs: nowMs });
     this.#bytes += bytes;
+    this.#dropExpired(nowMs);
     for (const oldest of this.#jobs.keys()) {
       if (this.#jobs.size <= this.limits.jobs && this.#bytes <= this.limits.bytes) return;
       if (oldest !== name) this.#drop(oldest);
+    }
+  }
+
+  /** A daemon that serves only tasks never learns that their jobs have ended. The entries are ordered by age. */
+  #dropExpired(nowMs: number): void {
+    for (const [name, { job, readAtMs, calledAtMs }] of this.#jobs) {
+      if (nowMs - readAtMs < cacheTtlMs) break;
+      this.#drop(name);
+      if (!this.#ended.includes(job.token)) this.#earlierCalls.set(job.token, calledAtMs);
+    }
+    for (const oldest of this.#earlierCalls.keys()) {
+      if (this.#earlierCalls.size <= this.limits.jobs) break;
+      this.#earlierCalls.delete(oldest);
     }
   }
 
