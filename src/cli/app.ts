@@ -5,6 +5,7 @@ import type { GcReport } from '../app/gc/collect-garbage.js';
 import type { GcOptions } from '../app/gc/gc-options.js';
 import type { ForgottenKey } from '../app/operator/forget-key.js';
 import type { JobWatch } from '../app/operator/job-watch.js';
+import type { JobSearch } from '../app/operator/newest-jobs.js';
 import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';
 import type { CommitterError } from '../core/errors.js';
@@ -73,13 +74,11 @@ export interface JobsAdmin {
   forgetKey(key: string, destination: StoreUri): Promise<ForgottenKey>;
 }
 
-export interface JobsQuery {
+export interface JobsQuery extends JobSearch {
   /** If true, return only jobs that have not ended. */
   readonly open: boolean;
   /** An optimization hint: the result may omit jobs that were set up before this time. */
   readonly sinceMs?: number;
-  /** An optimization hint: the result may be limited to this many of the newest jobs. */
-  readonly newest?: number;
   /** A failing staging root is reported only if it can hold jobs under this prefix. */
   readonly prefix?: StoreUri;
 }

@@ -36,7 +36,7 @@ it('`jobs list` sorts newest first, can filter for open jobs, and reads no objec
     daemon.faults.watch();
     const { context } = daemon.app;
     const roots = await listedRoots(context.roots.all, query, () => expect.unreachable());
-    const found = await new JobAdmin({ ...context, roots }).list(query);
+    const found = await new JobAdmin(context).list(query, roots);
     if (!query.open && query.newest === undefined && query.sinceMs === undefined) expect(found).toEqual(jobs);
     return { tokens: found.map(({ token }) => token), requests: daemon.faults.calls.length };
   };

@@ -96,7 +96,7 @@ async function addHistory(daemon: MemoryDaemon, count: number): Promise<void> {
 
 async function listOpen({ app: { context } }: MemoryDaemon): Promise<string[]> {
   const roots = await listedRoots(context.roots.all, { open: true }, () => expect.unreachable());
-  return (await new JobAdmin({ ...context, roots }).list({ open: true })).map(
+  return (await new JobAdmin(context).list({ open: true }, roots)).map(
     ({ token, state }) => `${token} ${state}`,
   );
 }

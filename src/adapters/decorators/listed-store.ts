@@ -31,12 +31,12 @@ export class ListedStore extends InterceptedStore {
     /** The prefix, including its trailing `/`. */
     private readonly prefix: string,
     private readonly folders: Folders,
-    private readonly isWhole: boolean,
+    readonly isWhole: boolean,
   ) {
     super(inner);
   }
 
-  /** Takes the snapshot. If the listing was complete, `choose` selects the folders to keep. */
+  /** Takes the snapshot. If the listing was complete, `choose` selects the folders to keep, and their order. */
   static async of(
     inner: ObjectStore,
     bucket: string,

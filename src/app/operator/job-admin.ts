@@ -33,6 +33,7 @@ import {
   summaryOf,
 } from './job-summary.js';
 import { damageOf, describeTable, otherLeftJobs, withTable } from './job-tables.js';
+import { readUntilFound, type JobSearch, type ListedRoot } from './newest-jobs.js';
 
 export interface JobDetails extends JobSummary, Readonly<RecordCounts>, Partial<DamagedFiles> {
   readonly jobAttempts: readonly number[];
@@ -55,21 +56,31 @@ export class JobAdmin {
    *
    * @param listed the roots through which the jobs are read. They may answer from one listing, and omit jobs.
    */
-  async list({ open = false } = {}, listed = this.ctx.roots): Promise<JobSummary[]> {
+  async list(
+    search: JobSearch = {},
+    listed: readonly ListedRoot[] = stagingRoots(this.ctx.roots.all),
+  ): Promise<JobSummary[]> {
     const { ctx } = this;
+    const { open = false } = search;
     const summaries: JobSummary[] = [];
-    for (const root of stagingRoots(listed.all)) {
+    for (const root of listed) {
       const prefix = `${root.staging.key}/`;
       const tokens = parseTokens(prefix, await listPrefixes(root.store, root.staging.bucket, prefix));
       const troubles = await findTroubles(ctx, root, await listQueue(root), ctx.clock.nowMs());
-      const read = await mapLimit(tokens, ctx.options.recordConcurrency, (token) =>
-        this.#summary(root, token),
+      const jobs = await readUntilFound(
+        tokens,
+        root.listsNewestFirst === true ? search : {},
+        async (batch) => {
+          const read = await mapLimit(batch, ctx.options.recordConcurrency, (token) =>
+            this.#summary(root, token),
+          );
+          return read
+            .filter((job) => job !== undefined)
+            .map((job) => withTable(ctx, root, job, troubles))
+            .filter((job) => !open || !isOver(job));
+        },
       );
-      const jobs = read.filter((job) => job !== undefined).map((job) => withTable(ctx, root, job, troubles));
-      pushAll(
-        summaries,
-        open ? jobs.filter((job) => !isOver(job)) : [...jobs, ...otherLeftJobs(root, jobs, troubles)],
-      );
+      pushAll(summaries, open ? jobs : [...jobs, ...otherLeftJobs(root, jobs, troubles)]);
     }
     return summaries.sort((a, b) => (a.createdAt === b.createdAt ? 0 : a.createdAt < b.createdAt ? 1 : -1));
   }

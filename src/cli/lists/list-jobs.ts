@@ -60,8 +60,10 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
         open,
         ...(prefix && { prefix }),
         ...(newerMs === undefined ? {} : { sinceMs: nowMs - newerMs }),
-        // Apply the limit early only if no later filter can drop jobs.
-        ...(open || isNarrowed || limit === Infinity ? {} : { newest: limit }),
+        ...(limit !== Infinity && {
+          newest: limit,
+          isWanted: (job: JobSummary) => isWanted({ ...job }, nowMs),
+        }),
       };
       return { views: await jobs.list(query, (staging) => void skipped.push(staging)), nowMs };
     },

@@ -1,5 +1,6 @@
 import { type Folders, ListedStore } from '../../adapters/decorators/listed-store.js';
-import { Roots, type Root } from '../../app/records/roots.js';
+import type { ListedRoot } from '../../app/operator/newest-jobs.js';
+import type { Roots } from '../../app/records/roots.js';
 import { showsDone } from '../../app/records/staged-jobs.js';
 import {
   inEachStaging,
@@ -23,25 +24,25 @@ export async function listedRoots(
   all: Roots['all'],
   query: JobsQuery,
   onSkipped: (staging: SkippedStaging) => void,
-): Promise<Roots> {
-  const listed: Root[] = [];
+): Promise<ListedRoot[]> {
+  const listed: ListedRoot[] = [];
   const skipped = await inEachStaging(stagingRoots(all), async (root) => {
     const { bucket, key } = root.staging;
     const store = await ListedStore.of(root.store, bucket, `${key}/`, (jobs) => chosen(jobs, query));
     // stagingRoots() returns the former staging roots as separate entries.
-    listed.push({ ...root, store, formerStagings: [] });
+    listed.push({ ...root, store, formerStagings: [], listsNewestFirst: store.isWhole });
   });
   for (const staging of skipped) if (mayHoldJobs(staging, all, query.prefix)) onSkipped(staging);
-  return new Roots(listed);
+  return listed;
 }
 
-function chosen(jobs: Folders, { open, sinceMs = -Infinity, newest = Infinity }: JobsQuery): Folders {
+function chosen(jobs: Folders, { open, sinceMs = -Infinity }: JobsQuery): Folders {
   const dated = [...jobs]
     .filter(([, objects]) => !(open && isDone(objects)))
     .map(([token, objects]) => ({ token, objects, setUpMs: setUpMs(objects) }));
   const young = dated.filter((job) => job.setUpMs >= sinceMs - clockDifferenceMs);
-  const first = young.length <= newest ? young : young.sort((a, b) => b.setUpMs - a.setUpMs).slice(0, newest);
-  return new Map(first.map(({ token, objects }) => [token, objects]));
+  young.sort((a, b) => b.setUpMs - a.setUpMs);
+  return new Map(young.map(({ token, objects }) => [token, objects]));
 }
 
 /** A job with several attempts is always read, because a later attempt may be running. */

@@ -70,22 +70,19 @@ describe('jobs list', () => {
   });
 
   it.each([
-    [['--limit', '20'], { open: false, newest: 20 }],
-    [['--limit', '20', '--open'], { open: true }],
-    [['--limit', '20', '--state', 'done'], { open: false }],
+    [['--limit', '20'], { open: false, newest: 20, isWanted: expect.any(Function) }],
+    [['--limit', '20', '--open'], { open: true, newest: 20, isWanted: expect.any(Function) }],
+    [['--limit', '20', '--state', 'done'], { open: false, newest: 20, isWanted: expect.any(Function) }],
     [['--newer-than', '1h'], { open: false, sinceMs: expect.closeTo(Date.now() - hour, -6) }],
-  ])(
-    '`jobs list` pushes the filters %j down to the query only if no matching job can be lost',
-    async (args, query) => {
-      const asked: unknown[] = [];
-      const list = (given: unknown) => {
-        asked.push(given);
-        return Promise.resolve(views);
-      };
-      await runCommand(['jobs', 'list', ...args], { jobs: { list } });
-      expect(asked).toEqual([query]);
-    },
-  );
+  ])('`jobs list` pushes the filters %j down to the query', async (args, query) => {
+    const asked: unknown[] = [];
+    const list = (given: unknown) => {
+      asked.push(given);
+      return Promise.resolve(views);
+    };
+    await runCommand(['jobs', 'list', ...args], { jobs: { list } });
+    expect(asked).toEqual([query]);
+  });
 
   it.each([
     [['--state', 'finished'], /^--state takes undecided, publishing, .*, not "finished"\.\n$/],
