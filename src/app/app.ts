@@ -10,6 +10,7 @@ import {
   type AppContext,
   type AppOptions,
   type IsOwnKey,
+  type OnSetUp,
   type RefuseSplitQueue,
   type TryAttributes,
   type TryOutput,
@@ -41,6 +42,7 @@ export interface AppDependencies {
   readonly metrics: Metrics;
   readonly options: AppOptions;
   readonly host?: Host | undefined;
+  readonly onSetUp?: OnSetUp | undefined;
   readonly refuseSplitQueue?: RefuseSplitQueue;
   readonly tryOutput?: TryOutput;
   readonly tryAttributes?: TryAttributes;
@@ -111,6 +113,7 @@ export class CommitterApp {
       nextExpiryMs: new Map(),
       witnesses: new Map(),
       host: dependencies.host,
+      onSetUp: dependencies.onSetUp,
       refuseSplitQueue: dependencies.refuseSplitQueue,
       tryOutput: dependencies.tryOutput,
       tryAttributes: dependencies.tryAttributes,

@@ -1,5 +1,6 @@
 import { isCommitterError, type CommitterError } from '../core/errors.js';
 import { isoTime } from '../core/text/iso-time.js';
+import type { GcLease } from '../core/queue/layout.js';
 import type { Wait } from '../core/queue/wait.js';
 import type { PendingSet } from '../core/records/attempt-record.js';
 import type { Retention } from '../core/records/job-record.js';
@@ -61,6 +62,7 @@ export interface AppContext {
   readonly host?: Host | undefined;
   /** Reports what the current call waits for, or that its wait has ended. */
   readonly onWait?: (wait: Wait | undefined) => void;
+  readonly onSetUp?: OnSetUp | undefined;
   readonly refuseSplitQueue: RefuseSplitQueue | undefined;
   readonly tryOutput: TryOutput | undefined;
   readonly tryAttributes: TryAttributes | undefined;
@@ -83,6 +85,9 @@ export interface AppContext {
  * @throws StoreError if it does not.
  */
 export type TryOutput = (root: Root, destination: StoreUri) => Promise<string[]>;
+
+/** Is told that a job was set up, with the leases of its staging root if the call has listed them. */
+export type OnSetUp = (root: Root, leases: readonly GcLease[] | undefined) => void;
 
 /** @throws CommitterError UNSUPPORTED if other writers of the destination use another commit queue. */
 export type RefuseSplitQueue = (root: Root, destination: StoreUri) => Promise<void>;

@@ -1,5 +1,6 @@
 import { abandonedAfterDays } from '../app/gc/abandoned-after.js';
-import type { GcJob, GcReport } from '../app/gc/collect-garbage.js';
+import type { GcReport } from '../app/gc/collect-garbage.js';
+import type { GcJob } from '../app/gc/staging-run.js';
 import { skippedError } from '../app/records/staging-roots.js';
 import { printable } from '../core/text/printable.js';
 import { olderThanOption, parseOlderThan } from './age.js';

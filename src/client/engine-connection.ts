@@ -1,4 +1,5 @@
 import type { AppContext } from '../app/context.js';
+import { withSpaceHolders } from '../app/gc/space-holders.js';
 import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
@@ -33,7 +34,7 @@ export function connectToEngine(
   wording: Wording = withoutDaemon,
 ): Connection {
   const ctx = app.engine;
-  const call = callerWith(wording);
+  const call = callerWith(ctx, wording);
   return {
     commandOptions: ctx.options.commandOptions,
     limits: (destination) => call(destination, async () => serverInfo(ctx, destination, principal).limits),
@@ -127,12 +128,12 @@ async function* dataFiles(
 /** Runs a use case of the engine, and converts its error. */
 type Call = <T>(where: string, work: () => Promise<T>) => Promise<T>;
 
-function callerWith(wording: Wording): Call {
+function callerWith(ctx: AppContext, wording: Wording): Call {
   return async (where, work) => {
     try {
       return await work();
     } catch (error) {
-      throw converted(error, where, wording);
+      throw converted(await withSpaceHolders(ctx, error, where), where, wording);
     }
   };
 }

@@ -9,6 +9,7 @@ import type {
   ServiceDefinition,
 } from '@grpc/grpc-js';
 import type { AppContext } from '../app/context.js';
+import { withSpaceHolders } from '../app/gc/space-holders.js';
 import { toError } from '../app/support/store-errors.js';
 import { CommitterError } from '../core/errors.js';
 import { checkEntryCounts, type MessageDescriptor } from './entry-limits.js';
@@ -16,9 +17,6 @@ import { Messages } from './messages.js';
 import { contextOf, type CallContext } from './server/call-context.js';
 import { readOneAhead } from './server/flow-control.js';
 import { countedStatusOf, statusOf } from './status.js';
-
-/** The components that are notified when a call ends. */
-type CallReports = Pick<AppContext, 'logger' | 'metrics' | 'throttle'>;
 
 export interface Cancellable {
   readonly cancelled: boolean;
@@ -96,7 +94,7 @@ function countInBytes(bytes: Buffer): number {
 
 /** Creates a unary handler. The work is not cancelled if the client disconnects, so its effects still take place. */
 export function unary<Request, Response>(
-  ctx: CallReports,
+  ctx: AppContext,
   work: (request: Request, context: CallContext, call: Cancellable) => Response | Promise<Response>,
 ): handleUnaryCall<Request, Response> {
   return (call, callback) => {
@@ -105,7 +103,7 @@ export function unary<Request, Response>(
 }
 
 export function clientStream<Request, Response>(
-  ctx: CallReports,
+  ctx: AppContext,
   work: (
     messages: AsyncIterable<Request, undefined>,
     context: CallContext,
@@ -121,7 +119,7 @@ export function clientStream<Request, Response>(
 
 /** Creates a handler that sends messages as fast as the client reads them. Only tracing passes `onEnd`. */
 export function serverStream<Request, Response>(
-  ctx: CallReports,
+  ctx: AppContext,
   work: (request: Request, context: CallContext, cancelled: AbortSignal) => Promise<Iterable<Response>>,
 ): (call: ServerWritableStream<Request, Response>, onEnd?: Callback<void>) => void {
   return (call, onEnd) => {
@@ -157,7 +155,7 @@ function destinationOf(call: object): string {
 type Callback<Response> = (error: ReturnType<typeof statusOf> | null, response?: Response) => void;
 
 function respond<Response>(
-  ctx: CallReports,
+  ctx: AppContext,
   call: { readonly metadata: Metadata; readonly cancelled: boolean },
   work: (context: CallContext) => Response | Promise<Response>,
   callback: Callback<Response>,
@@ -169,7 +167,8 @@ function respond<Response>(
       callback(null, await work(context));
       ctx.throttle.noteOtherCall();
     } catch (thrown) {
-      const error = toError(thrown, destinationOf(call));
+      const where = destinationOf(call);
+      const error = toError(await withSpaceHolders(ctx, thrown, where), where);
       if (error.code === 'INTERNAL' || error.code === 'DATA_LOSS')
         ctx.logger.error('call failed', { error: thrown });
       // Do not count the error if the client has disconnected and will never receive it.

@@ -7,7 +7,7 @@ import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js'
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
 import { SystemRandom } from '../adapters/system/random.js';
-import { CommitterApp } from '../app/app.js';
+import { CommitterApp, type AppDependencies } from '../app/app.js';
 import type { Root } from '../app/records/roots.js';
 import { collectGarbage } from '../app/gc/collect-garbage.js';
 import { maintain } from '../app/gc/maintenance.js';
@@ -32,6 +32,7 @@ import { OtherStagings } from '../staging/other-stagings.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
 import { StagingMarkers } from '../staging/staging-markers.js';
 import { buildRoots } from './build-roots.js';
+import { GcShares } from './gc-shares.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
 import { version } from './version.js';
@@ -75,7 +76,7 @@ export const buildApp: BuildApp = async ({
   const keyProbe = new KmsKeyProbe(random);
   const otherStagings = new OtherStagings(config.roots, stores);
   const stagingMarkers = new StagingMarkers(config.roots);
-  const committer = new CommitterApp({
+  const dependencies: AppDependencies = {
     roots,
     readRoots: buildRoots(config, stores).roots,
     refuseSplitQueue,
@@ -129,17 +130,19 @@ export const buildApp: BuildApp = async ({
       isPrivate: driverPid !== undefined,
       commandOptions: config.commandOptions,
     },
-  });
+  };
+  const { enabled, intervalMs, ttlMs } = config.cleanup;
+  const schedule = { intervalMs: enabled ? intervalMs : 0, ttlMs };
+  // An engine that one program has started for itself may not live until its first periodic `gc`.
+  const shares = driverPid === undefined ? undefined : new GcShares(dependencies, schedule);
+  const committer = new CommitterApp({ ...dependencies, onSetUp: shares?.start });
   const services = createServices(committer.context);
   return {
     services: tracer === undefined ? services : services.map((service) => traced(service, tracer)),
     engine: committer.context,
     jobs: jobsAdmin(committer),
     cleanup: cleanupAdmin(committer, config),
-    maintain(stop) {
-      const { enabled, intervalMs, ttlMs } = config.cleanup;
-      return maintain(committer.context, { intervalMs: enabled ? intervalMs : 0, ttlMs }, stop);
-    },
+    maintain: (stop) => maintain(committer.context, schedule, stop),
     watch: new JobWatch(committer.context),
     stores,
     probes: stagingProbes,
@@ -147,7 +150,7 @@ export const buildApp: BuildApp = async ({
     random,
     statusOf: (error) => countedStatusOf(metrics, error),
     async close() {
-      await committer.close();
+      await Promise.all([committer.close(), shares?.close()]);
       await Promise.all(allProbes.map((probe) => probe.close()));
       await Promise.all([...stores.values()].map((store) => store.close()));
     },

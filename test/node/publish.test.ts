@@ -202,7 +202,13 @@ describe('an overwrite of partitions', () => {
 describe('a job that its setup rejects', () => {
   it.each([
     ['a header on a disk', run, '', ['--content-type', 'text/csv'], /does not support object headers/],
-    ['an append with a manifest on a disk', run, '', ['--manifest'], /--manifest works with --mode replace/],
+    [
+      'an append with a manifest on a disk',
+      run,
+      '',
+      ['--manifest'],
+      /--manifest works only if --mode is replace/,
+    ],
     ['an append to a file', run, '/old', [], /it is a file/],
     ['a comma in a tag on S3', runOnS3, '', ['--tag', 'a=b,c'], /does not allow ","/],
   ])('a dry run fails like the real run for %s', async (_name, command, suffix, options, message) => {

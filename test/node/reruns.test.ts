@@ -1,22 +1,14 @@
-import { cpSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { byDepth } from '../../scripts/lib/depth.mjs';
 import fc, { seed } from '../support/fast-check.js';
-import { repoRoot } from '../support/servers/index.js';
-import { digests, Disk, start, startCommand, type Files, type Variables } from './lakes.js';
+import { digests, Disk, startCommand, type Files } from './lakes.js';
+import { programsOn } from './reruns/programs.js';
 import { tableOnDisk, tableOnS3, type Kill, type Table } from './reruns/tables.js';
 
 /** Kills a real job in its commit, lets an impatient user act, and runs the job again at once with default settings. */
 
 const roundsPerStore = byDepth(3, 25);
 const disk = new Disk();
-const pythonPath = join(disk.home, 'python');
-cpSync(join(repoRoot, 'clients/python/src'), pythonPath, {
-  recursive: true,
-  filter: (path) => !path.endsWith('/bundle'),
-});
-symlinkSync(repoRoot, join(pythonPath, 'commitbridge/bundle'));
 
 interface Round extends Kill {
   readonly mode: 'append' | 'overwrite';
@@ -44,16 +36,7 @@ const anyRound: fc.Arbitrary<Round> = fc.record({
   hasInlineFiles: fc.boolean(),
 });
 
-const clients = {
-  publish: (source: string, table: string, mode: string, env: Variables) =>
-    startCommand(['publish', source, table, '--mode', mode], env),
-  Python: (source: string, table: string, mode: string, env: Variables) =>
-    start(
-      join(repoRoot, '.cache/python-package-venv/bin/python'),
-      [join(repoRoot, 'test/node/reruns/publish.py'), source, table, mode],
-      { ...env, PYTHONPATH: pythonPath },
-    ),
-};
+const clients = programsOn(disk);
 
 function filesOf({ hasInlineFiles }: Pick<Round, 'hasInlineFiles'>, name: string, version: string): Files {
   const entries = Array.from({ length: 12 }, (_, index): [string, string] => [

@@ -22,6 +22,16 @@ export interface GcOptions {
   readonly only?: Root;
   /** No operator asked for this run, so each job is kept for as long as the daemon that set it up would keep it. */
   readonly isAutomatic?: boolean;
+  /** Set for a short program, which reads only old jobs. */
+  readonly share?: Share;
   /** Stops the run before the next job. */
   readonly stop?: CallSignal;
+}
+
+export interface Share {
+  readonly jobsAtOnce: number;
+  /** The repair of a commit that writes and deletes more files is not begun. */
+  readonly maxCommitFiles: number;
+  /** Holds the destination of each abandoned commit that the run has found and not yet ended, by token. */
+  readonly openCommits: Map<string, string>;
 }

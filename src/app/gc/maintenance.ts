@@ -1,9 +1,4 @@
-import { sha256Hex } from '../../core/records/canonical-json.js';
-import { gcLeaseKey, type GcLease } from '../../core/queue/layout.js';
-import { queueEntryBody } from '../../core/records/ticket.js';
-import { formatUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
-import { writeOnceOptions, isStoreError } from '../../ports/object-store.js';
 import type { AppContext } from '../context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
@@ -11,16 +6,9 @@ import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { repairJob } from '../repair/repair-job.js';
-import { deleteAll } from '../support/delete-all.js';
-import { abandonedAfterDays } from './abandoned-after.js';
 import { collectGarbage } from './collect-garbage.js';
+import { automaticGc, GcPeriod, type GcSchedule } from './schedule.js';
 import { TableMonitor } from './table-monitor.js';
-
-export interface GcSchedule {
-  /** 0 turns automatic `gc` off. */
-  readonly intervalMs: number;
-  readonly ttlMs: number;
-}
 
 /** Repairs stale jobs and runs `gc` in every staging root, until the signal is aborted. */
 export async function maintain(ctx: AppContext, schedule: GcSchedule, stop: CallSignal): Promise<void> {
@@ -60,7 +48,8 @@ export class Maintenance {
     try {
       const { jobs, gcLeases, damage } = await listQueue(root);
       await this.#repairStale(jobs);
-      if (await this.#takeGcLease(gcLeases)) ctx.background.start('gc', () => this.#collect());
+      if (await new GcPeriod(ctx, root, this.schedule).takeLease(gcLeases))
+        ctx.background.start('gc', () => this.#collect());
       // The offset is known if there is a dead job, because the store's clock was read for its repair.
       this.#tables.check({ jobs, damage }, ctx.clock.monotonicMs() + (this.#clockOffsetMs ?? 0));
     } catch (error) {
@@ -86,48 +75,12 @@ export class Maintenance {
       );
   }
 
-  /** One daemon per period wins. A daemon whose clock is wrong causes an extra run, which is harmless. */
-  async #takeGcLease(leases: readonly GcLease[]): Promise<boolean> {
-    const { intervalMs } = this.schedule;
-    if (intervalMs === 0) return false;
-    const nowMs = this.ctx.clock.nowMs();
-    const startMs = nowMs - (nowMs % intervalMs);
-    const names = this.ctx.roots.all.map(({ uri, principals }) =>
-      principals === undefined ? formatUri(uri) : `${formatUri(uri)} ${principals.join(' ')}`,
-    );
-    const roots = sha256Hex(names.sort().join('\n')).slice(0, 16);
-    if (leases.some((lease) => lease.roots === roots && lease.startMs === startMs)) return false;
-    const { store, staging } = this.root;
-    const keyOf = (lease: GcLease): string => gcLeaseKey(staging.key, lease);
-    try {
-      await store.put(
-        { bucket: staging.bucket, key: keyOf({ roots, startMs }) },
-        queueEntryBody,
-        writeOnceOptions,
-      );
-    } catch (error) {
-      if (isStoreError(error, 'precondition-failed', 'conflict')) return false;
-      throw error;
-    }
-    // Daemons with a slower clock or a longer interval still rely on the leases of the last day.
-    const expired = leases.filter((lease) => lease.startMs < startMs - Math.max(86_400_000, 2 * intervalMs));
-    await deleteAll(store, staging.bucket, expired.map(keyOf), 1);
-    return true;
-  }
-
   async #collect(): Promise<void> {
     const { ctx, root } = this;
-    const options = {
-      olderThanMs: abandonedAfterDays * 86_400_000,
-      ttlMs: this.schedule.ttlMs,
-      dryRun: false,
-    };
     let result = 'failed';
     try {
       const { seen, jobs } = await collectGarbage(ctx, {
-        ...options,
-        only: root,
-        isAutomatic: true,
+        ...automaticGc(root, this.schedule),
         stop: ctx.background.closing,
       });
       const problems = jobs.filter(({ problem }) => problem !== undefined).length;

@@ -8,6 +8,7 @@ import {
   type JobOptions,
   type JobRecord,
 } from '../../core/records/job-record.js';
+import type { GcLease } from '../../core/queue/layout.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { keyWarnings, setupWarnings } from '../../core/job/setup-warnings.js';
 import { inHadoop, settings } from '../../core/text/advice.js';
@@ -68,7 +69,15 @@ export async function setupJob(
   }
   const { root, jobAttempt } = address;
   const attempt = new JobAttempt(root, token, jobAttempt);
-  const newcomer = { root, token, destination: address.destination, isCancelled: input.isCancelled };
+  let leases: readonly GcLease[] | undefined;
+  const onLeases = (listed: readonly GcLease[]): unknown => (leases = listed);
+  const newcomer = {
+    onLeases,
+    root,
+    token,
+    destination: address.destination,
+    isCancelled: input.isCancelled,
+  };
   const destination = formatUri(address.destination);
   const findMarker = async (): Promise<ObjectHead | undefined> =>
     mayPublishNothing(options) ? undefined : root.store.head(markerOf({ destination }));
@@ -132,6 +141,7 @@ export async function setupJob(
 
   ctx.gates.set(job, predecessors);
   ctx.jobs.remember(address, job);
+  ctx.onSetUp?.(root, leases);
   ctx.logger.info('job set up', {
     job: token,
     job_attempt: jobAttempt,

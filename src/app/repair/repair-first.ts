@@ -1,7 +1,7 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
-import { intentFor } from '../../core/queue/layout.js';
+import { intentFor, type GcLease } from '../../core/queue/layout.js';
 import { areasOverlap } from '../../core/queue/order.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { Decision } from '../../core/records/decision.js';
@@ -27,6 +27,8 @@ export interface Newcomer {
   readonly root: Root;
   readonly token: JobToken;
   readonly destination: StoreUri;
+  /** Receives the leases that the listing of its own staging root shows. */
+  readonly onLeases?: (leases: readonly GcLease[]) => void;
   /** True once the caller has given up. */
   readonly isCancelled?: (() => boolean) | undefined;
 }
@@ -60,7 +62,8 @@ export class Predecessors implements DestinationGate {
       stagingRoots([newcomer.root]),
       ctx.options.recordConcurrency,
       async (root) => {
-        const { jobs } = await ctx.queueListings.list(root);
+        const { jobs, gcLeases } = await ctx.queueListings.list(root);
+        if (root === newcomer.root) newcomer.onLeases?.(gcLeases);
         const near = jobs.filter(
           ({ token, intents }) => token !== newcomer.token && areasOverlap(area, intents),
         );

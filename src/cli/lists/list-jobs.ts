@@ -48,8 +48,6 @@ export async function listJobs(parsed: ParsedCommand, deps: CommandDeps): Promis
   const limit = parseLimit(parsed);
   const newerMs = parseAge(parsed, 'newer-than');
   const open = parsed.values['open'] === true;
-  const isGiven = (name: string): boolean => parsed.values[name] !== undefined;
-  const isNarrowed = ['state', 'older-than', 'prefix'].some(isGiven) || parsed.root !== undefined;
   const skipped: SkippedStaging[] = [];
   const { views, nowMs } = await withApp(
     parsed,

@@ -131,9 +131,9 @@ async function withConnection(
     deps,
   );
   const wording = isDerived ? withoutConfiguration : withConfiguration;
-  // A level in a configuration file is meant for the daemon that shares the file.
+  // A level from a file or the environment may be meant for a daemon.
   const asksForInfo = effective.some(
-    ({ path, shown, origin }) => path === 'log.level' && shown === 'info' && /^(?:flag|env) /.test(origin),
+    ({ path, shown, origin }) => path === 'log.level' && shown === 'info' && origin.startsWith('flag '),
   );
   const logger = asksForInfo ? openLogger(loaded, deps.io) : openClientLogger(loaded, deps.io, wording);
   try {

@@ -9,7 +9,9 @@ for (const name of ['link', 'rename', 'unlink']) {
   const change = fs[name];
   fs[name] = (...paths) => {
     const target = String(paths.at(-1));
-    const isStep = /\/day=\d\/|_SUCCESS$|\.queue\/|\/(plan-\w+|decision\.json|outcome\.json)$/.test(target);
+    const isStep = /\/day=\d\/|_SUCCESS$|\.queue\/[^.]|\/(plan-\w+|decision\.json|outcome\.json)$/.test(
+      target,
+    );
     if (isStep && (writes > 0 || target.includes('.intent.')) && ++writes === Number(KILL_AT_WRITE)) {
       if (_COMMITBRIDGE_DRIVER_PID !== undefined) process.kill(Number(_COMMITBRIDGE_DRIVER_PID), 'SIGKILL');
       if (KILL_DAEMON === 'true') process.kill(process.pid, 'SIGKILL');

@@ -104,7 +104,7 @@ export const damageMutations: readonly Mutation[] = [
   ...caughtBy(
     'dead job, in a backup',
     ['a repair acts on a copy', 'app/repair/repair-job.ts', 'isCopy(ctx.roots, job)', 'false'],
-    ['gc acts on a copy', 'app/gc/collect-garbage.ts', 'isCopy(this.ctx.roots, last)', 'false'],
+    ['gc acts on a copy', 'app/gc/staging-run.ts', 'isCopy(this.ctx.roots, last)', 'false'],
     ['the jobs command acts on a copy', 'app/operator/job-admin.ts', 'isCopy(this.ctx.roots, job)', 'false'],
   ),
 ];

@@ -1,0 +1,59 @@
+import { once } from 'node:events';
+import { probeLifeMs } from '../../core/layout/staging-layout.js';
+import type { GcLease } from '../../core/queue/layout.js';
+import type { AppContext } from '../context.js';
+import { listQueue } from '../queue/list-queue.js';
+import type { Root } from '../records/roots.js';
+import { allDone } from '../support/map-limit.js';
+import { collectGarbage } from './collect-garbage.js';
+import type { Share } from './gc-options.js';
+import { automaticGc, dayMs, GcPeriod, type GcSchedule } from './schedule.js';
+import type { GcJob } from './staging-run.js';
+
+/** It is longer than a day, so that most runs of a daily job send no request for `gc`. */
+const shareIntervalMs = 3 * dayMs;
+/** A share begins no further job once it has ended or purged this many. */
+const maxJobs = 32;
+const limits = { jobsAtOnce: maxJobs, maxCommitFiles: 1_000 };
+
+export interface ShareRequest extends Pick<Share, 'openCommits'> {
+  readonly root: Root;
+  readonly schedule: GcSchedule;
+  /** From a listing of the commit queue, if the program has made one anyway. */
+  readonly leases: readonly GcLease[] | undefined;
+  /** Once it is aborted, the share begins no further job. */
+  readonly windDown: AbortSignal;
+  readonly onJob: (job: GcJob) => void;
+}
+
+/** Does a short program's part of `gc`, if no process has run `gc` lately (docs/decisions/0074). */
+export async function doShare(ctx: AppContext, request: ShareRequest): Promise<void> {
+  const { root, schedule, leases = (await listQueue(root)).gcLeases } = request;
+  const period = new GcPeriod(ctx, root, schedule);
+  const sinceMs = period.sinceLastRunMs(leases);
+  if (sinceMs < shareIntervalMs || !(await period.takeLease(leases, shareIntervalMs))) return;
+  if (sinceMs === Infinity && (await isNew(ctx, root))) return;
+
+  const enough = new AbortController();
+  const stop = AbortSignal.any([enough.signal, request.windDown]);
+  let changed = 0;
+  const share = { ...limits, openCommits: request.openCommits };
+  const collected = collectGarbage(ctx, { ...automaticGc(root, schedule), share, stop }, (job) => {
+    request.onJob(job);
+    if ((job.collected ?? job.ending) !== undefined && ++changed === maxJobs) enough.abort();
+  }).catch((error: unknown) => {
+    if (!stop.aborted) throw error;
+  });
+  // Return the lease without waiting for the jobs in flight, because they may last until all requests are cancelled.
+  await Promise.race([collected, once(stop, 'abort')]);
+  // Without progress the lease stays, or jobs that cannot be removed would slow down every run.
+  await allDone(collected, stop.aborted && changed > 0 ? period.returnLease() : undefined);
+}
+
+/** A new staging root has no lease either. One listing shows that it is not worth a run. */
+async function isNew({ clock }: AppContext, { store, staging }: Root): Promise<boolean> {
+  const { objects, next } = await store.list(staging.bucket, `${staging.key}/`, { etagsOptional: true });
+  return (
+    next === undefined && objects.every(({ lastModifiedMs }) => lastModifiedMs > clock.nowMs() - probeLifeMs)
+  );
+}

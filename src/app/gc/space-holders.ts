@@ -1,0 +1,49 @@
+import { CommitterError } from '../../core/errors.js';
+import { showAge } from '../../core/text/amounts.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { AppContext } from '../context.js';
+import { JobAttempt } from '../records/job-attempt.js';
+import type { Root } from '../records/roots.js';
+import { stagedJobs, type StagedJob } from '../records/staged-jobs.js';
+import { stagingRoots } from '../records/staging-roots.js';
+import { repairCommand } from '../support/repair-command.js';
+import { isOutOfSpace, toError } from '../support/store-errors.js';
+
+const maxNamed = 3;
+const patience = { withinMs: 5_000 };
+
+/**
+ * Adds the unfinished jobs of other programs to the error of a full disk or quota, because their uploads are hidden. A
+ * shared daemon adds nothing, since those jobs may belong to other principals. Other errors are returned as they are.
+ */
+export async function withSpaceHolders(ctx: AppContext, thrown: unknown, where: string): Promise<unknown> {
+  const { reason, message, cause } = toError(thrown, where);
+  if (!isStoreError(cause) || !isOutOfSpace(cause) || ctx.options.isPrivate !== true) return thrown;
+  const holders = await ctx.singleFlight.run('space holders', () => describeHolders(ctx)).catch(() => []);
+  if (holders.length === 0) return thrown;
+  return new CommitterError(reason, [message, ...holders].join('. '), { cause });
+}
+
+async function describeHolders(ctx: AppContext): Promise<string[]> {
+  const own = ctx.jobs.lastCalls();
+  const open: (StagedJob & { readonly root: Root })[] = [];
+  // These roots need no probe, which would have to write.
+  for (const root of stagingRoots(ctx.readRoots.all)) {
+    for await (const job of stagedJobs(root, () => undefined, patience)) {
+      const hasOutcome = job.facts.has(`${job.jobAttempts.at(-1)}/outcome.json`);
+      if (job.hasRecords && !hasOutcome && !own.has(job.token)) open.push({ ...job, root });
+    }
+  }
+  const texts: string[] = [];
+  for (const { root, token, jobAttempts, newestMs } of open
+    .sort((a, b) => a.newestMs - b.newestMs)
+    .slice(0, maxNamed)) {
+    const record = await new JobAttempt(root, token, Math.max(...jobAttempts)).readJob();
+    if (record === undefined) continue;
+    const age = showAge(Math.max(0, ctx.clock.nowMs() - newestMs));
+    texts.push(
+      `The unfinished job ${token} holds space, and last recorded a file ${age} ago. If its program has died, run ${repairCommand(ctx, record)}`,
+    );
+  }
+  return texts;
+}
