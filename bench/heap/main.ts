@@ -14,7 +14,7 @@ const jobsAtOnce = 4;
 
 const sink = await Sink.start();
 const nodeArgs = ['--expose-gc', '--import', new URL('report-heap.mjs', import.meta.url).href];
-const config = { log: { level: 'warn' }, cleanup: { interval: '0s' } };
+const config = { cleanup: { interval: '0s' } };
 const daemon = await Daemon.start({ store: sink.access, bucket, nodeArgs, config });
 const client = new DaemonClient(daemon.endpoint);
 let measurements = 0;
