@@ -6,7 +6,7 @@ import json
 import os
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from pathlib import Path
 
 ENDPOINTS = "COMMITBRIDGE_ENDPOINTS"
@@ -70,6 +70,12 @@ class Daemon:
 
 class PrivateAddress(Daemon):
     """The address of a private daemon, whose settings come from the arguments of a job."""
+
+    def __eq__(self, other: object) -> bool:
+        """A task that was sent as text has a plain `Daemon`, and must equal its original."""
+        return isinstance(other, Daemon) and astuple(self) == astuple(other)
+
+    __hash__ = Daemon.__hash__
 
 
 def read_text(path: str) -> str:
