@@ -105,9 +105,9 @@ def test_the_options_of_dask_give_the_files_of_dask(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("rows", "options", "cause"),
     [
-        (NEW.assign(x=1), {}, "Appended columns not the same"),
+        (NEW.assign(x=1), {"ignore_divisions": False}, "Appended columns not the same"),
         (NEW, {"write_index": False}, "Appended columns not the same"),
-        (NEW.assign(n=0.5), {}, "Appended dtypes differ"),
+        (NEW.assign(n=0.5), {"ignore_divisions": False}, "Appended dtypes differ"),
         (OLD, {"ignore_divisions": False}, "overlap with previously written divisions"),
         (NEW, {"write_metadata_file": True}, "would hide the table's other files"),
         (NEW, {"compute": False, "overwrite": True}, "compute=False"),
@@ -124,10 +124,10 @@ def test_a_write_that_would_damage_a_table_of_dask_is_refused(
     assert files_in(tmp_path) == before
 
 
-def test_another_table_takes_a_new_column_with_a_warning(
+def test_a_table_takes_a_new_column_with_a_warning(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
-    OLD.to_parquet(tmp_path / "old.parquet")
+    lazy(OLD).to_parquet(tmp_path)
     assert to_parquet(lazy(NEW.assign(x=1)), tmp_path).files == 2
     assert "only the new files have x (INT64)" in caplog.text
 
@@ -137,6 +137,16 @@ def test_an_overwrite_keeps_the_partitions_of_unused_categories(tmp_path: Path) 
     changed = dd.read_parquet(tmp_path).query("n == 1").assign(n=9)
     to_parquet(changed, tmp_path, **BY_P, **PARTITIONS)
     assert sorted(READERS["dask"](tmp_path).n) == [3, 9]
+
+
+@pytest.mark.parametrize("value", [True, "New York"])
+def test_each_partition_of_a_mixed_table_keeps_its_spelling(tmp_path: Path, value: object) -> None:
+    rows = pd.DataFrame({"p": value, "y": [1, 2], "n": 0})
+    options: dict[str, Any] = {"partition_on": ["p", "y"], "write_index": False}
+    lazy(rows[:1]).to_parquet(tmp_path, **options)
+    released("dask").to_parquet(lazy(rows[1:]), tmp_path, **options)
+    to_parquet(lazy(rows.assign(n=1)), tmp_path, **options, **PARTITIONS)
+    assert list(READERS["pyarrow"](tmp_path).n) == [1, 1]
 
 
 def test_values_that_dask_would_corrupt_are_escaped(tmp_path: Path) -> None:
@@ -151,7 +161,7 @@ def test_an_append_warns_of_files_that_the_summary_already_lacks(
     lazy(OLD).to_parquet(tmp_path, write_metadata_file=True, write_index=False)
     released("dask").to_parquet(lazy(NEW), tmp_path, write_index=False)
     to_parquet(lazy(NEW), tmp_path)
-    assert "lists only 2 of 4 files" in caplog.text
+    assert "lists only 4 of 6 files" in caplog.text
     to_parquet(lazy(NEW), tmp_path, write_metadata_file=False)
     assert len(READERS["dask"](tmp_path)) == 9
 

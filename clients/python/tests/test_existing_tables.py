@@ -103,6 +103,9 @@ def compare(
     found = readings(table)
     assert {name: found.get(name) for name in expected} == expected
     assert "another spelling" not in log.text
+    is_updated = recipe == "dask" or (recipe, mode) == ("dask_threads", "append")
+    assert ("does not update" in log.text) == (creator == "dask_metadata" and not is_updated)
+    assert "lists only" not in log.text
     assert "columns differ" not in log.text
 
 

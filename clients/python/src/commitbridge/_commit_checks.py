@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 
 from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError, DestinationExistsError, OutdatedDaemonError
 from commitbridge._overwrite import OverwriteWatch
 from commitbridge._receipt import Receipt
 
+SUMMARY = "_metadata"
+"""If a table has this file, Dask reads only the data files that it lists."""
 _log = logging.getLogger("commitbridge")
 
 
@@ -62,3 +65,14 @@ def check_other_writers(watch: OverwriteWatch, destination: str) -> None:
             " ignore_other_writers=True",
             "DESTINATION_EXISTS",
         )
+
+
+def warn_of_kept_summary(lookup: Callable[[str], object], destination: str) -> None:
+    """Call this if a job writes Parquet files, but no summary of them."""
+    with suppress(CommitbridgeError):  # A job needs neither a new daemon nor access to this file.
+        if lookup(SUMMARY) is not None:
+            _log.warning(
+                "Dask will not read the new files, because the job does not update %s/%s: delete"
+                " that file, or write with commitbridge.dask",
+                *(destination, SUMMARY),
+            )

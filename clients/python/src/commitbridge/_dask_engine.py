@@ -11,7 +11,8 @@ import pandas as pd
 import pyarrow as pa
 from fsspec.spec import AbstractFileSystem
 
-from commitbridge._dask_table import ExistingTable, PartitionNames
+from commitbridge._dask_partitions import PartitionNames
+from commitbridge._dask_table import DASK_INDEX, ExistingTable
 from commitbridge._job import Job
 from commitbridge._parquet import DATASET_OPTIONS, file_stem, unique_id, write_table
 from commitbridge._receipt import Receipt
@@ -70,9 +71,9 @@ class JobEngine:
                 f"cannot infer the type of an object column ({error}): pass `schema` to to_parquet"
             ) from error
         difference = self.table.difference_from(result[-1]["schema"], options["partition_on"])
-        # Dask's checks do not always run, because they reject every table without pandas metadata.
-        is_checked = not options["ignore_divisions"] or (difference and self.table.is_from_dask)
-        if self.is_append and is_checked:
+        # Dask's checks do not always run, because they also reject harmless appends.
+        is_harmful = difference and (self.writes_summary or DASK_INDEX in difference)
+        if self.is_append and (is_harmful or not options["ignore_divisions"]):
             options["append"] = True
             self.engine.initialize_write(frame, self.job.filesystem, path, **options)
         if difference:
@@ -97,7 +98,7 @@ class JobEngine:
         task = self.first_task.sibling(int(number))
         if partition_on and DATASET_OPTIONS & options.keys():
             return _write_as_dataset(task, rows, partition_on, schema, **options)
-        spelled, spelled_schema = self._spell(rows, schema, partition_on)
+        spelled, spelled_schema = self.names.spell(rows, schema, partition_on)
         name = self._file_name(task, self.first_number + int(number), bool(partition_on))
         with task.attempt() as attempt:
             metadata = self.engine.write_partition(
@@ -120,23 +121,6 @@ class JobEngine:
             # With Dask's plain numbers, concurrent appends would replace each other's files.
             return f"part.{number}.{unique_id(task)}.parquet"
         return f"{file_stem(task)}{'-0' if is_partitioned else ''}.parquet"
-
-    def _spell(
-        self, rows: pd.DataFrame, schema: pa.Schema, partition_on: list[str]
-    ) -> tuple[pd.DataFrame, pa.Schema]:
-        """Replaces the partition values with their text in directory names.
-
-        That also drops unused categories. Dask would write an empty file for each, and an overwrite
-        of partitions would then delete their rows.
-        """
-        rows = rows.copy(deep=False)
-        for column in partition_on:
-            field = schema.field(column)
-            codes, values = rows[column].factorize()
-            texts = self.names.spell(field, values)
-            rows[column] = pd.array(texts, "string").take(codes, allow_fill=True)
-            schema = schema.set(schema.get_field_index(column), field.with_type(pa.large_string()))
-        return rows, schema
 
 
 def _write_as_dataset(

@@ -4,55 +4,23 @@ from __future__ import annotations
 
 import logging
 import re
-from collections.abc import Collection
 from contextlib import suppress
-from dataclasses import dataclass
-from urllib.parse import quote, unquote
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 
+from commitbridge._commit_checks import SUMMARY
+from commitbridge._dask_partitions import PartitionNames
 from commitbridge._errors import CommitbridgeError, OutdatedDaemonError
 from commitbridge._existing import ExistingFiles
 from commitbridge._overwrite import is_data
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 DASK_INDEX = "__null_dask_index__"
-SUMMARY = "_metadata"
-"""If a table has this file, Dask reads only the data files that it lists."""
 
 _DASK_FILE = re.compile(r"part\.\d+\.([\da-f-]{36}\.)?parquet")
 _OWN_FILE = re.compile(r"part[-.]\d+[-.][\da-f-]{36}(-\d+)?\.parquet")
 _log = logging.getLogger("commitbridge")
-
-
-@dataclass(frozen=True)
-class PartitionNames:
-    """Spells partition values as the table does. It is sent to the workers."""
-
-    is_dask_table: bool
-    existing: dict[str, str]
-    """The table's `column=value` names, by their decoded form."""
-
-    def spell(self, field: pa.Field, values: Collection[object]) -> list[str]:
-        """Returns the text of each value in a directory name. No value may be null."""
-        array = pa.array(values, field.type, from_pandas=True)
-        if pa.types.is_dictionary(array.type):
-            array = array.cast(array.type.value_type)
-        if pa.types.is_timestamp(array.type) and array.type.tz:  # PyArrow's names are in UTC.
-            array = array.cast(pa.timestamp(array.type.unit, "UTC"))
-        pairs = zip(values, array.cast(pa.string()).to_pylist(), strict=True)
-        return [self._choose(field.name, f"{value}", quote(text, safe="")) for value, text in pairs]
-
-    def _choose(self, column: str, as_dask: str, as_arrow: str) -> str:
-        if "/" in as_dask or unquote(as_dask) != as_dask:  # Readers would get another value.
-            as_dask = quote(as_dask, safe="")
-        spellings = (as_dask, as_arrow) if self.is_dask_table else (as_arrow, as_dask)
-        for spelling in spellings:
-            name = self.existing.get(unquote(f"{column}={spelling}"))
-            if name is not None:
-                return name.partition("=")[2]
-        return spellings[0]
 
 
 class ExistingTable:
@@ -67,7 +35,7 @@ class ExistingTable:
         self.is_from_dask = False
         self._files = files
         self._destination = destination
-        self._directories: dict[str, str] = {}
+        self._directories: set[str] = set()
         self._sample: ListedFile | None = None
         with suppress(OutdatedDaemonError):  # An older daemon cannot list files.
             for file in files.list_all():
@@ -79,29 +47,20 @@ class ExistingTable:
 
     @property
     def partition_names(self) -> PartitionNames:
-        return PartitionNames(self.is_from_dask, self._directories)
+        return PartitionNames(self.is_from_dask, sorted(self._directories))
 
     def read_summary(self) -> pq.FileMetaData:
         try:
             file = self._files.lookup(SUMMARY)
             if file is None:
                 raise FileNotFoundError("another writer has deleted it")
-            summary = self._read_footer(file)
+            return self._read_footer(file)
         except Exception as error:  # The library of each store has its own exceptions.
             raise CommitbridgeError(
                 f"cannot append to {self._destination}, because Dask reads only the files in its"
                 f" {SUMMARY}, which this job cannot read: {error}. Pass storage_options, or"
                 " write_metadata_file=False to delete that file"
             ) from error
-        groups = map(summary.row_group, range(summary.num_row_groups))
-        listed = len({group.column(0).file_path for group in groups})
-        if listed < self.file_count:
-            _log.warning(
-                "%s/%s lists only %d of %d files, and Dask does not read the others. To include"
-                " them, delete it",
-                *(self._destination, SUMMARY, listed, self.file_count),
-            )
-        return summary
 
     def difference_from(self, schema: pa.Schema, partition_on: list[str]) -> str | None:
         """Compares Parquet's types, because pandas has several dtypes for the same column."""
@@ -120,8 +79,7 @@ class ExistingTable:
             return
         self.file_count += 1
         self.is_from_dask |= _DASK_FILE.fullmatch(name) is not None
-        for directory in directories:
-            self._directories.setdefault(unquote(directory), directory)
+        self._directories.add("/".join(directories))
         self._sample = max(self._sample or file, file, key=_rank)
 
     def _read_schema(self, file: ListedFile) -> None:

@@ -14,7 +14,12 @@ from typing import Any, Literal, NoReturn
 from commitbridge._attempt import TaskAttempt
 from commitbridge._attributes import ATTRIBUTES_VERSION, object_attributes
 from commitbridge._client import JobClient
-from commitbridge._commit_checks import check_other_writers, check_receipts
+from commitbridge._commit_checks import (
+    SUMMARY,
+    check_other_writers,
+    check_receipts,
+    warn_of_kept_summary,
+)
 from commitbridge._daemon import ENDPOINTS, Daemon
 from commitbridge._destination import (
     is_plain_path,
@@ -375,6 +380,9 @@ class Job(OpensFiles):
         if not self._ignores_other_writers:
             check_other_writers(self._existing.watch, self.destination)
         if self._own is not None:
+            paths = () if self._own.has_ended else self._own.files
+            if SUMMARY not in paths and any(path.endswith(".parquet") for path in paths):
+                warn_of_kept_summary(self._own.view.lookup, self.destination)
             self._own.seal()
         # The removals are stored first, so that no operator can publish the files without them.
         self._existing.send_removals()

@@ -10,8 +10,10 @@ import pyarrow as pa
 from dask.dataframe.io.parquet.core import get_engine
 from pandas.api.types import is_integer_dtype
 
+from commitbridge._commit_checks import SUMMARY
 from commitbridge._dask_engine import JobEngine, Written
-from commitbridge._dask_table import DASK_INDEX, SUMMARY, ExistingTable
+from commitbridge._dask_table import DASK_INDEX, ExistingTable
+from commitbridge._files import files
 from commitbridge._job import job
 from commitbridge._outcome import Published
 from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options
@@ -107,19 +109,44 @@ def to_parquet(
         )
         for task in written:
             running.add(task.receipt)
+        summary = None
         if writes_summary:
             # This read comes last, because another append may have committed during the tasks.
-            old = table.read_summary() if table.has_summary and table.file_count else None
+            summary = table.read_summary() if table.has_summary and table.file_count else None
             parts = [task.metadata for task in written]
-            writer.write_metadata(parts, old, running.filesystem, ".", append=old is not None)
+            writer.write_metadata(
+                parts, summary, running.filesystem, ".", append=summary is not None
+            )
         elif table.has_summary:
             running.filesystem.rm(SUMMARY)
             _log.warning(
                 "The job deletes %s/%s, which would hide the new files from Dask",
                 *(running.destination, SUMMARY),
             )
+    if summary is not None and not running.already_committed:
+        _check_summary(summary, destination, job_options)
     assert running.published is not None
     return running.published
+
+
+def _check_summary(summary: Any, destination: StrPath, job_options: Mapping[str, Any]) -> None:
+    """The new summary lacks the files of an append that committed after the old one was read."""
+    access = {
+        key: job_options.get(key) for key in ("daemon", "storage_options", "staging", "store")
+    }
+    try:
+        stored = sum(name.endswith(".parquet") for name in files(destination, **access))
+    except OSError as error:  # The job is published, so it must not fail.
+        _log.warning("Could not check that %s/%s is complete: %s", destination, SUMMARY, error)
+        return
+    groups = map(summary.row_group, range(summary.num_row_groups))
+    listed = len({group.column(0).file_path for group in groups})
+    if listed < stored:
+        _log.warning(
+            "%s/%s lists only %d of %d files, and Dask does not read the others. To include them,"
+            " delete it",
+            *(destination, SUMMARY, listed, stored),
+        )
 
 
 def _writes_summary(table: ExistingTable, requested: bool | None, is_append: bool) -> bool:

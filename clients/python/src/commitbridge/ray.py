@@ -9,6 +9,7 @@ import pyarrow as pa
 from ray.data import Datasink
 from ray.data.block import BlockAccessor
 
+from commitbridge._commit_checks import warn_of_kept_summary
 from commitbridge._job import Job, job
 from commitbridge._outcome import Outcome, Published
 from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options, write_table
@@ -85,6 +86,9 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
     def on_write_start(self, schema: pa.Schema | None = None) -> None:
         self._job = job(self._destination, **self._job_options)
         self._first_task = self._job.task(0)
+        existing = self._job._existing
+        if self._partition_cols or not existing.deletions.is_destructive:
+            warn_of_kept_summary(existing.lookup, self._job.destination)
 
     def write(self, blocks: Iterable[Block], ctx: Any) -> Receipt | None:
         """Runs in a Ray task. Ray calls it again if the worker dies."""
