@@ -76,9 +76,15 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
         { dryRun: false, ...published, skipped, ...changes },
         committedBy === undefined ? `Published ${amount}` : alreadyCommitted(destination, committedBy),
       );
-      if (changes !== undefined && parsed.values['json'] !== true) noteChanges(io, changes);
+      if (changes !== undefined && !asksForJson(parsed, io)) noteChanges(io, changes);
     }
   });
+}
+
+/** With a log in JSON, a program may parse every line of stderr. */
+function asksForJson({ values, configFlags }: ParsedCommand, { env }: CliIo): boolean {
+  const flag = configFlags.findLast(({ path }) => path === 'log.format');
+  return values['json'] === true || (flag?.value ?? env['COMMITBRIDGE_LOG_FORMAT']) === 'json';
 }
 
 /** This goes to stderr, because scripts parse the single line on stdout. */
