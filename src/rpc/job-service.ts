@@ -71,11 +71,17 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       return {};
     }),
 
-    CommitJob: unary(ctx, ({ job, exactWinners, readAge, listPaths }, { principal }, call) => {
+    CommitJob: unary(ctx, ({ job, exactWinners, readAge, listPaths, hasNoRows }, { principal }, call) => {
       const winners = exactWinners === null ? undefined : decode.takeAttempts(exactWinners);
       return commitJob(
         ctx,
-        { job: decode.jobRef(job), exactWinners: winners, readAge: decode.readAge(readAge), listPaths },
+        {
+          job: decode.jobRef(job),
+          exactWinners: winners,
+          readAge: decode.readAge(readAge),
+          listPaths,
+          hasNoRows,
+        },
         principal,
         cancellationOf(call),
       );
@@ -202,7 +208,12 @@ async function receivePendingsets(
       const pendingsetCount = decode.wholeNumber(header.pendingsetCount);
       commit = await (header.namesAttempts ? CommitWithNames : CommitWithPendingsets).begin(
         ctx,
-        { job: decode.jobRef(header.job), pendingsetCount, readAge: decode.readAge(header.readAge) },
+        {
+          job: decode.jobRef(header.job),
+          pendingsetCount,
+          readAge: decode.readAge(header.readAge),
+          hasNoRows: header.hasNoRows,
+        },
         principal,
       );
     } else {

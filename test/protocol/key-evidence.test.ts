@@ -102,6 +102,25 @@ describe('late input', () => {
     expect(table.shared.names()).toEqual(['later']);
   });
 
+  async function runWithoutRows(options: JobOptions): Promise<unknown> {
+    const job = newJob();
+    await job.setup({ ...keyed, ...options });
+    await job.runTask(0, { schema: 'id' });
+    return job.client.commitJob({ job: job.ref, hasNoRows: true });
+  }
+
+  it('is published after an append of a file without rows', async () => {
+    await runWithoutRows(append);
+    await run({ a: 'a' });
+    expect(table.shared.names()).toEqual(['a', 'schema']);
+  });
+
+  it('is refused after a file without rows in the mode fail, whose rerun succeeds', async () => {
+    await runWithoutRows(fail);
+    expect(await runWithoutRows(fail)).toMatchObject(repeated);
+    await expectError(run({ a: 'a' }, fail), 'KEY_IN_DOUBT', /wrote no data/);
+  });
+
   it('is refused after a run that wrote only metadata', async () => {
     await run({ _common_metadata: 'schema', '_manifest.json': '[]' });
     await expectError(run({ a: 'a' }), 'KEY_IN_DOUBT', /wrote no data/);

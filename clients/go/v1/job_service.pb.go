@@ -1630,7 +1630,10 @@ type CommitJobRequest struct {
 	ReadAge *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
 	// OPTIONAL. Asks for `published_paths`. The caller MUST then accept a response
 	// of 32 MiB.
-	ListPaths     bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
+	ListPaths bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
+	// OPTIONAL. Set this if the job's files hold only a schema or a header. For
+	// the idempotency key, they then count as files of 0 bytes.
+	HasNoRows     bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1689,6 +1692,13 @@ func (x *CommitJobRequest) GetReadAge() *ReadAge {
 func (x *CommitJobRequest) GetListPaths() bool {
 	if x != nil {
 		return x.ListPaths
+	}
+	return false
+}
+
+func (x *CommitJobRequest) GetHasNoRows() bool {
+	if x != nil {
+		return x.HasNoRows
 	}
 	return false
 }
@@ -2067,6 +2077,8 @@ type CommitJobHeader struct {
 	// `pendingset_count` is their number, at most 10,000,000. A daemon that
 	// predates this field rejects the call.
 	NamesAttempts bool `protobuf:"varint,4,opt,name=names_attempts,json=namesAttempts,proto3" json:"names_attempts,omitempty"`
+	// OPTIONAL. As in CommitJobRequest.
+	HasNoRows     bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2125,6 +2137,13 @@ func (x *CommitJobHeader) GetReadAge() *ReadAge {
 func (x *CommitJobHeader) GetNamesAttempts() bool {
 	if x != nil {
 		return x.NamesAttempts
+	}
+	return false
+}
+
+func (x *CommitJobHeader) GetHasNoRows() bool {
+	if x != nil {
+		return x.HasNoRows
 	}
 	return false
 }
@@ -3743,13 +3762,14 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x122\n" +
 	"\x05files\x18\x03 \x03(\v2\x1c.commitbridge.v1.PendingFileR\x05files\"\x13\n" +
-	"\x11AbortTaskResponse\"\xd5\x01\n" +
+	"\x11AbortTaskResponse\"\xf5\x01\n" +
 	"\x10CommitJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12B\n" +
 	"\rexact_winners\x18\x02 \x01(\v2\x1d.commitbridge.v1.ExactWinnersR\fexactWinners\x123\n" +
 	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12\x1d\n" +
 	"\n" +
-	"list_paths\x18\x04 \x01(\bR\tlistPaths\"K\n" +
+	"list_paths\x18\x04 \x01(\bR\tlistPaths\x12\x1e\n" +
+	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRows\"K\n" +
 	"\fExactWinners\x12;\n" +
 	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xc3\x02\n" +
 	"\x11CommitJobResponse\x12\x14\n" +
@@ -3770,12 +3790,13 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
 	"\x06header\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batchB\t\n" +
-	"\amessage\"\xc3\x01\n" +
+	"\amessage\"\xe3\x01\n" +
 	"\x0fCommitJobHeader\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12)\n" +
 	"\x10pendingset_count\x18\x02 \x01(\x03R\x0fpendingsetCount\x123\n" +
 	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12%\n" +
-	"\x0enames_attempts\x18\x04 \x01(\bR\rnamesAttempts\"l\n" +
+	"\x0enames_attempts\x18\x04 \x01(\bR\rnamesAttempts\x12\x1e\n" +
+	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRows\"l\n" +
 	"\vPendingsets\x12 \n" +
 	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\x12;\n" +
 	"\battempts\x18\x02 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\x88\x02\n" +

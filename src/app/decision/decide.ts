@@ -31,6 +31,7 @@ export interface CommitRequest extends NamedWinners {
   /** Set if the job's output depends on a read of its destination. */
   readonly read?: Read | undefined;
   readonly listPaths?: boolean | undefined;
+  readonly hasNoRows?: boolean | undefined;
 }
 
 /** A retry cannot cure these errors, so they abort the job. */
@@ -109,6 +110,7 @@ export async function decide(
     changes: judged.changes,
     decidedAt: isoNow(ctx.clock),
     byHand: named.byHand,
+    hasNoRows: named.hasNoRows === true ? true : undefined,
   });
   const [{ status, value: decision }, oldMarker] = await allDone(
     creating,
@@ -163,7 +165,8 @@ async function queueAndJudge(
     ...keyHashesOf(job, key),
     hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),
     async read() {
-      const run = { key, writeName: job.record.writeName, added: winners.sets.added };
+      const added = named.hasNoRows === true ? [] : winners.sets.added;
+      const run = { key, writeName: job.record.writeName, added };
       const checked = checkRerun(ctx, job, run, named.read);
       const judged = judge(ctx, job, queue, winners);
       await Promise.allSettled([checked, judged, plans.writeLikely()]);

@@ -47,6 +47,12 @@ export interface CommitJobInput {
   readonly exactWinners: Iterable<AttemptRef> | undefined;
   readonly readAge?: ReadAge | undefined;
   readonly listPaths?: boolean | undefined;
+  readonly hasNoRows?: boolean | undefined;
+}
+
+/** The first message of a commit whose winners follow in batches. */
+export interface CommitHeader extends Pick<CommitJobInput, 'job' | 'readAge' | 'hasNoRows'> {
+  readonly pendingsetCount: number;
 }
 
 export async function commitJob(
@@ -58,7 +64,12 @@ export async function commitJob(
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
-  return commitWinners(ctx, job, { exact, read, listPaths: input.listPaths }, cancelled);
+  return commitWinners(
+    ctx,
+    job,
+    { exact, read, listPaths: input.listPaths, hasNoRows: input.hasNoRows },
+    cancelled,
+  );
 }
 
 /** Concurrent calls with the same winners share one commit. */
@@ -69,13 +80,14 @@ export function commitWinners(
     exact,
     read,
     listPaths = false,
-  }: { exact: PackedList<TaskAttempt> | undefined } & Pick<CommitRequest, 'read' | 'listPaths'>,
+    hasNoRows,
+  }: { exact: PackedList<TaskAttempt> | undefined } & Pick<CommitRequest, 'read' | 'listPaths' | 'hasNoRows'>,
   cancelled?: CallSignal,
 ): Promise<CommitJobResult> {
   const digest = exact === undefined ? '' : sha256Hex(Buffer.concat([...exact.blocks()]));
   return ctx.commits.callers.attend(job.token, cancelled, () =>
     ctx.singleFlight.run(`commit ${job.name} ${digest} ${listPaths}`, () =>
-      commitSetUpJob(ctx, job, { exact, read, listPaths }),
+      commitSetUpJob(ctx, job, { exact, read, listPaths, hasNoRows }),
     ),
   );
 }

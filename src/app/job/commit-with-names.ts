@@ -1,13 +1,12 @@
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
-import { readOf, type Read, type ReadAge } from '../../core/job/stale-read.js';
+import { readOf, type Read } from '../../core/job/stale-read.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { AppContext } from '../context.js';
-import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
-import { commitWinners, type CommitJobResult } from './commit-job.js';
+import { commitWinners, type CommitHeader, type CommitJobResult } from './commit-job.js';
 
 const maxAttempts = 10_000_000;
 
@@ -20,13 +19,10 @@ export class CommitWithNames {
     private readonly job: Job,
     private readonly count: number,
     private readonly read: Read | undefined,
+    private readonly hasNoRows: boolean | undefined,
   ) {}
 
-  static async begin(
-    ctx: AppContext,
-    input: { readonly job: JobRef; readonly pendingsetCount: number; readonly readAge?: ReadAge | undefined },
-    principal: string,
-  ): Promise<CommitWithNames> {
+  static async begin(ctx: AppContext, input: CommitHeader, principal: string): Promise<CommitWithNames> {
     const { pendingsetCount: count } = input;
     if (!(count <= maxAttempts)) {
       throw new CommitterError(
@@ -35,7 +31,7 @@ export class CommitWithNames {
       );
     }
     const read = readOf(input.readAge, ctx.clock.monotonicMs());
-    return new CommitWithNames(ctx, await ctx.jobs.find(input.job, principal), count, read);
+    return new CommitWithNames(ctx, await ctx.jobs.find(input.job, principal), count, read, input.hasNoRows);
   }
 
   add(attempts: readonly AttemptRef[]): void {
@@ -45,7 +41,8 @@ export class CommitWithNames {
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {
     if (this.#winners.length !== this.count) this.#refuseCount();
-    return commitWinners(this.ctx, this.job, { exact: this.#winners, read: this.read }, cancelled);
+    const { ctx, job, read, hasNoRows } = this;
+    return commitWinners(ctx, job, { exact: this.#winners, read, hasNoRows }, cancelled);
   }
 
   #refuseCount(): never {

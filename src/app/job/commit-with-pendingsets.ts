@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import { readOf, type Read, type ReadAge } from '../../core/job/stale-read.js';
+import { readOf, type Read } from '../../core/job/stale-read.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { TaskAttempt, TaskName } from '../../core/ids.js';
 import { refuseTwoOfOneTask } from '../../core/task/winners.js';
@@ -7,10 +7,9 @@ import type { CallSignal } from '../../ports/call-signal.js';
 import type { DriverPendingset } from '../task-records/claims.js';
 import { openSubmitted } from '../task-records/driver-records.js';
 import { checkSubmission } from '../task-records/modes.js';
-import { commitSetUpJob, type CommitJobResult } from './commit-job.js';
+import { commitSetUpJob, type CommitHeader, type CommitJobResult } from './commit-job.js';
 import type { AppContext } from '../context.js';
 import { heldBytesOf } from '../records/files-of.js';
-import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 
 const maxPendingsets = 1_000_000;
@@ -26,11 +25,12 @@ export class CommitWithPendingsets {
     private readonly job: Job,
     private readonly count: number,
     private readonly read: Read | undefined,
+    private readonly hasNoRows: boolean | undefined,
   ) {}
 
   static async begin(
     ctx: AppContext,
-    input: { readonly job: JobRef; readonly pendingsetCount: number; readonly readAge?: ReadAge | undefined },
+    input: CommitHeader,
     principal: string,
   ): Promise<CommitWithPendingsets> {
     const { pendingsetCount: count } = input;
@@ -49,7 +49,7 @@ export class CommitWithPendingsets {
     const read = readOf(input.readAge, ctx.clock.monotonicMs());
     const job = await ctx.jobs.find(input.job, principal);
     checkSubmission(job);
-    return new CommitWithPendingsets(ctx, job, count, read);
+    return new CommitWithPendingsets(ctx, job, count, read, input.hasNoRows);
   }
 
   /** @throws CommitterError FORGED_HANDLE */
@@ -70,7 +70,7 @@ export class CommitWithPendingsets {
   }
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {
-    const { ctx, job, read } = this;
+    const { ctx, job, read, hasNoRows } = this;
     const submitted = this.#submitted;
     if (submitted.length !== this.count) this.#refuseCount();
     // Sort by task, so that a retry writes identical claims.
@@ -78,7 +78,7 @@ export class CommitWithPendingsets {
     const digests = submitted.map(({ record }) => sha256Hex(record)).join('');
     return ctx.commits.callers.attend(job.token, cancelled, () =>
       ctx.singleFlight.run(`commit ${job.name} ${sha256Hex(digests)}`, () =>
-        commitSetUpJob(ctx, job, { submitted, read }),
+        commitSetUpJob(ctx, job, { submitted, read, hasNoRows }),
       ),
     );
   }

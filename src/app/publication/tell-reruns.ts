@@ -11,7 +11,7 @@ export async function tellReruns(commit: Commit): Promise<void> {
     await writeReceipt(ctx, job.root, keyHashesOf(job, record.options.idempotencyKey), {
       token: deciding.token,
       result: decision.byHand === true ? 'committed-manually' : 'published',
-      ...evidenceOf(record, sets.added),
+      ...evidenceOf(record, decision.hasNoRows === true ? [] : sets.added),
       writeName: record.writeName,
       at: isoNow(ctx.clock),
     });

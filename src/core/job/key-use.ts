@@ -14,7 +14,7 @@ export const maxReceiptDirectories = 1_000;
 
 /** False if the job changed no data. Its input may have been late, and running it again repeats no row. */
 export function usesKey({ options }: JobRecord, decision: CommitDecision, { deletions }: Plan): boolean {
-  if (decision.bytes > 0 || decision.overwrites > 0) return true;
+  if ((decision.bytes > 0 && decision.hasNoRows !== true) || decision.overwrites > 0) return true;
   // Without a receipt, the rerun would conflict with the job's empty files.
   if (decision.files > 0 && forbidsOverwrites(options)) return true;
   for (const { key } of deletions)

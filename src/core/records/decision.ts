@@ -28,6 +28,8 @@ export type Decision =
        * how many tasks the job had.
        */
       readonly byHand?: true | undefined;
+      /** The driver has said that the files hold only a schema or a header. Earlier releases ignore this. */
+      readonly hasNoRows?: true | undefined;
     }
   | {
       readonly decision: 'abort';
@@ -56,6 +58,7 @@ const schema = z.discriminatedUnion('decision', [
     deletions: count,
     changes: z.object({ added: count, replaced: count, deleted: count }).optional(),
     byHand: z.literal(true).optional(),
+    hasNoRows: z.literal(true).optional(),
   }),
   z.object({
     ...common,

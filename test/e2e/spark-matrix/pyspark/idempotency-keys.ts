@@ -33,6 +33,32 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
     await expect.poll(() => notebook.reader.listUploads(`${t}/`)).toEqual([]);
   });
 
+  it.each(['driver', 'client'])(
+    'the file of an empty DataFrame does not use the key, with %s records',
+    async (records) => {
+      // Only the first task writes a file without rows. In the second run, only the other task has rows.
+      await notebook.run(`
+      for first in (4, 2, 0):
+          (spark.range(0, 4, 1, 2).where(f"id >= {first}").write.mode("append").option(KEY, t)
+              .option("commitbridge.task-records", "${records}").parquet(uri(t)))`);
+      expect(await notebook.run('ids(spark.read.parquet(uri(t)))')).toEqual([2, 3]);
+    },
+  );
+
+  it('a batch with its own key is replayed from a thread that has inherited an older batch ID', async () => {
+    const batch = (inherited: number, number: number): string => `
+      spark.sparkContext.setLocalProperty("sql.streaming.queryId", "query")
+      spark.sparkContext.setLocalProperty("streaming.sql.batchId", "${inherited}")
+      spark.conf.set(KEY, "orders/${number}")
+      try:
+          rows(${number}, ${number + 1}).write.mode("append").csv(uri(t))
+      finally:
+          for name in ("sql.streaming.queryId", "streaming.sql.batchId"):
+              spark.sparkContext.setLocalProperty(name, None)`;
+    for (const step of [batch(0, 0), batch(0, 1), newSession, batch(1, 1)]) await notebook.run(step);
+    expect(await notebook.ids(t)).toEqual([0, 1]);
+  });
+
   it('the default save mode still refuses the data of another key, and ignore skips it', async () => {
     await notebook.append(t, { 'a.csv': [9] });
     await expect(notebook.run('rows(0, 2).write.option(KEY, t).csv(uri(t))')).rejects.toThrow(

@@ -253,16 +253,18 @@ class AbortTaskResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class CommitJobRequest(_message.Message):
-    __slots__ = ("job", "exact_winners", "read_age", "list_paths")
+    __slots__ = ("job", "exact_winners", "read_age", "list_paths", "has_no_rows")
     JOB_FIELD_NUMBER: _ClassVar[int]
     EXACT_WINNERS_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
     LIST_PATHS_FIELD_NUMBER: _ClassVar[int]
+    HAS_NO_ROWS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     exact_winners: ExactWinners
     read_age: ReadAge
     list_paths: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., list_paths: bool = ...) -> None: ...
+    has_no_rows: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., list_paths: bool = ..., has_no_rows: bool = ...) -> None: ...
 
 class ExactWinners(_message.Message):
     __slots__ = ("attempts",)
@@ -315,16 +317,18 @@ class CommitJobWithPendingsetsRequest(_message.Message):
     def __init__(self, header: _Optional[_Union[CommitJobHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ...) -> None: ...
 
 class CommitJobHeader(_message.Message):
-    __slots__ = ("job", "pendingset_count", "read_age", "names_attempts")
+    __slots__ = ("job", "pendingset_count", "read_age", "names_attempts", "has_no_rows")
     JOB_FIELD_NUMBER: _ClassVar[int]
     PENDINGSET_COUNT_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
     NAMES_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    HAS_NO_ROWS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     pendingset_count: int
     read_age: ReadAge
     names_attempts: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., names_attempts: bool = ...) -> None: ...
+    has_no_rows: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., names_attempts: bool = ..., has_no_rows: bool = ...) -> None: ...
 
 class Pendingsets(_message.Message):
     __slots__ = ("pendingsets", "attempts")

@@ -9,6 +9,7 @@ export interface CommitJobHeader {
   'pendingsetCount'?: (number | string | Long);
   'readAge'?: (_commitbridge_v1_ReadAge | null);
   'namesAttempts'?: (boolean);
+  'hasNoRows'?: (boolean);
 }
 
 export interface CommitJobHeader__Output {
@@ -16,4 +17,5 @@ export interface CommitJobHeader__Output {
   'pendingsetCount': (string);
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
   'namesAttempts': (boolean);
+  'hasNoRows': (boolean);
 }

@@ -9,6 +9,7 @@ export interface CommitJobRequest {
   'exactWinners'?: (_commitbridge_v1_ExactWinners | null);
   'readAge'?: (_commitbridge_v1_ReadAge | null);
   'listPaths'?: (boolean);
+  'hasNoRows'?: (boolean);
 }
 
 export interface CommitJobRequest__Output {
@@ -16,4 +17,5 @@ export interface CommitJobRequest__Output {
   'exactWinners': (_commitbridge_v1_ExactWinners__Output | null);
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
   'listPaths': (boolean);
+  'hasNoRows': (boolean);
 }

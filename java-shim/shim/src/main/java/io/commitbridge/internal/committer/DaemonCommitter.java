@@ -16,6 +16,7 @@ import io.commitbridge.internal.upload.WorkPathContext;
 import io.commitbridge.proto.v1.AbortJobRequest;
 import io.commitbridge.proto.v1.AbortScope;
 import io.commitbridge.proto.v1.ClosedFile;
+import io.commitbridge.proto.v1.CommitJobHeader;
 import io.commitbridge.proto.v1.CommitJobRequest;
 import io.commitbridge.proto.v1.CommitJobResponse;
 import io.commitbridge.proto.v1.CommitJobWithPendingsetsResponse;
@@ -51,6 +52,7 @@ public final class DaemonCommitter implements CommitterCalls {
   private final JobBinding binding;
   private final JobSetup setup;
   private final Rerun rerun;
+  private boolean hasNoRows;
   /** Null under Spark's commit protocol, which has {@link StrayFiles} instead. */
   private final HadoopWorkPaths hadoopWorkPaths;
   private final FailedCommit failedCommit = new FailedCommit();
@@ -143,9 +145,14 @@ public final class DaemonCommitter implements CommitterCalls {
     }
   }
 
+  /** Makes the commit say that the job's files hold only a schema or a header. */
+  public void noteNoRows() {
+    hasNoRows = true;
+  }
+
   /** As commitJob, publishing exactly the given attempts. */
   public void commitJob(JobContext context, List<TaskAttemptRef> winners) throws IOException {
-    CommitJobRequest.Builder request = CommitJobRequest.newBuilder()
+    CommitJobRequest.Builder request = CommitJobRequest.newBuilder().setHasNoRows(hasNoRows)
         .setExactWinners(ExactWinners.newBuilder().addAllAttempts(winners));
     if (request.build().getSerializedSize() + JOB_REF_BYTES > setup.maxMessageBytes()) {
       publish(context, () -> commitInBatches(context, winners));
@@ -157,7 +164,7 @@ public final class DaemonCommitter implements CommitterCalls {
   private void commitInBatches(JobContext context, List<TaskAttemptRef> winners)
       throws IOException {
     try {
-      answered(client(context).commitJobWithWinners(jobOfDriver(context), winners, rerun.read()));
+      answered(client(context).commitJobWithWinners(header(context), winners, rerun.read()));
     } catch (CommitbridgeException e) {
       // An older daemon takes the names for pendingsets, and its advice would mislead.
       if (e.getReason().equals("UNSUPPORTED")) {
@@ -172,7 +179,12 @@ public final class DaemonCommitter implements CommitterCalls {
   /** As commitJob, publishing what the tasks' {@link #pendingset} says. */
   public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets) throws IOException {
     publish(context, () -> answered(
-        client(context).commitJobWithPendingsets(jobOfDriver(context), pendingsets, rerun.read())));
+        client(context).commitJobWithPendingsets(header(context), pendingsets, rerun.read())));
+  }
+
+  private CommitJobHeader header(JobContext context) throws IOException {
+    return CommitJobHeader.newBuilder().setJob(jobOfDriver(context)).setHasNoRows(hasNoRows)
+        .build();
   }
 
   private void answered(CommitJobWithPendingsetsResponse response) throws IOException {

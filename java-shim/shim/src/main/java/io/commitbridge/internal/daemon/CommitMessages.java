@@ -41,9 +41,9 @@ final class CommitMessages {
 
   /** A pendingset larger than a batch has a message of its own. Their bytes aren't copied. */
   static List<CommitJobWithPendingsetsRequest> ofJob(
-      JobRef job, List<byte[]> pendingsets, Read read) {
+      CommitJobHeader base, List<byte[]> pendingsets, Read read) {
     List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
-    all.add(headerOf(job, pendingsets.size(), false, read));
+    all.add(headerOf(base, pendingsets.size(), false, read));
     Pendingsets.Builder batch = Pendingsets.newBuilder();
     long bytes = 0;
     for (byte[] pendingset : pendingsets) {
@@ -62,9 +62,9 @@ final class CommitMessages {
   }
 
   static List<CommitJobWithPendingsetsRequest> ofWinners(
-      JobRef job, List<TaskAttemptRef> winners, Read read) {
+      CommitJobHeader base, List<TaskAttemptRef> winners, Read read) {
     List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
-    all.add(headerOf(job, winners.size(), true, read));
+    all.add(headerOf(base, winners.size(), true, read));
     for (List<TaskAttemptRef> batch : Lists.partition(winners, WINNERS_PER_MESSAGE)) {
       all.add(messageOf(Pendingsets.newBuilder().addAllAttempts(batch)));
     }
@@ -72,8 +72,8 @@ final class CommitMessages {
   }
 
   private static CommitJobWithPendingsetsRequest headerOf(
-      JobRef job, int count, boolean namesAttempts, Read read) {
-    CommitJobHeader.Builder header = CommitJobHeader.newBuilder().setJob(job)
+      CommitJobHeader base, int count, boolean namesAttempts, Read read) {
+    CommitJobHeader.Builder header = base.toBuilder()
         .setPendingsetCount(count).setNamesAttempts(namesAttempts);
     if (read != null) {
       header.setReadAge(read.age());

@@ -15,6 +15,7 @@ import io.commitbridge.proto.v1.AdminServiceGrpc;
 import io.commitbridge.proto.v1.CheckStoreRequest;
 import io.commitbridge.proto.v1.CheckStoreResponse;
 import io.commitbridge.proto.v1.ClosedFile;
+import io.commitbridge.proto.v1.CommitJobHeader;
 import io.commitbridge.proto.v1.CommitJobRequest;
 import io.commitbridge.proto.v1.CommitJobResponse;
 import io.commitbridge.proto.v1.CommitJobWithPendingsetsRequest;
@@ -185,14 +186,14 @@ public final class DaemonClient {
   }
 
   public CommitJobWithPendingsetsResponse commitJobWithPendingsets(
-      JobRef job, List<byte[]> pendingsets, Read read) throws IOException {
-    return commitInBatches(job, () -> CommitMessages.ofJob(job, pendingsets, read));
+      CommitJobHeader header, List<byte[]> pendingsets, Read read) throws IOException {
+    return commitInBatches(header.getJob(), () -> CommitMessages.ofJob(header, pendingsets, read));
   }
 
   /** As {@link #commitJob}, for more winners than fit in one message. */
   public CommitJobWithPendingsetsResponse commitJobWithWinners(
-      JobRef job, List<TaskAttemptRef> winners, Read read) throws IOException {
-    return commitInBatches(job, () -> CommitMessages.ofWinners(job, winners, read));
+      CommitJobHeader header, List<TaskAttemptRef> winners, Read read) throws IOException {
+    return commitInBatches(header.getJob(), () -> CommitMessages.ofWinners(header, winners, read));
   }
 
   private CommitJobWithPendingsetsResponse commitInBatches(

@@ -4,6 +4,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.JobCommands;
 import io.commitbridge.internal.engine.PropertySources;
 import io.commitbridge.internal.rules.ReplacedTable;
+import io.commitbridge.internal.settings.IdempotencyKey;
 import java.io.IOException;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -139,7 +141,11 @@ public final class DaemonProtocol extends PortableProtocol {
   }
 
   void publish(JobContext context, List<byte[]> attempts) throws IOException {
-    driver(context).commitJob(context, attempts);
+    if (RowReports.showNoRows(attempts)) {
+      driver(context).noteNoRows();
+    }
+    driver(context).commitJob(
+        context, attempts.stream().map(RowReports::detach).collect(Collectors.toList()));
   }
 
   @Override
@@ -237,7 +243,9 @@ public final class DaemonProtocol extends PortableProtocol {
     }
     SparkHadoopMapRedUtil.commitTask(
         task.asOutputCommitter(), context, id.getJobID().getId(), id.getTaskID().getId());
-    return new TaskCommitMessage(task.attempt(context));
+    byte[] attempt = task.attempt(context);
+    boolean hasKey = IdempotencyKey.of(context.getConfiguration()) != null;
+    return new TaskCommitMessage(hasKey ? RowReports.attach(attempt) : attempt);
   }
 
   @Override

@@ -116,6 +116,11 @@ public final class ProtocolCalls {
     }
   }
 
+  /** See {@link DaemonCommitter#noteNoRows}. */
+  void noteNoRows() {
+    committer.noteNoRows();
+  }
+
   private static TaskAttemptRef parseName(byte[] name) throws IOException {
     try {
       return TaskAttemptRef.parseFrom(name);

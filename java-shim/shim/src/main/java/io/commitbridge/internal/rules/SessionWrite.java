@@ -82,11 +82,17 @@ public final class SessionWrite {
     }
     // Such a key was made for its batch. A pooled thread keeps the batch ID that it has inherited.
     String key = IdempotencyKey.of(conf);
-    if (key.matches(".*" + Pattern.quote(query) + "\\D+\\d+")) {
+    if (key.matches(".*" + Pattern.quote(query) + "\\D+\\d+") || hasChangedKey()) {
       return "";
     }
     // The query is left out, because a rerun with a temporary checkpoint has a new ID.
     return "batch " + batch + " of a stream";
+  }
+
+  /** A stream has its own session, so this is true if its batches set their own keys. */
+  private boolean hasChangedKey() {
+    String place = ReadHistory.placeOf(destination) + "\n";
+    return used == USED.get(session) && used.stream().anyMatch(each -> each.startsWith(place));
   }
 
   /** Two concurrent writes both pass {@link #checkKey}, so the later one fails here. */
