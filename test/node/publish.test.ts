@@ -107,14 +107,17 @@ describe.each([
   });
 });
 
-it('`publish` in mode "fail" lists only the partitions that it writes', async () => {
+it('`publish` in mode "fail" lists files only in the partitions that it writes', async () => {
   const table = bucket.newTable();
   const since = bucket.observer.lastSeq;
   const source = disk.directoryWith({ 'd=1/a': 'a' });
   expect((await runOnS3('publish', source, table, '--mode', 'fail', '--scope', 'partitions')).code).toBe(0);
   const listed = bucket.observer.select({ kind: 'list', key: /^table-\d+\/(?!\.commitbridge)/ }, since);
-  expect(listed.filter(({ prefix }) => !prefix?.includes('/d=1/'))).toEqual([]);
-  expect(listed).not.toEqual([]);
+  // The search for other spellings of `d=1` reads only the names of the partitions.
+  expect(listed.filter(({ prefix }) => !prefix?.includes('/d=1/'))).toMatchObject([
+    { target: expect.stringContaining('delimiter=%2F') },
+  ]);
+  expect(listed.length).toBeGreaterThan(1);
 });
 
 it.each([[['']], [[' ']], [[]], [['--json']], [['', '--dry-run']], [['k'.repeat(1_025)]]])(

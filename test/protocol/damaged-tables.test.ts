@@ -127,7 +127,11 @@ it('an overwrite ends the damage although it keeps a hidden file of the left job
   await table.crash(['_schema', 'a', 'b', 'c'], append, 'b');
   await table.put('c');
   expect(await table.commit(['x'])).toEqual(damaged);
-  expect([await table.commit(['y'], replace), await table.listed()]).toEqual([healthy, ['y']]);
+  const warnings = [expect.stringMatching(/kept the hidden file .*_schema/)];
+  expect([await table.commit(['y'], replace), await table.listed()]).toEqual([
+    { ...healthy, warnings },
+    ['y'],
+  ]);
 });
 
 it('a half-finished overwrite of the same names is damage if its other old file has expired', async () => {
