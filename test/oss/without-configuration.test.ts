@@ -99,7 +99,7 @@ it('`publish` to a versioned bucket advises an option, with which it then succee
   const publish = ['publish', source, emrTable, '--endpoint-url', double.endpoint];
 
   const refused = await runInProcess(publish, env);
-  expect(refused.stderr).toMatch(/versioning.*--staging/s);
+  expect(refused.stderr).toMatch(/Set --staging to .*versioning/);
   expect(table()).toEqual([]);
 
   const { code, stderr } = await runInProcess([...publish, '--staging', 'oss://state/jobs'], env);
