@@ -1,6 +1,7 @@
 // The reasons for which docs/spark.md lets the jar refuse a write or leave it to Spark. The jar's message proves nothing,
 // so each reason is checked against the statement and the state before it. Reasons that no compared program can meet are
 // left out, so the judge rejects them.
+import { dirname } from 'node:path/posix';
 import { movedPartitions, tableLocation } from './facts.js';
 import { dropsTable, type Program, type Statement } from './program.js';
 
@@ -48,6 +49,12 @@ export const warnings: Reason[] = [
     message: /left to Hive, because the new partition's directory (.*) already has files/,
     applies: (write, directory) => isStatic(write) && appendsOverForeignFiles(write, directory),
     isLeftToHive: true,
+  },
+  {
+    // The comparison of the files shows whether stock keeps it too.
+    name: 'an overwrite keeps a hidden file',
+    message: /The overwrite kept (?:the hidden file|\d+ hidden files, such as) "(.*\/[._].*?)"\. Names/,
+    applies: ({ before }, file) => before.some((fact) => fact.startsWith(`file ${dirname(file)}/`)),
   },
   {
     name: 'saveAsTable drops the managed table before Spark 4.1',

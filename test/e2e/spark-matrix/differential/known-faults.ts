@@ -38,12 +38,12 @@ export function knownFaults(lab: () => Lab, metastore: MetastoreKind): void {
    * Compares a program with stock Spark, and returns the lines of its final state that match a pattern. The daemon must
    * commit every write.
    */
-  async function asStock(tried: Program, facts = / row /): Promise<string[]> {
+  async function asStock(tried: Program, facts = / row /, warnings: string[] = []): Promise<string[]> {
     const { difference, outcomes, state } = await lab().compare(tried);
     expect(difference, difference?.details.join('\n')).toBeUndefined();
     expect(
       outcomes.filter((outcome) => !/^(committed|failed task|warned: saveAsTable drops the m)/.test(outcome)),
-    ).toEqual([]);
+    ).toEqual(warnings);
     return state.filter((fact) => facts.test(fact));
   }
 
@@ -157,6 +157,7 @@ export function knownFaults(lab: () => Lab, metastore: MetastoreKind): void {
         'insert overwrite $db.u select 2',
       ]),
       /\/_x\//,
+      ['warned: an overwrite keeps a hidden file'],
     );
     expect(files).toEqual([expect.stringContaining('$here/u/_x/')]);
   });
