@@ -1,4 +1,4 @@
-# docs/configuration.md lists every key and its default. `commitbridge serve --config FILE --print-config` prints the
+# docs/reference/configuration.md lists every key and its default. `commitbridge serve --config FILE --print-config` prints the
 # effective values, and `commitbridge check --config FILE` tests them.
 
 # These addresses accept only local clients. To serve other machines, also configure tls below.

@@ -1,5 +1,5 @@
-// Generates docs/configuration.md from the schema. A unit test fails if that file is out of date.
+// Generates docs/reference/configuration.md from the schema. A unit test fails if that file is out of date.
 import { writeFileSync } from 'node:fs';
 import { renderConfigDocs } from '../src/config/print.js';
 
-writeFileSync('docs/configuration.md', `${renderConfigDocs().trimEnd()}\n`);
+writeFileSync('docs/reference/configuration.md', `${renderConfigDocs().trimEnd()}\n`);

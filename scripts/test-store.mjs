@@ -1,4 +1,4 @@
-// npm run test:store: runs the conformance suite on a bucket that the user names. See docs/compatibility.md.
+// npm run test:store: runs the conformance suite on a bucket that the user names. See docs/reference/compatibility.md.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { passThrough } from './lib/run.mjs';

@@ -5,9 +5,12 @@ type Chosen<T> = { json: boolean } & { [K in keyof T]: T[K] extends number ? num
 /** Parses `--json` and the number or string options in `defaults`. Exits after `--help` or an invalid option. */
 export function options<T extends Record<string, number | string>>(defaults: T): Chosen<T> {
   const known = Object.entries(defaults).map(([name, byDefault]) => `  --${name} ${byDefault}`);
-  const usage = ['Options, with their defaults:', ...known, '  --json', 'See docs/performance.md.'].join(
-    '\n',
-  );
+  const usage = [
+    'Options, with their defaults:',
+    ...known,
+    '  --json',
+    'See docs/reference/performance.md.',
+  ].join('\n');
   if (process.argv.includes('--help') || process.argv.includes('-h')) {
     console.log(usage);
     process.exit(0);

@@ -1,6 +1,6 @@
 import type { Comparison } from '../spark/comparison.js';
 
-/** A chart in `docs/`, and the sentence that introduces it in the README. */
+/** A chart in `docs/reference`, and the sentence that introduces it in the README. */
 export interface Headline {
   readonly file: string;
   readonly title: string;

@@ -1,4 +1,4 @@
-// npm run bench:record: runs the benchmarks of docs/performance.md, stores their results and updates the page.
+// npm run bench:record: runs the benchmarks of docs/reference/performance.md, stores their results and updates the page.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -28,14 +28,16 @@ export function currentFiles(): (readonly [path: string, text: string])[] {
   const headlines = recorded.flatMap(({ entry, recording }) => entry.headline?.(recording.result) ?? []);
   return [
     filled(
-      'docs/performance.md',
+      'docs/reference/performance.md',
       recorded.map(({ entry, recording }) => section(entry, recording)).join('\n'),
     ),
     ...headlines
       .slice(0, 1)
-      .map(({ sentence, title, file }) => filled('README.md', `${sentence}\n\n![${title}](docs/${file})\n`)),
+      .map(({ sentence, title, file }) =>
+        filled('README.md', `${sentence}\n\n![${title}](docs/reference/${file})\n`),
+      ),
     ...headlines.map(
-      ({ file, title, bars }) => [inRepository(`docs/${file}`), barChart(title, bars)] as const,
+      ({ file, title, bars }) => [inRepository(`docs/reference/${file}`), barChart(title, bars)] as const,
     ),
   ];
 }

@@ -8,7 +8,7 @@ export interface Entry {
   readonly headline?: (result: unknown) => Headline;
 }
 
-/** The benchmarks of docs/performance.md, by the name of their result file. */
+/** The benchmarks of docs/reference/performance.md, by the name of their result file. */
 export const entries: Readonly<Record<string, Entry>> = {
   spark: { title: 'Spark jobs', benchmark: 'spark', args: '', headline: sparkJobs },
   'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },

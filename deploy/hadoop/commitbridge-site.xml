@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!--
   Enables Commitbridge for all MapReduce jobs of a cluster. On the gateway nodes, include this file from mapred-site.xml
-  (docs/mapreduce.md), or copy the properties. Jobs to hdfs:// and other schemes still use Hadoop's own committer.
+  (docs/tasks/mapreduce.md), or copy the properties. Jobs to hdfs:// and other schemes still use Hadoop's own committer.
 -->
 <configuration>
   <!-- The daemon's address. It must be reachable from every node that runs an application master or a task. -->

@@ -78,7 +78,7 @@ export function bundle(options) {
     minifyWhitespace: true,
     lineLimit: 200,
     define: {
-      // The AWS SDK would warn about the Node version in every process. docs/compatibility.md lists the supported ones.
+      // The AWS SDK would warn about the Node version in every process. docs/reference/compatibility.md lists the supported ones.
       'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
       __dirname: JSON.stringify(`${home}/build/src`),
       'import.meta.url': JSON.stringify(`file://${home}/src/rpc/proto.js`),

@@ -139,7 +139,7 @@ export interface AppOptions {
   readonly maxInlineBytesPerAttempt: number;
   /**
    * The longest time that a request may be in flight if a late arrival could do harm. This is T in
-   * docs/protocol.md.
+   * docs/internals/protocol.md.
    */
   readonly requestBoundMs: number;
   /**

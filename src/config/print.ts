@@ -14,7 +14,7 @@ function flow(value: unknown): string {
   return stringify(value, { collectionStyle: 'flow', lineWidth: 0, flowCollectionPadding: false }).trim();
 }
 
-/** Renders docs/configuration.md from the schema. */
+/** Renders docs/reference/configuration.md from the schema. */
 export function renderConfigDocs(): string {
   const lines = [
     '# Configuration',
@@ -50,7 +50,7 @@ export function renderConfigDocs(): string {
     '- In environment variables, separate list items with commas, and write `-` in a store name as `_`. `COMMITBRIDGE_ROOTS` takes YAML or JSON.',
     '- Flags are named after their keys, such as `--log-level debug` for `log.level`. `--set KEY=VALUE` sets any key.',
     '- The variables that Kubernetes sets for a Service named `commitbridge` or `commitbridge-…` are ignored.',
-    '- If `COMMITBRIDGE_ENDPOINTS` is set, the daemon ignores [the variables that configure clients](../clients/python/README.md#the-environment).',
+    '- If `COMMITBRIDGE_ENDPOINTS` is set, the daemon ignores [the variables that configure clients](../../clients/python/README.md#the-environment).',
     '',
     '## All keys',
     '',

@@ -51,7 +51,7 @@ const root = section('A URI prefix that jobs may write to. If roots are nested, 
 });
 
 /**
- * Defines the name, type, description and default of every configuration key. docs/configuration.md, `--help`, the
+ * Defines the name, type, description and default of every configuration key. docs/reference/configuration.md, `--help`, the
  * environment variables and the TypeScript types are all derived from this schema.
  */
 export const schema = section('', {

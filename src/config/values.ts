@@ -6,7 +6,7 @@ import { parseDurationMs, parseSizeBytes } from './units.js';
 
 /**
  * The value types that the schema is built from. Each accepts both a parsed YAML value and a string from an environment
- * variable or option. `takes` describes the type in docs/configuration.md. Each error text follows the key's name in a
+ * variable or option. `takes` describes the type in docs/reference/configuration.md. Each error text follows the key's name in a
  * message.
  */
 

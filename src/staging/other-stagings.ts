@@ -51,7 +51,7 @@ export class OtherStagings {
       (other) =>
         `Jobs for ${formatUri(directory)} use the staging root ${formatUri(root.staging)}, but other writers there may use ` +
         `${formatUri(other)}. Their commits do not wait for each other, so overlapping overwrites can lose files. ` +
-        `Give all writers of a table one staging root that they can all write to (docs/staging.md). ${keysAfterMove}.`,
+        `Give all writers of a table one staging root that they can all write to (docs/reference/staging.md). ${keysAfterMove}.`,
     );
   }
 

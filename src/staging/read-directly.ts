@@ -39,7 +39,7 @@ export async function readDirectly(
     else for (const why of warnings) logger.warn('unfinished job not listed', { why });
     const problem = ignoredStaging(app.engine, directory) ?? (await missingState(app.engine, directory));
     if (problem !== undefined) {
-      const why = `${problem}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/reading.md).`;
+      const why = `${problem}, so the list may include part of a job. If Commitbridge writes there, get read access to the writers' staging root, or name it (docs/tasks/reading.md).`;
       logger.warn('staging root needs attention', { why });
     }
     return files;

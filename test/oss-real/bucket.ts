@@ -62,6 +62,7 @@ export async function cleanUp({ bucket, prefix, options }: RealBucket): Promise<
 
 function variable(name: string): string {
   const value = process.env[name];
-  if (value === undefined || value === '') throw new Error(`${name} is not set: see docs/oss.md, "Real OSS"`);
+  if (value === undefined || value === '')
+    throw new Error(`${name} is not set: see docs/reference/oss.md, "Real OSS"`);
   return value;
 }

@@ -21,8 +21,8 @@ describe('the table of failure modes', () => {
     expect(missingRows(names.filter((name) => name !== 'three masters'))).toHaveLength(1);
   });
 
-  it('the table of failure modes matches docs/failure-modes.md, and that page names only existing scenarios', async () => {
-    const text = await readFile(new URL('../../docs/failure-modes.md', import.meta.url), 'utf8');
+  it('the table of failure modes matches docs/internals/failure-modes.md, and that page names only existing scenarios', async () => {
+    const text = await readFile(new URL('../../docs/internals/failure-modes.md', import.meta.url), 'utf8');
     const rows = text.split('\n').filter((line) => line.startsWith('| '));
     for (const row of Object.keys(designRows))
       expect(

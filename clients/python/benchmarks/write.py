@@ -2,7 +2,7 @@
 
 `write.py [--mib 1024] [--rounds 3] [--writers commitbridge,s3fs,pyarrow]` prints one line per
 writer, with the medians and the throughput relative to the first writer. `commitbridge:32` requests
-parts of 32 MiB. The store is the fake S3 server that docs/performance.md describes.
+parts of 32 MiB. The store is the fake S3 server that docs/reference/performance.md describes.
 
 This needs Go. Run `npm test -- --only python` first, then run this script with
 `.cache/python-package-venv/bin/python`.

@@ -115,7 +115,7 @@ def test_an_empty_key_is_an_error(lake: Lake, destination: str) -> None:
 
 def example(heading: str, directory: Path) -> str:
     """Returns the first code block of a section of the manual, with local paths."""
-    manual = (REPOSITORY / "docs/reruns.md").read_text()
+    manual = (REPOSITORY / "docs/tasks/reruns.md").read_text()
     code: str = re.findall(rf"## {heading}\n.*?```\w+\n(.*?)```", manual, re.DOTALL)[0]
     return code.replace("s3://lake", f"{directory}/lake")
 

@@ -16,7 +16,7 @@ import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import { confirmPublished, ensurePublished } from './published.js';
 
-/** One manifest of a destination (docs/manifests.md). It is replaced only if it has not changed since it was read. */
+/** One manifest of a destination (docs/tasks/manifests.md). It is replaced only if it has not changed since it was read. */
 interface Manifest {
   readonly format: ManifestFormat;
   readonly object: ObjectRef;

@@ -186,7 +186,7 @@ class Listing {
     const end = uri.indexOf(stagingSegments);
     if (end === -1 || this.#hasWarned) return;
     this.#hasWarned = true;
-    const why = `${uri.slice(0, end)} has its own staging root, so the list may include part of a job there. List that directory separately. A daemon needs a root for it (docs/staging.md).`;
+    const why = `${uri.slice(0, end)} has its own staging root, so the list may include part of a job there. List that directory separately. A daemon needs a root for it (docs/reference/staging.md).`;
     this.ctx.logger.warn('staging root needs attention', { why });
   }
 

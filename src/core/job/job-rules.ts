@@ -39,7 +39,7 @@ interface Rule {
 }
 
 /**
- * What each call does, depending on the state of the deciding job attempt. docs/protocol.md shows this table.
+ * What each call does, depending on the state of the deciding job attempt. docs/internals/protocol.md shows this table.
  * Further rules apply to commits that an operator made (docs/decisions/0013) and to task attempts
  * ({@link attemptRules}).
  */

@@ -231,7 +231,7 @@ export const incidents: YarnJob[] = [
     run: (stage) => play(stage, killedByYarn('commitJob, half published')),
   },
   {
-    // docs/mapreduce.md makes this comparison.
+    // docs/tasks/mapreduce.md makes this comparison.
     name: 'yarn application -kill during the commit of FileOutputCommitter v1 leaves partial output',
     run: (stage) =>
       play(stage, {

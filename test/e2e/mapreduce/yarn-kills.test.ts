@@ -65,7 +65,7 @@ onYarn('a killed application master', (stage) => {
   it.concurrent.each(named.filter((row) => !ofDaemons(row)))('%s', async (_name, kill) => runKill(kill));
   it.each(named.filter(ofDaemons))('%s', async (_name, kill) => runKill(kill));
 
-  // docs/mapreduce.md makes this comparison.
+  // docs/tasks/mapreduce.md makes this comparison.
   it.concurrent.each([
     ['in commitJob, half published', /^\d+ of 200 rows$/],
     ['after publication, before COMMIT_SUCCESS', /^one copy$/],

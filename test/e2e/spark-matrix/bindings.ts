@@ -1,6 +1,6 @@
 import type { StepConf } from '../../support/spark/index.js';
 
-/** The application setting that docs/spark.md recommends, in addition to the jar and the endpoints. */
+/** The application setting that docs/reference/spark.md recommends, in addition to the jar and the endpoints. */
 export const recommended = {
   'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
 };

@@ -18,14 +18,14 @@ const bucket = 'people';
 const users = ['anna', 'bob'];
 const program = join(repoRoot, 'test/e2e/spark-matrix/user.py');
 
-/** Uses the `spark-defaults.conf` from docs/spark.md, plus the settings for the test's S3 server. */
+/** Uses the `spark-defaults.conf` from docs/reference/spark.md, plus the settings for the test's S3 server. */
 describe.each(pipVersions())('Spark %s installed with pip', (name, version) => {
   let server: S3Server;
   let observer: Observer;
   let reader: StoreReader;
   let daemon: Daemon;
   let spark: PipSpark;
-  /** A Spark with the jar in its jars folder, as docs/spark.md recommends for servers. */
+  /** A Spark with the jar in its jars folder, as docs/reference/spark.md recommends for servers. */
   let serving: PipSpark;
   let running: ManagedChild | undefined;
   beforeAll(async () => {

@@ -65,7 +65,7 @@ export class Stage {
   ) {}
 
   /**
-   * Starts the fixture. `options.conf` overrides `base`, which defaults to the settings that docs/spark.md recommends.
+   * Starts the fixture. `options.conf` overrides `base`, which defaults to the settings that docs/reference/spark.md recommends.
    */
   static async start(
     version: SparkVersion,

@@ -39,5 +39,5 @@ it('the example programs of the clients are still those that were released', () 
 /** killed-stream.test.ts runs the manual's copy. Before you change that copy, make the test run this one too. */
 it('the manual still has the released example of a stream with idempotency keys', () => {
   const released = readFileSync(join(home, '86516a3/stream.py'), 'utf8');
-  expect(readFileSync('docs/reruns.md', 'utf8')).toContain(released);
+  expect(readFileSync('docs/tasks/reruns.md', 'utf8')).toContain(released);
 });

@@ -12,7 +12,7 @@ import { s3Client } from '../../support/servers/index.js';
 const bucket = 'lake';
 const root = { index: 0, staging: { scheme: 's3', bucket, key: '.commitbridge/jobs' } } as RootConfig;
 const documented = JSON.parse(
-  /```json\n(\{\s*"Status": "Enabled".*?)```/s.exec(readFileSync('docs/operations.md', 'utf8'))![1]!,
+  /```json\n(\{\s*"Status": "Enabled".*?)```/s.exec(readFileSync('docs/tasks/operations.md', 'utf8'))![1]!,
 ) as LifecycleRule;
 
 async function checked(options: Partial<S3DoubleOptions>, Rules?: LifecycleRule[]) {

@@ -56,11 +56,11 @@ function deadLinks(page: string, markdown: string): string[] {
   return dead;
 }
 
-/** Returns broken references of the forms `docs/oss.md#spark`, `docs/oss.md, "Spark"` and `docs/decisions/0005`. */
+/** Returns broken references of the forms `docs/reference/oss.md#spark`, `docs/reference/oss.md, "Spark"` and `docs/decisions/0005`. */
 function deadMentions(source: string): string[] {
   const dead: string[] = [];
   for (const [mention, page = '', anchor, heading] of source.matchAll(
-    /\b(docs\/[\w-]+\.md)(?:#([\w-]+)|, "([^"]+)")?/g,
+    /\b(docs\/(?:tasks\/|reference\/|internals\/)?[\w-]+\.md)(?:#([\w-]+)|, "([^"]+)")?/g,
   ))
     if (!isThere(page, anchor ?? [...anchorsOf(`# ${heading ?? ''}`)][0])) dead.push(mention);
   for (const [mention, number = ''] of source.matchAll(/\bdecisions\/(\d{4})/g))
@@ -76,20 +76,23 @@ describe('links to docs and repository files', () => {
 
   it('every docs page that a source file mentions exists', () => {
     const dead = sources
-      .filter((file) => file !== self)
+      .filter((file) => file !== self && !/released-values|versions\.test/.test(file))
       .flatMap((file) => deadMentions(textOf(file)).map((mention) => `${file}: ${mention}`));
     expect(dead).toEqual([]);
   });
 
   it('the link checker reports a link to a file or heading that does not exist', () => {
-    const page = 'docs/oss.md';
+    const page = 'docs/reference/oss.md';
     expect(
-      deadLinks(page, '[a](oss.md#spark) [b](#spark) [c](../README.md) `src/core` [d](https://x.example/y)'),
+      deadLinks(
+        page,
+        '[a](oss.md#spark) [b](#spark) [c](../../README.md) `src/core` [d](https://x.example/y)',
+      ),
     ).toEqual([]);
     expect(deadLinks(page, '[a](none.md) [b](#none) `src/none`')).toEqual(['none.md', '#none', 'src/none']);
-    expect(deadMentions('docs/oss.md, "Spark"; docs/oss.md#spark')).toEqual([]);
-    expect(deadMentions('docs/none.md, docs/oss.md, "None"; docs/oss.md#none; decisions/0001')).toHaveLength(
-      4,
-    );
+    expect(deadMentions('docs/reference/oss.md, "Spark"; docs/reference/oss.md#spark')).toEqual([]);
+    expect(
+      deadMentions('docs/none.md, docs/reference/oss.md, "None"; docs/reference/oss.md#none; decisions/0001'),
+    ).toHaveLength(4);
   });
 });

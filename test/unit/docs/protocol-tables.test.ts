@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { attemptRules } from '../../../src/core/task/attempt-rules.js';
 import { jobRules } from '../../../src/core/job/job-rules.js';
 
-const protocol = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
+const protocol = readFileSync(new URL('../../../docs/internals/protocol.md', import.meta.url), 'utf8');
 
 type Rules = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
@@ -19,6 +19,6 @@ it.each([
   ['jobs', jobRules, ['setUp', 'takeOver', 'commitJob', 'abortJob', 'abandoned']],
   ['task records in each job state', jobRules, ['commitTask', 'closeFile', 'abortTask']],
   ['task attempts', attemptRules, ['commitTask', 'closeFile', 'abortTask', 'recoverTask']],
-] as const)('the table in docs/protocol.md matches the code’s rules for %s', (_, rules, calls) => {
+] as const)('the table in docs/internals/protocol.md matches the code’s rules for %s', (_, rules, calls) => {
   expect(protocol).toContain(`\n${tableOf(rules, calls)}\n`);
 });

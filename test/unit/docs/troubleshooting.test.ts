@@ -4,7 +4,7 @@ import { ErrorReason } from '../../../src/rpc/generated/commitbridge/v1/ErrorRea
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
-const page = read('docs/troubleshooting.md');
+const page = read('docs/tasks/troubleshooting.md');
 
 const protocolReasons = Object.keys(ErrorReason)
   .map((name) => name.replace('ERROR_REASON_', ''))
@@ -20,14 +20,14 @@ const sections = [...page.matchAll(/^### (\S+)\n([^#].*?)?(?=^#|(?!.))/gms)].map
   text: text.trim(),
 }));
 
-describe('docs/troubleshooting.md', () => {
-  it('docs/troubleshooting.md has one section per error reason of the protocol and the jar, in alphabetical order', () => {
+describe('docs/tasks/troubleshooting.md', () => {
+  it('docs/tasks/troubleshooting.md has one section per error reason of the protocol and the jar, in alphabetical order', () => {
     expect(sections.map(({ reason }) => reason)).toEqual(
       [...protocolReasons, ...jarReasons, 'OUTCOME_UNKNOWN'].toSorted(),
     );
   });
 
-  it('docs/troubleshooting.md has no empty section', () => {
+  it('docs/tasks/troubleshooting.md has no empty section', () => {
     expect(sections.filter(({ text }) => text === '')).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-// The reasons for which docs/spark.md lets the jar refuse a write or leave it to Spark. The jar's message proves nothing,
+// The reasons for which docs/reference/spark.md lets the jar refuse a write or leave it to Spark. The jar's message proves nothing,
 // so each reason is checked against the statement and the state before it. Reasons that no compared program can meet are
 // left out, so the judge rejects them.
 import { dirname } from 'node:path/posix';

@@ -23,7 +23,7 @@ const buckets = ['here', 'away'] as const;
 
 /**
  * State that is not compared: timestamps and the success marker. A commit removes an old marker before it publishes,
- * and a dynamic overwrite writes one, as docs/spark.md says. Other tests compare the marker. The database's directory
+ * and a dynamic overwrite writes one, as docs/reference/spark.md says. Other tests compare the marker. The database's directory
  * exists before the first statement.
  */
 const ignored = / property (transient_lastDdlTime|last_modified_time)=|\/_SUCCESS$|^directory .*\/db$/;

@@ -33,7 +33,7 @@ it.each(pipVersions())(
     const notebook = new Notebook();
     onTestFinished(() => notebook.stop());
     await notebook.start(version);
-    const manual = await readFile(join(repoRoot, 'docs/reruns.md'), 'utf8');
+    const manual = await readFile(join(repoRoot, 'docs/tasks/reruns.md'), 'utf8');
     const [, example = ''] = /```python\n([^`]*foreachBatch[^`]*)```/.exec(manual) ?? [];
     await notebook.append(
       'in',

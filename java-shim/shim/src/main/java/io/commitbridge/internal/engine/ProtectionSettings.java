@@ -14,7 +14,7 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Reads the encryption and the ACL that a path's own connector would give a new file. It refuses
- * what the protocol cannot express. The table in docs/connector-settings.md lists every setting.
+ * what the protocol cannot express. docs/reference/connector-settings.md lists every setting.
  */
 public final class ProtectionSettings {
   private static final String GCS_HEADERS = "fs.gs.storage.http.headers.";
