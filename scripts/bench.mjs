@@ -1,5 +1,7 @@
 // npm run bench:NAME: builds what a benchmark needs, then runs it. This script imports no packages, because it installs
 // them.
+import { join } from 'node:path';
+import { installWheel } from './lib/python-package.mjs';
 import { requireTools } from './lib/requirements.mjs';
 import { passThrough, stopOnSignals } from './lib/run.mjs';
 import {
@@ -14,19 +16,15 @@ import {
 const java = ['jdk', 'java', 'maven'];
 /** For each benchmark: the tools that it needs besides Node and Go, and what to build for it besides the daemon. */
 const benchmarks = {
-  beside: { tools: [], make: () => undefined },
   commit: { tools: java, make: () => undefined },
   heap: { tools: [], make: () => undefined },
   jobs: { tools: [], make: () => undefined },
   window: { tools: [], make: () => undefined },
-  publish: { tools: [], make: () => undefined },
-  rpc: { tools: [], make: () => undefined },
   scale: { tools: [], make: () => undefined },
-  oss: { tools: [], make: () => undefined },
   spark: { tools: java, make: withSpark },
   'same-rows': { tools: java, make: withSpark },
   data: { tools: java, make: withSpark },
-  start: { tools: java, make: withTestsSpark },
+  first: { tools: [...java, 'python'], make: withEveryWriter },
 };
 
 const [name, ...args] = process.argv.slice(2);
@@ -52,9 +50,10 @@ try {
   process.exitCode = 1;
 }
 
-async function withTestsSpark() {
+async function withEveryWriter() {
   await buildBundle();
-  await fetchPrograms(['spark', 'jobs']);
+  await fetchPrograms(['spark', 'jobs', 'python-build']);
+  await installWheel(join(root, '.cache/bench-wheel'));
 }
 
 async function withSpark() {

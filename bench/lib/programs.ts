@@ -5,7 +5,7 @@ import { runTool } from '../../test/support/servers/run-tool.js';
 
 const directory = join(cacheDir, 'bench');
 
-type Program = 'sink' | 'complete' | 'ceiling' | 'caller';
+type Program = 'sink' | 'complete' | 'ceiling';
 
 /** Compiles the programs in `bench/go` and returns their paths. Go caches the build. */
 export async function buildPrograms(): Promise<Record<Program, string>> {
@@ -15,5 +15,5 @@ export async function buildPrograms(): Promise<Record<Program, string>> {
     cwd: join(repoRoot, 'bench/go'),
   });
   const at = (name: Program): string => join(directory, name);
-  return { sink: at('sink'), complete: at('complete'), ceiling: at('ceiling'), caller: at('caller') };
+  return { sink: at('sink'), complete: at('complete'), ceiling: at('ceiling') };
 }

@@ -52,3 +52,9 @@ export function quantile(sorted: readonly number[], q: number): number {
 export function rounded(value: number, digits = 2): number {
   return Number(value.toFixed(digits));
 }
+
+export function withSpread(value: number, all: readonly number[], digits: number): string {
+  if (all.length === 0) return 'not supported';
+  const range = [Math.min(...all), Math.max(...all)].map((each) => each.toFixed(digits)).join('–');
+  return `${value.toFixed(digits)} (${all.length === 1 ? 'one run' : range})`;
+}

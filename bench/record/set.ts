@@ -11,6 +11,7 @@ export interface Entry {
 /** The benchmarks of docs/reference/performance.md, by the name of their result file. */
 export const entries: Readonly<Record<string, Entry>> = {
   spark: { title: 'Spark jobs', benchmark: 'spark', args: '', headline: sparkJobs },
+  first: { title: 'The first job of a new process', benchmark: 'first', args: '' },
   'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },
   commit: {
     title: 'Commit of 10,000 files',
@@ -28,10 +29,6 @@ export const entries: Readonly<Record<string, Entry>> = {
     benchmark: 'data',
     args: '--rounds 3 --planes direct,direct_unchecked,s3a,stream,disk',
   },
-  publish: {
-    title: 'The publish command compared with rclone',
-    benchmark: 'publish',
-    args: '--rounds 1',
-  },
-  start: { title: 'Start-up time', benchmark: 'start', args: '--rounds 3' },
+  scale: { title: 'A commit at S3’s rate limits', benchmark: 'scale', args: '--files 100000' },
+  heap: { title: 'The daemon’s heap after many jobs', benchmark: 'heap', args: '' },
 };

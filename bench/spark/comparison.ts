@@ -1,4 +1,4 @@
-import { median, rounded } from '../lib/report.js';
+import { median, rounded, withSpread } from '../lib/report.js';
 import type { Run } from './application.js';
 
 export const ours = 'commitbridge';
@@ -68,10 +68,4 @@ export function tableOf(comparisons: readonly Comparison[], names: readonly stri
   });
   const times = names.map((name) => `${name}, s`);
   return [['job', 'latency', 'ours ÷ best peer', ...times, 'requests, ours / best peer'], ...rows];
-}
-
-function withSpread(value: number, all: readonly number[], digits: number): string {
-  if (all.length === 0) return 'not supported';
-  const range = [Math.min(...all), Math.max(...all)].map((each) => each.toFixed(digits)).join('–');
-  return `${value.toFixed(digits)} (${all.length === 1 ? 'one run' : range})`;
 }

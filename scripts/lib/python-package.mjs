@@ -70,14 +70,14 @@ export async function buildPackage(outDir = dist, jar, python = buildPython) {
  * installed.
  * @param {string} installed the directory to install into
  */
-async function installWheel(installed) {
+export async function installWheel(installed, python = buildPython) {
   const built = `${installed}-dist`;
-  await buildPackage(built, undefined, tool('python'));
+  await buildPackage(built, undefined, python);
   rmSync(installed, { recursive: true, force: true });
   const wheels = readdirSync(built).filter((name) => name.endsWith('.whl'));
   const files = wheels.map((name) => join(built, name));
   const install = ['-m', 'pip', 'install', '-q', '--disable-pip-version-check', '--no-deps'];
-  await run(tool('python'), [...install, '--target', installed, ...files], { env });
+  await run(python, [...install, '--target', installed, ...files], { env });
 }
 
 /**
@@ -88,7 +88,7 @@ export async function testPythonPackage(marks) {
   const isFull = marks === 'full';
   // Both selections may run at the same time, so each has its own directory.
   const installed = join(root, `.cache/python-package-installed${isFull ? '-full' : ''}`);
-  const wheel = () => installWheel(installed);
+  const wheel = () => installWheel(installed, tool('python'));
   const checked = await countedChecks(isFull ? { wheel } : { ...checks, wheel });
   const report = logFile().replace(/log$/, 'xml');
   rmSync(report, { force: true });

@@ -1,0 +1,119 @@
+// npm run bench:first: each write is the first job of a new process, as under a scheduler.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { repoRoot } from '../../test/support/servers/index.js';
+import { options } from '../lib/options.js';
+import { median, report, say, withSpread } from '../lib/report.js';
+import { Sink } from '../lib/sink.js';
+import { drawPhase } from '../lib/timeline.js';
+import { bucket, type Job, type Usage, type Writer } from './job.js';
+import { publishJob } from './publish.js';
+import { pythonJob } from './python.js';
+import { sparkJob } from './spark.js';
+
+interface Run extends Usage {
+  readonly requests: number;
+}
+
+interface Result {
+  readonly writer: string;
+  readonly runs: readonly Run[];
+}
+
+const kib = 1024;
+const jobs: Readonly<Record<string, Job>> = {
+  'python-many': pythonJob('6 million rows in 300 partitions', 6e6, 300),
+  'python-large': pythonJob('48 million rows in 4 partitions', 48e6, 4),
+  'python-one': pythonJob('100,000 rows in one file', 1e5, 1),
+  'publish-http': publishJob('4 files of 256 MiB, HTTP', 4, 256 * kib * kib),
+  'publish-https': publishJob('4 files of 256 MiB, HTTPS', 4, 256 * kib * kib, 'https'),
+  'publish-many': publishJob('2,000 files of 128 KiB', 2_000, 128 * kib),
+  'publish-one': publishJob('one file of 128 KiB', 1, 128 * kib),
+  spark: sparkJob,
+};
+
+const chosen = options({
+  jobs: Object.keys(jobs).join(','),
+  rounds: 3,
+  'latency-ms': 100,
+  sigma: '0.5',
+  /** 1 runs only Commitbridge, and 2 leaves out the limit. */
+  writers: 3,
+  checkout: repoRoot,
+});
+const latency = { latency_ms: chosen['latency-ms'], sigma: Number(chosen.sigma) };
+const planned = chosen.jobs.split(',').map((name) => {
+  const job = jobs[name];
+  if (job === undefined) throw new Error(`--jobs takes ${Object.keys(jobs).join(', ')}, not '${name}'.`);
+  return job;
+});
+
+const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-first-'));
+const certificate = join(home, 'sink.pem');
+const sink = await Sink.start(certificate);
+const timelines: Record<string, readonly string[]> = {};
+let tables = 0;
+try {
+  const results: Record<string, Result[]> = {};
+  for (const job of planned) results[job.title] = await measure(job);
+  for (const [title, lines] of Object.entries(timelines)) say(['', title, ...lines].join('\n'));
+  const head = ['job', 'peer', 'write ÷ peer', 'process ÷ peer', 'Commitbridge, s', 'peer, s', 'PyArrow, s'];
+  const rows = Object.entries(results).map(([title, each]) => [title, ...cellsOf(each)]);
+  report(chosen.json, [[...head, 'requests', 'peak MB'], ...rows], { ...latency, results, timelines });
+} finally {
+  await sink.stop();
+  await rm(home, { recursive: true, force: true });
+}
+
+async function measure(job: Job): Promise<Result[]> {
+  const writers = await job.prepare({ sink, home, certificate, checkout: chosen.checkout });
+  const turns = writers.slice(0, chosen.writers).map((writer) => ({ writer, runs: [] as Run[] }));
+  // The bucket has been written to before, with the same settings.
+  await sink.set({ latency_ms: 0, trace: true });
+  await writers[0]?.write(`table-${tables++}`);
+  await sink.set(latency);
+  for (let round = 0; round < chosen.rounds; round++) {
+    for (const { writer, runs } of round % 2 === 0 ? turns : turns.toReversed()) {
+      const { timeline, ...done } = await run(job, writer);
+      say(`${job.title}, ${writer.name}: ${JSON.stringify(done)}`);
+      runs.push(done);
+      if (writer === writers[0]) timelines[job.title] = timeline;
+    }
+  }
+  return turns.map(({ writer, runs }) => ({ writer: writer.name, runs }));
+}
+
+async function run({ least }: Job, { name, write }: Writer): Promise<Run & { timeline: string[] }> {
+  const directory = `table-${tables++}`;
+  await sink.forgetCounts();
+  const start = Date.now();
+  const usage = await write(directory);
+  const span = { start, end: Date.now() };
+  const files = (await sink.objects(bucket, `${directory}/`)).filter(({ key }) => key.endsWith('.parquet'));
+  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  if (files.length < least.files || bytes < least.bytes)
+    throw new Error(`${name} stored ${files.length} files and ${bytes} bytes, which is too little.`);
+  // A private daemon may outlive its program. Its last requests count, and must not count for the next writer.
+  await sink.quiet(4 * latency.latency_ms);
+  const trace = await sink.trace();
+  return { ...usage, requests: trace.length, timeline: drawPhase('process', span, trace) };
+}
+
+function cellsOf([ours, peer, limit]: readonly Result[]): string[] {
+  const all = (result: Result | undefined, figure: keyof Run): number[] =>
+    result?.runs.flatMap((each) => each[figure] ?? []) ?? [];
+  const ratio = (figure: keyof Run): string =>
+    peer === undefined ? '' : (median(all(ours, figure)) / median(all(peer, figure))).toFixed(2);
+  const seconds = (result: Result | undefined): string =>
+    result === undefined ? '' : withSpread(median(all(result, 'seconds')), all(result, 'seconds'), 1);
+  const peaks = all(ours, 'peak_mb');
+  return [
+    peer?.writer ?? '',
+    ratio('seconds'),
+    ratio('process_seconds'),
+    ...[ours, peer, limit].map(seconds),
+    String(median(all(ours, 'requests'))),
+    peaks.length === 0 ? '' : String(Math.max(...peaks)),
+  ];
+}

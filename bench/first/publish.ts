@@ -1,0 +1,38 @@
+import { randomBytes } from 'node:crypto';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { installCondaPackage } from '../../test/support/servers/system-packages.js';
+import { bucket, type Job, type Writer } from './job.js';
+import { runProcess } from './new-process.js';
+
+/** A directory of equal files. Both commands have their default settings. */
+export function publishJob(title: string, files: number, fileBytes: number, scheme = 'http'): Job {
+  return {
+    title: `publish, ${title}`,
+    least: { files, bytes: files * fileBytes },
+    async prepare(place) {
+      const s5cmd = join(await installCondaPackage('s5cmd', '2.3.0', 'bench:first'), 's5cmd');
+      const main = join(place.checkout, 'dist/main.js');
+      const source = join(place.home, 'source');
+      await fill(source, files, randomBytes(fileBytes));
+      const { endpoint } = scheme === 'https' ? place.sink.secureAccess : place.sink.access;
+      const variables = scheme === 'https' ? { AWS_CA_BUNDLE: place.certificate } : {};
+      const writer = (name: string, command: readonly string[]): Writer => ({
+        name,
+        write: async (directory) =>
+          (await runProcess(place, [...command, `s3://${bucket}/${directory}/`], variables)).usage,
+      });
+      return [
+        writer('Commitbridge', [process.execPath, main, 'publish', '--endpoint-url', endpoint, source]),
+        writer('s5cmd', [s5cmd, '--log', 'error', '--endpoint-url', endpoint, 'cp', `${source}/`]),
+      ];
+    },
+  };
+}
+
+async function fill(directory: string, files: number, content: Buffer): Promise<void> {
+  await rm(directory, { recursive: true, force: true });
+  await mkdir(directory);
+  for (let index = 0; index < files; index++)
+    await writeFile(join(directory, `part-${index}.parquet`), content);
+}
