@@ -21,6 +21,8 @@ interface Result {
   readonly runs: readonly Run[];
 }
 
+/** The timeline of a larger job is too long to read. */
+const maxDrawnRequests = 200;
 const kib = 1024;
 const jobs: Readonly<Record<string, Job>> = {
   'python-many': pythonJob('6 million rows in 300 partitions', 6e6, 300),
@@ -78,7 +80,7 @@ async function measure(job: Job): Promise<Result[]> {
       const { timeline, ...done } = await run(job, writer);
       say(`${job.title}, ${writer.name}: ${JSON.stringify(done)}`);
       runs.push(done);
-      if (writer === writers[0]) timelines[job.title] = timeline;
+      if (writer === writers[0] && done.requests <= maxDrawnRequests) timelines[job.title] = timeline;
     }
   }
   return turns.map(({ writer, runs }) => ({ writer: writer.name, runs }));

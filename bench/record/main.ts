@@ -1,14 +1,16 @@
 // npm run bench:record: runs the benchmarks of docs/reference/performance.md, stores their results and updates the page.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
-import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { options } from '../lib/options.js';
 import { say } from '../lib/report.js';
+import { legend } from '../lib/timeline.js';
 import { currentFiles, resultFile, type Recording } from './page.js';
 import { entries, type Entry } from './set.js';
+
+type Timelines = Readonly<Record<string, readonly string[]>>;
 
 const { only, args: moreArgs } = options({ only: Object.keys(entries).join(','), args: '' });
 const chosen = (only === 'page' ? [] : only.split(',')).map((name) => {
@@ -34,11 +36,13 @@ async function record(name: string, { benchmark, args }: Entry): Promise<void> {
   });
   createInterface(child.stdout).on('line', (line) => {
     if (!line.startsWith('{')) return;
+    const { timelines, ...result } = JSON.parse(line) as Recording['result'] & { timelines?: Timelines };
+    if (timelines !== undefined) storeTimelines(name, timelines);
     store(name, {
       command: `npm run bench:${benchmark}${args === '' ? '' : ` -- ${args}`}`,
       machine: `${cpus().length} cores (${cpus()[0]?.model ?? 'unknown'}) with ${Math.round(totalmem() / 2 ** 30)} GiB`,
       versions: { commit, node: process.version },
-      result: JSON.parse(line) as Recording['result'],
+      result,
     });
   });
   await once(child, 'close');
@@ -48,7 +52,14 @@ async function record(name: string, { benchmark, args }: Entry): Promise<void> {
 }
 
 function store(name: string, recording: Recording): void {
-  mkdirSync(dirname(resultFile(name)), { recursive: true });
   writeFileSync(resultFile(name), `${JSON.stringify(recording, null, 2)}\n`);
   updatePage();
+}
+
+function storeTimelines(name: string, timelines: Timelines): void {
+  const sections = Object.entries(timelines).map(([title, lines]) => [`# ${title}`, ...lines].join('\n'));
+  writeFileSync(
+    resultFile(name).replace(/\.json$/, '-timelines.txt'),
+    `${[legend, ...sections].join('\n\n')}\n`,
+  );
 }

@@ -12,7 +12,6 @@ export interface Recording {
     readonly stolen_percent: number;
     /** How many rows the benchmark had yet to measure. */
     readonly missing_rows?: number;
-    readonly timelines?: Readonly<Record<string, readonly string[]>>;
   };
 }
 
@@ -62,22 +61,9 @@ function section({ title, headline }: Entry, { command, machine, versions, resul
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
   const chart = headline?.(result);
   const image = chart === undefined ? '' : `![${chart.title}](${chart.file})\n\n`;
-  const timelines = Object.entries(result.timelines ?? {}).map(([name, lines]) =>
-    [
-      '',
-      `<details><summary>Timeline: ${name}</summary>`,
-      '',
-      '```text',
-      ...lines,
-      '```',
-      '',
-      '</details>',
-      '',
-    ].join('\n'),
-  );
   const gap =
     result.missing_rows === undefined
       ? ''
       : ` The recording stopped after ${rows.length} of ${rows.length + result.missing_rows} rows.`;
-  return `### ${title}\n\n${image}\`${command}\` at commit ${versions.commit}, on ${machine}, ${result.stolen_percent}% steal time.${gap}\n\n${table.join('\n')}\n${timelines.join('')}`;
+  return `### ${title}\n\n${image}\`${command}\` at commit ${versions.commit}, on ${machine}, ${result.stolen_percent}% steal time.${gap}\n\n${table.join('\n')}\n`;
 }
