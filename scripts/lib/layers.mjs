@@ -15,6 +15,8 @@ const layers = {
 };
 /** The modules of src/app. Each may import only the modules that follow it in this list. */
 const appModules = [
+  'app',
+  'server-info',
   'reads',
   'operator',
   'gc',
@@ -32,6 +34,7 @@ const appModules = [
   'requests',
   'task-records',
   'records',
+  'context',
   'support',
 ];
 
@@ -83,9 +86,11 @@ function layerProblem(file, target) {
 
 /** @type {typeof importProblem} */
 function appModuleProblem(file, target) {
-  const index = appModules.findIndex((name) => file.startsWith(`src/app/${name}/`));
-  if (index === -1) return undefined;
-  const above = ['app.js', ...appModules.slice(0, index).map((name) => `${name}/`)];
-  if (!above.some((path) => target.startsWith(`src/app/${path}`))) return undefined;
+  const [index, imported] = [file, target].map((path) =>
+    appModules.indexOf(/^src\/app\/([^/.]+)/.exec(path)?.[1]),
+  );
+  if (index === -1)
+    return file.startsWith('src/app/') ? 'Add this module to scripts/lib/layers.mjs.' : undefined;
+  if (imported === -1 || imported >= index) return undefined;
   return `src/app/${appModules[index]} may import only these modules of src/app: ${appModules.slice(index + 1).join(', ')}.`;
 }

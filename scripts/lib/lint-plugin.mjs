@@ -17,7 +17,9 @@ function forbid(selectors, message) {
 
 const imports = {
   create: (context) => ({
-    'ImportDeclaration, ImportExpression, ExportAllDeclaration, ExportNamedDeclaration'({ source }) {
+    'ImportDeclaration, ImportExpression, ExportAllDeclaration, ExportNamedDeclaration, TSImportType'({
+      source,
+    }) {
       const name = source?.value;
       if (typeof name !== 'string') return;
       const file = relative(root, context.filename);

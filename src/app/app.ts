@@ -1,20 +1,9 @@
-import type { Clock, Random } from '../ports/clock.js';
-import type { Host } from '../ports/host.js';
-import type { Logger } from '../ports/logger.js';
-import type { Metrics } from '../ports/metrics.js';
 import { sweepGroups, sweepLedger } from './cleanup/late-writes.js';
+import type { JobContext, OnSetUp } from './job/context.js';
+import type { ReadsContext } from './reads/context.js';
 import { Predecessors } from './repair/repair-first.js';
 import { Background } from './support/background.js';
-import {
-  batchLimits,
-  type AppContext,
-  type AppOptions,
-  type IsOwnKey,
-  type OnSetUp,
-  type RefuseSplitQueue,
-  type TryAttributes,
-  type TryOutput,
-} from './context.js';
+import { batchLimits, type Services } from './context.js';
 import { JobAdmin } from './operator/job-admin.js';
 import { filesOf } from './records/files-of.js';
 import { DestinationGates } from './records/destination-gates.js';
@@ -25,28 +14,23 @@ import { MemoryBudget } from './support/memory-budget.js';
 import { PartBuffers } from './support/part-buffers.js';
 import { CommitThrottle } from './publication/commit-throttle.js';
 import { SharedListings } from './queue/shared-listings.js';
-import { RunningCommits } from './support/running-commits.js';
+import { RunningCommits } from './queue/running-commits.js';
 import { SingleFlight } from './support/single-flight.js';
 import { Ledger } from './records/ledger.js';
 import { Roots, type Root } from './records/roots.js';
 import { WrittenRecords } from './records/written-records.js';
+import type { Probes } from './requests/context.js';
 import { RecordGroups, type WrittenGroup } from './task-records/record-groups.js';
+import type { TaskContext } from './task/context.js';
 import { settleAnswered } from './task/settle-record.js';
 
-export interface AppDependencies {
+/** The state of all modules. Only the entry points of the engine see the whole of it. */
+export type AppContext = JobContext & TaskContext & ReadsContext;
+
+export interface AppDependencies extends Services, Probes {
   readonly roots: readonly Root[];
   readonly readRoots?: readonly Root[];
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly options: AppOptions;
-  readonly host?: Host | undefined;
   readonly onSetUp?: OnSetUp | undefined;
-  readonly refuseSplitQueue?: RefuseSplitQueue;
-  readonly tryOutput?: TryOutput;
-  readonly tryAttributes?: TryAttributes;
-  readonly isOwnKey?: IsOwnKey;
   /** Called with the job that each RPC resolves to. */
   readonly onJob?: ((job: Job) => void) | undefined;
 }
@@ -59,8 +43,8 @@ export class CommitterApp {
   readonly context: AppContext;
   readonly admin: JobAdmin;
 
-  constructor(dependencies: AppDependencies) {
-    const { clock, random, logger, metrics, options } = dependencies;
+  constructor({ onJob, ...dependencies }: AppDependencies) {
+    const { clock, random, logger, options } = dependencies;
     const roots = new Roots(dependencies.roots);
     const background = new Background(logger);
     const written = new WrittenRecords(options.heldBytes);
@@ -71,14 +55,10 @@ export class CommitterApp {
       (...answered) => sweepGroups(this.context, ...answered),
     );
     this.context = {
+      ...dependencies,
       roots,
       readRoots: new Roots(dependencies.readRoots ?? dependencies.roots),
-      clock,
-      random,
-      logger,
-      metrics,
-      options,
-      jobs: new JobDirectory(roots, clock, undefined, dependencies.onJob),
+      jobs: new JobDirectory(roots, clock, undefined, onJob),
       ledger: new Ledger(
         clock,
         random,
@@ -104,7 +84,7 @@ export class CommitterApp {
       partBuffers: new PartBuffers(),
       partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
       gates: new DestinationGates(({ root, token, destination }) =>
-        Predecessors.find(this.context, { root, token, destination }),
+        Predecessors.find(this.context, { root, token, destination }).then((found) => found.predecessors),
       ),
       bucketLayouts: new Map(),
       singleFlight: new SingleFlight(),
@@ -112,12 +92,6 @@ export class CommitterApp {
       queueListings: new SharedListings(clock),
       nextExpiryMs: new Map(),
       witnesses: new Map(),
-      host: dependencies.host,
-      onSetUp: dependencies.onSetUp,
-      refuseSplitQueue: dependencies.refuseSplitQueue,
-      tryOutput: dependencies.tryOutput,
-      tryAttributes: dependencies.tryAttributes,
-      isOwnKey: dependencies.isOwnKey,
     };
     this.admin = new JobAdmin(this.context);
   }

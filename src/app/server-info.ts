@@ -1,6 +1,7 @@
 import { parseUri } from '../core/uri.js';
 import type { StoreCapabilities } from '../ports/store-capabilities.js';
-import { batchLimits, protocolVersion, type AppContext } from './context.js';
+import { batchLimits, protocolVersion } from './context.js';
+import type { RecordsContext } from './records/context.js';
 import { isDirect } from './records/roots.js';
 import { inlineLimits, type InlineLimits } from './requests/inline-limits.js';
 
@@ -25,7 +26,7 @@ export interface ServerInfo {
  * Reports the limits of the destination's store. Without a destination, reports the strictest limits of all
  * roots.
  */
-export function serverInfo(ctx: AppContext, destination: string, principal: string): ServerInfo {
+export function serverInfo(ctx: RecordsContext, destination: string, principal: string): ServerInfo {
   const roots =
     destination === '' ? ctx.roots.all : [ctx.roots.resolve(parseUri(destination, 'destination'), principal)];
   const capabilities = roots.map(({ store }) => store.capabilities);

@@ -1,6 +1,6 @@
 import type { ProbeMemory } from '../adapters/probe/recent-probes.js';
 import type { StoreProbe } from '../adapters/probe/store-probe.js';
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import type { GcReport } from '../app/gc/collect-garbage.js';
 import type { GcOptions } from '../app/gc/gc-options.js';
 import type { ForgottenKey } from '../app/operator/forget-key.js';

@@ -1,4 +1,4 @@
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { withSpaceHolders } from '../app/gc/space-holders.js';
 import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';

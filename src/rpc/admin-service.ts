@@ -1,4 +1,4 @@
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { checkStore, type CheckStoreInput } from '../app/reads/check-store.js';
 import { givesProtection } from '../app/requests/gives-protection.js';
 import { serverInfo } from '../app/server-info.js';

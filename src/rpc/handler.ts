@@ -8,7 +8,7 @@ import type {
   ServerWritableStream,
   ServiceDefinition,
 } from '@grpc/grpc-js';
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { withSpaceHolders } from '../app/gc/space-holders.js';
 import { toError } from '../app/support/store-errors.js';
 import { CommitterError } from '../core/errors.js';

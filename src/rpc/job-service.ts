@@ -1,3 +1,4 @@
+import type { AppContext } from '../app/app.js';
 import { CommitterError } from '../core/errors.js';
 import { abortJob } from '../app/job/abort-job.js';
 import { addRemovals } from '../app/job/add-removals.js';
@@ -11,7 +12,6 @@ import { getCommitStatus } from '../app/job/commit-status.js';
 import { CommitWithNames } from '../app/job/commit-with-names.js';
 import { CommitWithPendingsets } from '../app/job/commit-with-pendingsets.js';
 import { TaskCommit } from '../app/task/commit-task.js';
-import type { AppContext } from '../app/context.js';
 import { needsTaskCommit } from '../app/task/needs-task-commit.js';
 import { recoverTask } from '../app/task/recover-task.js';
 import { repairDestination } from '../app/job/repair-destination.js';

@@ -1,5 +1,5 @@
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { adminService } from './admin-service.js';
 import { withMalformedRequests } from './handler.js';
 import { jobService } from './job-service.js';

@@ -1,6 +1,7 @@
+import type { AppContext } from '../app/app.js';
 import { abortFile } from '../app/task/abort-file.js';
 import { closeFile } from '../app/task/close-file.js';
-import { batchLimits, type AppContext } from '../app/context.js';
+import { batchLimits } from '../app/context.js';
 import { openFiles, type OpenedFile } from '../app/task/open-file.js';
 import { signMoreParts } from '../app/task/sign-parts.js';
 import { uploadPart } from '../app/task/upload-part.js';

@@ -1,4 +1,4 @@
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { listCommittedFiles, type CommittedFile } from '../app/reads/list-committed-files.js';
 import { stagingRoots } from '../app/records/staging-roots.js';
 import { toError } from '../app/support/store-errors.js';

@@ -1,4 +1,4 @@
-import type { AppContext } from '../app/context.js';
+import type { AppContext } from '../app/app.js';
 import { toError } from '../app/support/store-errors.js';
 import type { Config, RootConfig } from '../config/config.js';
 import { formatUri, isWithin, type StoreUri } from '../core/uri.js';

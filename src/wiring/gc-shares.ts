@@ -1,10 +1,10 @@
 import { once, setMaxListeners } from 'node:events';
 import { CancellableStore } from '../adapters/decorators/cancellable-store.js';
 import { CommitterApp, type AppDependencies } from '../app/app.js';
-import type { OnSetUp } from '../app/context.js';
 import type { GcSchedule } from '../app/gc/schedule.js';
 import { doShare } from '../app/gc/share.js';
 import type { GcJob } from '../app/gc/staging-run.js';
+import type { OnSetUp } from '../app/job/context.js';
 import { stagedName, stagingName, type Root } from '../app/records/roots.js';
 import { repairCommand } from '../app/support/repair-command.js';
 import type { Logger } from '../ports/logger.js';

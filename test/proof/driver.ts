@@ -1,3 +1,4 @@
+import type { AppContext } from '../../src/app/app.js';
 import { CommitWithPendingsets } from '../../src/app/job/commit-with-pendingsets.js';
 import { abortJob } from '../../src/app/job/abort-job.js';
 import { closeFile } from '../../src/app/task/close-file.js';
@@ -6,7 +7,6 @@ import type { AttemptRef } from '../../src/app/requests/attempt-ref.js';
 import { commitJob } from '../../src/app/job/commit-job.js';
 import { TaskCommit, type InlineFileRef } from '../../src/app/task/commit-task.js';
 import type { PartRef } from '../../src/app/requests/closed-file-ref.js';
-import type { AppContext } from '../../src/app/context.js';
 import type { FileRef } from '../../src/app/requests/file-ref.js';
 import type { JobRef } from '../../src/app/records/job-directory.js';
 import { needsTaskCommit } from '../../src/app/task/needs-task-commit.js';

@@ -3,7 +3,7 @@ import {
   type Send,
   type StoreRequest,
 } from '../../src/adapters/decorators/intercepted-store.js';
-import type { AppContext } from '../../src/app/context.js';
+import type { AppContext } from '../../src/app/app.js';
 import { listCommittedFiles } from '../../src/app/reads/list-committed-files.js';
 import { Roots } from '../../src/app/records/roots.js';
 import { isCommitterError } from '../../src/core/errors.js';

@@ -1,6 +1,5 @@
 import { MAX_REQUEST_MS } from '../../src/adapters/decorators/timeout-store.js';
-import { CommitterApp } from '../../src/app/app.js';
-import type { AppContext } from '../../src/app/context.js';
+import { CommitterApp, type AppContext } from '../../src/app/app.js';
 import { RetryingStore } from '../../src/adapters/decorators/retrying-store.js';
 import { isCommitterError } from '../../src/core/errors.js';
 import { parseUri } from '../../src/core/uri.js';

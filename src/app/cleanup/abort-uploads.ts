@@ -1,13 +1,13 @@
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
-import { isRefusal, throwUnlessOverruled } from '../support/refusals.js';
+import { isRefusal, strict } from '../support/refusals.js';
 
 /** The caller must make sure that these uploads may be aborted. The rules are in `src/core/uploads/abort-rule.ts`. */
 export async function abortUploads(
-  ctx: Pick<AppContext, 'roots' | 'options'>,
+  ctx: Pick<RecordsContext, 'roots' | 'options'>,
   uploads: readonly UploadIdentity[],
   limit = new Limit(ctx.options.recordConcurrency),
 ): Promise<void> {
@@ -23,14 +23,13 @@ const spoiledPart = Buffer.from('Written by commitbridge so that this upload can
  * only the permission to write. The ETag in the pendingset is then wrong (docs/decisions/0060).
  */
 export async function revokeUploads(
-  ctx: Pick<AppContext, 'roots' | 'options'>,
+  ctx: Pick<RecordsContext, 'roots' | 'options'>,
   uploads: readonly UploadIdentity[],
   limit = new Limit(ctx.options.recordConcurrency),
-  overrule?: AppContext['overrule'],
+  { overrule } = strict,
 ): Promise<void> {
-  const report = (error: unknown): void => throwUnlessOverruled(overrule, error);
   await eachLimit(uploads, ctx.options.recordConcurrency, (upload) =>
-    limit.run(() => revoke(ctx.roots.storeOf(upload), upload).catch(report)),
+    limit.run(() => revoke(ctx.roots.storeOf(upload), upload).catch(overrule)),
   );
 }
 

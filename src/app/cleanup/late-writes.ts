@@ -4,7 +4,7 @@ import { jobStep } from '../../core/job/job-rules.js';
 import { hasEnded, jobState, type JobState } from '../../core/job/job-state.js';
 import type { AttemptRecord, PendingSet } from '../../core/records/attempt-record.js';
 import type { Decision } from '../../core/records/decision.js';
-import type { AppContext } from '../context.js';
+import type { DirectoriesContext } from '../directories/context.js';
 import type { Job } from '../records/job.js';
 import type { EndOfJob, LedgerUpload } from '../records/ledger.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
@@ -47,7 +47,7 @@ export async function hasEndedElsewhere(job: Job, own: JobState): Promise<boolea
  * publication reads it.
  */
 export async function sweepTaskRecords(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   job: Job,
   sets: readonly PendingSet[],
   published: Published,
@@ -65,7 +65,11 @@ export async function sweepTaskRecords(
 }
 
 /** A winner's group is not needed after the decision, because the publication reads the claims. */
-export async function sweepGroups(ctx: AppContext, job: Job, groups: readonly WrittenGroup[]): Promise<void> {
+export async function sweepGroups(
+  ctx: DirectoriesContext,
+  job: Job,
+  groups: readonly WrittenGroup[],
+): Promise<void> {
   const decision = await job.readDecision();
   // A successor cannot recover tasks from record groups.
   const published =
@@ -82,7 +86,7 @@ export async function sweepGroups(ctx: AppContext, job: Job, groups: readonly Wr
 
 /** If the job has ended, sweeps the uploads that this daemon still tracks for it, such as those of zombie tasks. */
 export async function sweepLedger(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   job: Job,
   open: readonly LedgerUpload[],
   segments: readonly string[],

@@ -1,5 +1,5 @@
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
-import type { AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import type { Root } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
 import { isRefusal } from '../support/refusals.js';
@@ -19,7 +19,7 @@ export interface Processed {
  * given keys are deleted, so a record that was written since the listing is kept.
  */
 export function removeProcessed(
-  ctx: AppContext,
+  ctx: RecordsContext,
   { root, keys, aborted }: Processed,
   first: readonly string[] = [],
   onRefusal?: () => Promise<void>,
@@ -68,7 +68,7 @@ export const maxSecondCleanupUploads = 100_000;
  * to finish. This is best effort: responses do not wait for it, and it is lost if the daemon stops.
  */
 export function scheduleSecondCleanup(
-  ctx: AppContext,
+  ctx: RecordsContext,
   uploads: readonly UploadIdentity[],
   first: () => Promise<unknown> = () => Promise.resolve(),
 ): void {

@@ -7,10 +7,10 @@ import {
 } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
-import { isRefusal, skipCleanup, throwUnlessOverruled } from '../support/refusals.js';
+import type { DirectoriesContext } from '../directories/context.js';
+import { isRefusal, strict, leniently, skipCleanup } from '../support/refusals.js';
 import { readContent, scanRecords, type StagedObject } from '../task-records/scan.js';
 import { abortUploads } from './abort-uploads.js';
-import { leniently, type AppContext } from '../context.js';
 import { removeDirectoriesOfUploads, thatCreateDirectories } from '../directories/remove-directories.js';
 import { filesOf, identityOf } from '../records/files-of.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -29,7 +29,7 @@ export class Sweep {
   readonly #seen = new UploadSet();
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: DirectoriesContext,
     private readonly published: Published,
     private readonly dryRun = false,
   ) {
@@ -51,8 +51,8 @@ export class Sweep {
   }
 
   /** Call this before the records are deleted, so that `gc` can repeat it. */
-  async removeDirectories(job: JobAttempt): Promise<void> {
-    if (!this.dryRun) await removeDirectoriesOfUploads(this.ctx, job, this.aborted);
+  async removeDirectories(job: JobAttempt, tolerance = strict): Promise<void> {
+    if (!this.dryRun) await removeDirectoriesOfUploads(this.ctx, job, this.aborted, tolerance);
   }
 }
 
@@ -68,8 +68,9 @@ export class Sweep {
  * @param known records that can be skipped, because all their uploads are published.
  */
 export async function abortLosers(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   upTo: JobAttempt,
+  tolerance = strict,
   winning?: UploadSet,
   known?: RecordSet,
 ): Promise<Processed> {
@@ -77,25 +78,24 @@ export async function abortLosers(
   const keys = new PackedList<string>();
   let refusal: unknown;
   const keepRefusal = (error: unknown): void => {
-    if (!isRefusal(error)) throwUnlessOverruled(ctx.overrule, error);
-    refusal = error;
+    refusal = isRefusal(error) ? error : tolerance.overrule(error);
   };
   const visit = async (listed: StagedObject): Promise<void> => {
     if (listed.jobAttempt > upTo.number) return;
     if (known?.has(listed) !== true) {
-      const content = await sweep.limit.run(() => readContent(ctx, upTo, listed));
+      const content = await sweep.limit.run(() => readContent(ctx, upTo, listed).catch(tolerance.leaveOut));
       if (content === undefined) return;
       await sweep.add(content);
     }
     keys.add(listed.key);
   };
-  await scanRecords(ctx, upTo, (listed) => visit(listed).catch(keepRefusal)).catch(keepRefusal);
+  await scanRecords(ctx, upTo, (listed) => visit(listed).catch(keepRefusal), tolerance).catch(keepRefusal);
   // The ledger would abort its unrecorded uploads a second later, but an immediate rerun would find their directories.
   const unrecorded = await thatCreateDirectories(ctx, ctx.ledger.uploadsOf(upTo));
   await sweep.add({ sets: [], uploads: unrecorded }).catch(keepRefusal);
-  if (winning === undefined) await sweep.removeDirectories(upTo);
+  if (winning === undefined) await sweep.removeDirectories(upTo, tolerance);
   if (unrecorded.length > 0 && refusal === undefined) ctx.ledger.remove(upTo, unrecorded);
-  if (refusal !== undefined) skipCleanup(ctx, upTo.token, refusal);
+  if (refusal !== undefined) skipCleanup(ctx.logger, upTo.token, refusal, tolerance);
   return { root: upTo.root, keys, aborted: sweep.aborted };
 }
 
@@ -103,9 +103,9 @@ export async function abortLosers(
  * Cleans up in the background, in case a daemon died right after it ended the job. It is safe to abort every
  * listed upload: all winners of an ended job are completed, and aborting a completed upload has no effect.
  */
-export function abortLeftovers(ctx: AppContext, job: JobAttempt): void {
+export function abortLeftovers(ctx: DirectoriesContext, job: JobAttempt, tolerance = strict): void {
   if (!ctx.options.cleanup) return;
   ctx.background.start('clean up after an ended job', async () => {
-    removeProcessed(ctx, await abortLosers(leniently(ctx), job));
+    removeProcessed(ctx, await abortLosers(ctx, job, leniently(ctx.logger, tolerance)));
   });
 }

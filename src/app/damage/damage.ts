@@ -6,7 +6,7 @@ import { areasOverlap } from '../../core/queue/order.js';
 import { respelledUri } from '../../core/queue/spellings.js';
 import { decodeDamage, type DamageEntry, type DamageRecord } from '../../core/records/damage-record.js';
 import { formatUri, parseUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { sameEtag } from '../records/record-set.js';
 import type { Root } from '../records/roots.js';
@@ -34,14 +34,14 @@ export class Damage {
 
   /** @param record `undefined` if it is unreadable. */
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: QueueContext,
     private readonly root: Root,
     readonly name: DamageName,
     private readonly record: DamageRecord | undefined,
   ) {}
 
   /** Omits the records that have been deleted since they were listed. */
-  static async read(ctx: AppContext, root: Root, names: readonly DamageName[]): Promise<Damage[]> {
+  static async read(ctx: QueueContext, root: Root, names: readonly DamageName[]): Promise<Damage[]> {
     const read = await mapLimit(names, ctx.options.recordConcurrency, async (name) => {
       const key = damageKey(root.staging.key, name);
       try {

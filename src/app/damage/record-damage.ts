@@ -10,7 +10,7 @@ import { ignoreUnreadable } from '../../core/records/codec.js';
 import { encodeDamage, type DamageEntry } from '../../core/records/damage-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { listChanges } from '../records/change-records.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
@@ -23,6 +23,7 @@ import { headOrList, type Sighting } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { listAll } from '../support/list-all.js';
 import { allDone, eachLimit } from '../support/map-limit.js';
+import type { Tolerance } from '../support/refusals.js';
 
 /**
  * Records which part of a job stays in its table. Call this once the job can publish nothing more, and before its final
@@ -30,10 +31,14 @@ import { allDone, eachLimit } from '../support/map-limit.js';
  *
  * @returns true if a data file of the job is visible.
  */
-export async function recordDamage(ctx: AppContext, deciding: JobAttempt): Promise<boolean> {
+export async function recordDamage(
+  ctx: QueueContext,
+  deciding: JobAttempt,
+  tolerance: Tolerance,
+): Promise<boolean> {
   const destination = (await Job.read(deciding).catch(ignoreUnreadable))?.destination;
   let halves = new Halves(ctx, destination);
-  if ((await addFromPlan(ctx, deciding, halves).catch(ignoreUnreadable)) !== true) {
+  if ((await addFromPlan(ctx, deciding, halves, tolerance).catch(ignoreUnreadable)) !== true) {
     halves = new Halves(ctx, destination);
     await addFromChanges(ctx, deciding, halves).catch(ignoreUnreadable);
   }
@@ -46,7 +51,7 @@ export async function recordDamage(ctx: AppContext, deciding: JobAttempt): Promi
  * emptied, and the other half is the old files that remain in their directories or in the plan.
  */
 export async function recordLoss(
-  ctx: AppContext,
+  ctx: QueueContext,
   deciding: JobAttempt,
   decision: CommitDecision,
 ): Promise<void> {
@@ -81,7 +86,12 @@ export async function recordLoss(
 }
 
 /** Returns false if the job's records do not name all its files. */
-async function addFromPlan(ctx: AppContext, deciding: JobAttempt, halves: Halves): Promise<boolean> {
+async function addFromPlan(
+  ctx: QueueContext,
+  deciding: JobAttempt,
+  halves: Halves,
+  tolerance: Tolerance,
+): Promise<boolean> {
   const state = await deciding.readState();
   // Another call has ended the job, and has recorded the damage if there was any.
   if (!isOpenCommit(state)) return true;
@@ -106,7 +116,7 @@ async function addFromPlan(ctx: AppContext, deciding: JobAttempt, halves: Halves
       return overwrites.has(uriOf(file)) && sameEtag(found.etag, oldEtag) ? 'pending' : undefined;
     });
   };
-  const isWhole = await eachWinner(ctx, deciding, plan.winners, (set) =>
+  const isWhole = await eachWinner(ctx, deciding, plan.winners, tolerance, (set) =>
     eachLimit(outputsOf([set]), recordConcurrency, visit),
   );
   if (!isWhole && !isOpenCommit(await deciding.readState())) return true;
@@ -117,7 +127,7 @@ async function addFromPlan(ctx: AppContext, deciding: JobAttempt, halves: Halves
 }
 
 /** The change record has only names. So any file under a new name counts as the job's, and any under an old name as old. */
-async function addFromChanges(ctx: AppContext, deciding: JobAttempt, halves: Halves): Promise<void> {
+async function addFromChanges(ctx: QueueContext, deciding: JobAttempt, halves: Halves): Promise<void> {
   const { root, token, number, bucket } = deciding;
   const listed = (await listChanges(root)).find((each) => each.token === token && each.jobAttempt === number);
   const record = listed && (await root.store.get({ bucket, key: listed.key }));
@@ -144,7 +154,7 @@ class Halves {
 
   /** @param destination `undefined` if job.json is unreadable. */
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: QueueContext,
     private readonly destination: StoreUri | undefined,
   ) {
     this.#limit = new Limit(ctx.options.recordConcurrency);

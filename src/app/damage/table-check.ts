@@ -2,8 +2,8 @@ import { ListedDirectories } from '../../core/destination/listed-directories.js'
 import type { DamageName } from '../../core/layout/damage-layout.js';
 import { areasOverlap } from '../../core/queue/order.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
+import type { QueueContext } from '../queue/context.js';
 import { idOf } from '../queue/list-queue.js';
 import { Damage } from './damage.js';
 import { findBlocking, hasFailedRepair } from './troubles.js';
@@ -16,12 +16,12 @@ import { findBlocking, hasFailedRepair } from './troubles.js';
 /** The explanations by call and left job. A check can outlast the signature of the marker, so the next try must not repeat it. */
 const checked = new WeakMap<CommitQueue, Map<string, readonly string[]>>();
 
-export async function isDamaged(ctx: AppContext, queue: CommitQueue): Promise<boolean> {
+export async function isDamaged(ctx: QueueContext, queue: CommitQueue): Promise<boolean> {
   return (await explainDamage(ctx, queue)).length > 0;
 }
 
 /** Returns the warnings for the driver of a job that is done, and logs them. */
-export async function tableWarnings(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+export async function tableWarnings(ctx: QueueContext, queue: CommitQueue): Promise<string[]> {
   const { root, token } = queue.job;
   const dead = (queue.lastListing?.jobs ?? []).filter(
     (job) => areasOverlap(queue.intents, job.intents) && hasFailedRepair(ctx, root, job),
@@ -41,7 +41,7 @@ export async function tableWarnings(ctx: AppContext, queue: CommitQueue): Promis
   });
 }
 
-async function explainDamage(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+async function explainDamage(ctx: QueueContext, queue: CommitQueue): Promise<string[]> {
   const { damage = [], jobs = [] } = queue.lastListing ?? {};
   if (damage.length === 0) return [];
   const { root, token, destination } = queue.job;

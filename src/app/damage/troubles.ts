@@ -2,7 +2,7 @@ import type { TableState } from '../../core/errors.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri, parseUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import type { Queue, QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
 import { renewalDueMs } from '../queue/renewal.js';
@@ -30,7 +30,7 @@ export interface Trouble extends QueueName {
  * @param removesEnded also deletes the records of damage that has ended.
  */
 export async function findTroubles(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   queue: Pick<Queue, 'jobs' | 'damage'>,
   nowMs: number,
@@ -51,7 +51,7 @@ export async function findTroubles(
 }
 
 /** True if a repair of the job has stopped, or if one should have ended it by now. */
-function isRepairOverdue(ctx: AppContext, root: Root, job: QueuedJob, nowMs: number): boolean {
+function isRepairOverdue(ctx: QueueContext, root: Root, job: QueuedJob, nowMs: number): boolean {
   const { recovery } = ctx.options;
   const { renewedMs, repairMs = 0 } = job;
   const hasStopped = repairMs > renewedMs && repairMs + renewalDueMs(recovery) < nowMs;
@@ -61,7 +61,7 @@ function isRepairOverdue(ctx: AppContext, root: Root, job: QueuedJob, nowMs: num
 
 /** True if this daemon's last try to repair the job has failed. */
 export function hasFailedRepair(
-  { commits }: AppContext,
+  { commits }: QueueContext,
   root: Root,
   { token, jobAttempt }: QueueName,
 ): boolean {
@@ -70,7 +70,7 @@ export function hasFailedRepair(
 
 /** Describes those of the dead jobs that have not ended. */
 export async function findBlocking(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   dead: readonly QueuedJob[],
 ): Promise<Trouble[]> {
@@ -96,7 +96,7 @@ export async function findBlocking(
 }
 
 /** Daemons with different roots may share a staging root. Each reports only its own tables. */
-function concerns({ roots }: AppContext, root: Root, uri: string): boolean {
+function concerns({ roots }: QueueContext, root: Root, uri: string): boolean {
   const destination = parseUri(uri, 'destination');
   return roots.rootOf(destination) !== undefined && !isCopy(roots, { root, destination });
 }

@@ -4,10 +4,10 @@ import { Partitions } from '../../core/destination/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList, type Deletion } from '../../core/records/plan.js';
 import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
+import type { DecisionContext } from './context.js';
 import { keptFilesWarnings } from './kept-files.js';
 import { listConflicts, type Directory } from './list-conflicts.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
@@ -31,7 +31,7 @@ export interface Conflicts {
  *
  * @throws CommitterError DESTINATION_EXISTS in mode `fail` if there are data objects, or if a file that must exist is gone.
  */
-export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys): Promise<Conflicts> {
+export async function judgeConflicts(ctx: DecisionContext, job: Job, keys: OutputKeys): Promise<Conflicts> {
   const { conflictMode, replaceHidden = false } = job.record.options;
   const deletions = new DeletionList();
   const blockers = new Map<string, string>();
@@ -69,7 +69,7 @@ export async function judgeConflicts(ctx: AppContext, job: Job, keys: OutputKeys
 
 /** Yields each existing object that the job's removals name, once. */
 async function* removedObjects(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   needed: OutputDirectories,
 ): AsyncGenerator<Deletion> {

@@ -3,7 +3,7 @@ import type { FileChanges } from '../../core/job/file-changes.js';
 import type { JobState } from '../../core/job/job-state.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
-import { isoNow, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
 import { ensureManifests } from '../publication/manifests.js';
 import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
@@ -18,6 +18,7 @@ import { allDone } from '../support/map-limit.js';
 import type { NamedWinners } from '../task-records/task-records.js';
 import { scopeOf } from './commit-scope.js';
 import { judgeConflicts } from './conflicts.js';
+import type { DecisionContext } from './context.js';
 import { findWinners, type Winners } from './find-winners.js';
 import { planDirectories } from './needed-directories.js';
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
@@ -62,7 +63,7 @@ interface Judged {
  * If another call decided first, returns that result.
  */
 export async function decide(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   queue: CommitQueue,
   named: CommitRequest,
@@ -145,7 +146,7 @@ export interface Repeated {
 
 /** Returns `undefined` if another call decided the job while this call was waiting. */
 async function queueAndJudge(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   queue: CommitQueue,
   winners: Winners,
@@ -177,7 +178,7 @@ async function queueAndJudge(
   });
 }
 
-async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Winners): Promise<Judged> {
+async function judge(ctx: DecisionContext, job: Job, queue: CommitQueue, winners: Winners): Promise<Judged> {
   const { keys } = winners;
   const judged = judgeConflicts(ctx, job, keys);
   // In mode `fail`, wait for this check first. It may fail quickly, and the next check can cost one request per key.
@@ -207,14 +208,14 @@ async function judge(ctx: AppContext, job: Job, queue: CommitQueue, winners: Win
 }
 
 /** Aborts the job because of a permanent error. If another call has already decided, that decision applies. */
-async function refuse(ctx: AppContext, job: Job, error: CommitterError): Promise<Decided> {
+async function refuse(ctx: DecisionContext, job: Job, error: CommitterError): Promise<Decided> {
   const created = await decideAbort(ctx, job, error.message);
   if (created.status === 'created') throw error;
   return { state: await job.stateAfter(created.value), decidedHere: false };
 }
 
 /** The decision names the earlier job, so that a retry of the call gets the same answer. */
-async function abortRepeated(ctx: AppContext, job: Job, { committedBy }: Repeated): Promise<Decided> {
+async function abortRepeated(ctx: DecisionContext, job: Job, { committedBy }: Repeated): Promise<Decided> {
   const reason = `job ${committedBy} was already committed with the same idempotency key`;
   const { value } = await decideAbort(ctx, job, reason, committedBy);
   return { state: await job.stateAfter(value), decidedHere: false };

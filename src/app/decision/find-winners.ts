@@ -1,6 +1,5 @@
 import { pendingSetDigest } from '../../core/records/attempt-record.js';
 import { WinnerList, type Winner } from '../../core/records/plan.js';
-import type { AppContext } from '../context.js';
 import { byteCount, fileCount, outputsOf } from '../records/files-of.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
@@ -11,13 +10,14 @@ import { eachInOrder } from '../support/map-limit.js';
 import { yieldToEventLoop } from '../support/yield-to-event-loop.js';
 import { taskRecordsOf } from '../task-records/modes.js';
 import type { FoundWinner, NamedWinners, WinnerCollector } from '../task-records/task-records.js';
+import type { DecisionContext } from './context.js';
 import { OutputKeys } from './output-keys.js';
 
 /** Pendingsets that are already in memory need no I/O, so the event loop gets a turn after this many tasks and files. */
 const workPerTurn = 128;
 
 /** @throws CommitterError WINNER_NOT_COMMITTED, INVALID_FIELD */
-export async function findWinners(ctx: AppContext, job: Job, named: NamedWinners): Promise<Winners> {
+export async function findWinners(ctx: DecisionContext, job: Job, named: NamedWinners): Promise<Winners> {
   const winners = new Winners(ctx, job);
   await taskRecordsOf(ctx, job).findWinners(named, winners);
   return winners;
@@ -35,7 +35,7 @@ export class Winners implements WinnerCollector {
   #workThisTurn = 0;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: DecisionContext,
     private readonly job: JobAttempt,
   ) {
     this.keys = new OutputKeys(ctx.roots);

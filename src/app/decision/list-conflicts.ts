@@ -9,12 +9,12 @@ import { formatUri, isWithin, parentKey, type StoreUri } from '../../core/uri.js
 import { compareUtf8 } from '../../core/text/utf8.js';
 import { isWorkInProgress } from '../../core/destination/work-in-progress.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { headFile } from '../requests/head-file.js';
 import { listAll } from '../support/list-all.js';
 import { allDone, deferFailure, mapAhead } from '../support/map-limit.js';
+import type { DecisionContext } from './context.js';
 import { mayAffectReaders } from './kept-files.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import type { OutputDirectories } from './output-directories.js';
@@ -47,7 +47,7 @@ export const maxListings = 128;
  * @throws CommitterError DESTINATION_EXISTS in mode `fail` if there are data objects.
  */
 export async function* listConflicts(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   directories: readonly Directory[],
   { withHidden, needed, spared }: Emptying,
@@ -81,7 +81,7 @@ function outermost(directories: readonly Directory[]): Directory[] {
 }
 
 async function conflictsIn(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   { uri, isShallow, mayBeFile }: Directory,
   { withHidden, needed, spared }: Emptying,

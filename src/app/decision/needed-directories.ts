@@ -1,10 +1,10 @@
 import { uriOf } from '../../core/records/attempt-record.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import { MissingDirectories, recordNewDirectories } from '../directories/new-directories.js';
 import { hasRealDirectories, isDirectory } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { DecisionContext } from './context.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import { unpublishable } from './obstacles.js';
 import type { OutputKeys } from './output-keys.js';
@@ -17,7 +17,7 @@ import type { OutputKeys } from './output-keys.js';
  * @throws CommitterError DESTINATION_EXISTS
  */
 export async function planDirectories(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   outputs: OutputKeys,
   replaced: Pick<ReadonlySet<string>, 'has'>,

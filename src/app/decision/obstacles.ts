@@ -2,10 +2,10 @@ import { CommitterError } from '../../core/errors.js';
 import { uriOf, type PendingFile } from '../../core/records/attempt-record.js';
 import type { DeletionList } from '../../core/records/plan.js';
 import { formatUri, parentKey, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { eachLimit } from '../support/map-limit.js';
 import type { Conflicts } from './conflicts.js';
+import type { DecisionContext } from './context.js';
 import type { Winners } from './find-winners.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
 import type { OutputKeys } from './output-keys.js';
@@ -18,7 +18,7 @@ import type { Overwritten } from './overwrites.js';
  * @throws CommitterError DESTINATION_EXISTS
  */
 export async function refuseObstacles(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   { keys, sets }: Winners,
   replaced: Overwritten,
@@ -53,7 +53,7 @@ export async function refuseObstacles(
  * @throws CommitterError DESTINATION_EXISTS
  */
 export async function refuseDirectories(
-  ctx: AppContext,
+  ctx: DecisionContext,
   outputs: OutputKeys,
   replaced: Overwritten,
   deletions: DeletionList,

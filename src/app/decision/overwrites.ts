@@ -5,18 +5,18 @@ import { commitbridgeIdName, uriOf, type PendingFile } from '../../core/records/
 import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { latestStart, startOfObject, startOfUpload } from '../../core/uploads/upload-order.js';
 import { parseUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import type { Job } from '../records/job.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { DecisionContext } from './context.js';
 import { existingKeys, type Existing } from './existing-keys.js';
 import type { OutputKeys } from './output-keys.js';
 
 /** The objects at the job's final keys, by URI. */
 export type Overwritten = ReadonlyMap<string, Existing>;
 
-export async function findOverwrites(ctx: AppContext, outputs: OutputKeys): Promise<Overwritten> {
+export async function findOverwrites(ctx: DecisionContext, outputs: OutputKeys): Promise<Overwritten> {
   const overwritten = new Map<string, Existing>();
   await eachLimit(outputs.buckets, ctx.options.recordConcurrency, async ({ store, scheme, bucket, keys }) => {
     for (const [key, object] of await existingKeys(store, bucket, keys, ctx.options))
@@ -63,7 +63,7 @@ interface Lead {
  * @throws CommitterError DESTINATION_EXISTS if the dates show that the store would drop an upload.
  */
 export async function chooseTrialUpload(
-  ctx: AppContext,
+  ctx: DecisionContext,
   queue: CommitQueue,
   sets: WinnerSets,
   overwritten: Overwritten,
@@ -95,7 +95,7 @@ export async function chooseTrialUpload(
 }
 
 async function leadOf(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   file: PendingFile,
   { lastModifiedMs }: Existing,

@@ -3,12 +3,12 @@ import { decodedName, hasOtherSpellings, typedName } from '../../core/destinatio
 import { CommitterError } from '../../core/errors.js';
 import { formatUri, isWithin, joinKey, parentKey, quote, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { Limit } from '../support/limit.js';
 import { listAll, listPrefixes } from '../support/list-all.js';
 import { allDone, mapLimit } from '../support/map-limit.js';
 import { directoriesOf } from './conflicts.js';
+import type { DecisionContext } from './context.js';
 import { maxListings } from './list-conflicts.js';
 import { OutputDirectories } from './output-directories.js';
 import type { OutputKeys } from './output-keys.js';
@@ -21,7 +21,7 @@ import type { OutputKeys } from './output-keys.js';
  * @throws CommitterError DESTINATION_EXISTS if they certainly are.
  */
 export async function checkPartitionSpellings(
-  ctx: AppContext,
+  ctx: DecisionContext,
   job: Job,
   keys: OutputKeys,
 ): Promise<string[]> {
@@ -76,7 +76,7 @@ class Table {
   readonly #removed: ReadonlySet<string>;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: DecisionContext,
     private readonly job: Job,
     private readonly listings: Limit,
   ) {

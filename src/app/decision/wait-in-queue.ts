@@ -11,7 +11,6 @@ import { Scope } from '../../core/queue/scope.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import { isWithin } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import { Blockers } from '../queue/blockers.js';
 import { idOf, readTicket } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
@@ -22,6 +21,7 @@ import type { Job } from '../records/job.js';
 import { repairJob } from '../repair/repair-job.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
+import type { DecisionContext } from './context.js';
 
 export interface QueueRequest<T> extends Dependencies {
   readonly scope: Scope;
@@ -38,7 +38,7 @@ export interface QueueRequest<T> extends Dependencies {
  * @throws CommitterError JOB_ABORTED if the job can never get its turn. The caller must then abort the job.
  */
 export async function waitInQueue<T>(
-  ctx: AppContext,
+  ctx: DecisionContext,
   queue: CommitQueue,
   request: QueueRequest<T>,
 ): Promise<T | undefined> {
@@ -80,7 +80,7 @@ export async function waitInQueue<T>(
 
 /** Returns false if another call decided the job meanwhile. */
 async function waitForBlockers(
-  ctx: AppContext,
+  ctx: DecisionContext,
   queue: CommitQueue,
   ticket: Ticket & Dependencies,
   repairs: Repairs,
@@ -112,7 +112,7 @@ async function waitForBlockers(
  * @throws CommitterError DRAINING if no client waits for the commit any more.
  */
 export async function whileUndecided(
-  { commits: { callers } }: AppContext,
+  { commits: { callers } }: DecisionContext,
   job: Job,
   work: Promise<void>,
 ): Promise<boolean> {
@@ -131,7 +131,7 @@ class Repairs {
   readonly #failures = new Map<string, CommitterError>();
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: DecisionContext,
     private readonly queue: CommitQueue,
     private readonly hasRead: Scope | undefined,
   ) {}

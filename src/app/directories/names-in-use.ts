@@ -1,5 +1,5 @@
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { DirectoriesContext } from './context.js';
 import { hasRealDirectories, parentsOf, partsCreateDirectories, withSlash } from './real-directories.js';
 
 /**
@@ -9,7 +9,7 @@ import { hasRealDirectories, parentsOf, partsCreateDirectories, withSlash } from
  * @param names files, and directories with their trailing slash.
  */
 export async function withoutNamesInUse<T extends StoreUri>(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   names: readonly T[],
 ): Promise<T[]> {
   const used = new Set<string>();

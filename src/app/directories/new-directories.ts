@@ -2,13 +2,14 @@ import { isBeingWritten } from '../../core/layout/staging-layout.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import { decodeNewDirectories, encodeNewDirectories } from '../../core/records/new-directories.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import { leaveOutUnreadable, leniently, type AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { RecordStore } from '../records/record-store.js';
 import { deleteAll } from '../support/delete-all.js';
 import { listAll } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
+import { leniently, type Tolerance } from '../support/refusals.js';
+import type { DirectoriesContext } from './context.js';
 import { distinct, isDirectory, parentsOf } from './real-directories.js';
 
 /** Finds the real directories that writing some files will create. It reads each directory once. */
@@ -16,7 +17,7 @@ export class MissingDirectories {
   readonly all: StoreUri[] = [];
   readonly #isMissing = new Map<string, Promise<boolean>>();
 
-  constructor(private readonly ctx: AppContext) {}
+  constructor(private readonly ctx: DirectoriesContext) {}
 
   /** Returns the outermost missing directory above the file, if there is one. */
   async above(file: StoreUri): Promise<StoreUri | undefined> {
@@ -47,7 +48,7 @@ export async function recordNewDirectories(job: JobAttempt, directories: readonl
 
 /** Records the directories that the first part of this file will create. */
 export async function recordDirectoriesOfUpload(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   job: JobAttempt,
   file: StoreUri,
 ): Promise<void> {
@@ -57,18 +58,19 @@ export async function recordDirectoriesOfUpload(
 }
 
 /** Covers this job attempt and the earlier ones. An unreadable record only leaves its directories in place. */
-export async function readNewDirectories(ctx: AppContext, job: JobAttempt): Promise<StoreUri[]> {
+export async function readNewDirectories(
+  ctx: DirectoriesContext,
+  job: JobAttempt,
+  tolerance: Tolerance,
+): Promise<StoreUri[]> {
   const records = new RecordStore(job.root.store, job.bucket);
   const stored = await mapLimit(await listRecords(job), ctx.options.recordConcurrency, (key) =>
-    records.read(key, decodeNewDirectories).catch((error: unknown) => {
-      leaveOutUnreadable(leniently(ctx), error);
-      return undefined;
-    }),
+    records.read(key, decodeNewDirectories).catch(leniently(ctx.logger, tolerance).leaveOut),
   );
   return distinct(stored.flatMap((record) => record?.value ?? []));
 }
 
-export async function forgetNewDirectories(ctx: AppContext, job: JobAttempt): Promise<void> {
+export async function forgetNewDirectories(ctx: DirectoriesContext, job: JobAttempt): Promise<void> {
   await deleteAll(job.root.store, job.bucket, await listRecords(job), ctx.options.recordConcurrency);
 }
 

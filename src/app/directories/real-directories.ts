@@ -1,18 +1,18 @@
 import { directoriesAbove } from '../../core/destination/directories.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
+import type { DirectoriesContext } from './context.js';
 
 /** Whether the URI is on a disk or in a hierarchical namespace. docs/reference/directories.md has the rules for such places. */
-export async function hasRealDirectories(ctx: AppContext, uri: StoreUri): Promise<boolean> {
+export async function hasRealDirectories(ctx: DirectoriesContext, uri: StoreUri): Promise<boolean> {
   const root = ctx.roots.rootOf(uri);
   return root !== undefined && bucketHasRealDirectories(ctx, root, root.uri);
 }
 
 /** Asks the store at most once per bucket. */
 export async function bucketHasRealDirectories(
-  { logger, bucketLayouts }: AppContext,
+  { logger, bucketLayouts }: DirectoriesContext,
   { store, storeName }: Root,
   place: ObjectRef,
 ): Promise<boolean> {
@@ -39,12 +39,12 @@ export async function bucketHasRealDirectories(
 }
 
 /** True on ADLS Gen2. On other stores, directories appear only when a file is published. */
-export async function partsCreateDirectories(ctx: AppContext, uri: StoreUri): Promise<boolean> {
+export async function partsCreateDirectories(ctx: DirectoriesContext, uri: StoreUri): Promise<boolean> {
   return ctx.roots.rootOf(uri)?.store.capabilities.partsAtFinalName === true && hasRealDirectories(ctx, uri);
 }
 
 /** The directories above a file, from the nearest one. Its root is left out, because jobs never remove a root. */
-export function parentsOf({ roots }: AppContext, file: StoreUri): StoreUri[] {
+export function parentsOf({ roots }: DirectoriesContext, file: StoreUri): StoreUri[] {
   const { scheme, bucket } = file;
   const top = roots.rootOf(file)?.uri ?? file;
   return Array.from(directoriesAbove(file.key, top.key), (key) => ({ scheme, bucket, key }));
@@ -55,7 +55,7 @@ export function withSlash({ scheme, bucket, key }: StoreUri): StoreUri {
   return { scheme, bucket, key: `${key}/` };
 }
 
-export async function isDirectory({ roots }: AppContext, uri: StoreUri): Promise<boolean> {
+export async function isDirectory({ roots }: DirectoriesContext, uri: StoreUri): Promise<boolean> {
   return (await roots.storeOf(uri).head(withSlash(uri))) !== undefined;
 }
 

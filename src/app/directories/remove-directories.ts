@@ -1,29 +1,37 @@
 import { deepestFirst } from '../../core/destination/directories.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
-import { isRefusal, throwUnlessOverruled } from '../support/refusals.js';
+import { isRefusal, strict, type Tolerance } from '../support/refusals.js';
+import type { DirectoriesContext } from './context.js';
 import { withoutNamesInUse } from './names-in-use.js';
 import { readNewDirectories } from './new-directories.js';
 import { distinct, parentsOf, partsCreateDirectories, withSlash } from './real-directories.js';
 
 /** Removes those of the directories that are empty. The store itself refuses to remove any other. */
-export async function removeIfEmpty(ctx: AppContext, directories: readonly StoreUri[]): Promise<void> {
+export async function removeIfEmpty(
+  ctx: DirectoriesContext,
+  directories: readonly StoreUri[],
+  tolerance: Tolerance,
+): Promise<void> {
   const served = directories.filter((directory) => ctx.roots.rootOf(directory) !== undefined);
   for (const level of deepestFirst(await withoutNamesInUse(ctx, served.map(withSlash)))) {
     await eachLimit(level, ctx.options.recordConcurrency, (directory) =>
-      unlessRefused(ctx, directory, ctx.roots.storeOf(directory).delete(directory, {})),
+      unlessRefused(ctx, directory, ctx.roots.storeOf(directory).delete(directory, {}), tolerance),
     );
   }
 }
 
 /** Removes the parts that keep directories from being empty after their uploads were aborted. Returns those directories. */
-export async function discardParts(ctx: AppContext, aborted: readonly StoreUri[]): Promise<StoreUri[]> {
+export async function discardParts(
+  ctx: DirectoriesContext,
+  aborted: readonly StoreUri[],
+  tolerance = strict,
+): Promise<StoreUri[]> {
   const files = distinct(await thatCreateDirectories(ctx, aborted));
   await eachLimit(await withoutNamesInUse(ctx, files), ctx.options.recordConcurrency, (file) =>
-    unlessRefused(ctx, file, ctx.roots.storeOf(file).discardParts?.(file)),
+    unlessRefused(ctx, file, ctx.roots.storeOf(file).discardParts?.(file), tolerance),
   );
   return distinct(files.flatMap((file) => parentsOf(ctx, file)));
 }
@@ -33,30 +41,34 @@ export async function discardParts(ctx: AppContext, aborted: readonly StoreUri[]
  * retry of the task may be writing the same names.
  */
 export async function removeDirectoriesOfUploads(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   job: JobAttempt,
   aborted: readonly StoreUri[],
+  tolerance = strict,
 ): Promise<void> {
   const remove = async (): Promise<void> => {
-    const parents = new Set((await discardParts(ctx, aborted)).map(formatUri));
+    const parents = new Set((await discardParts(ctx, aborted, tolerance)).map(formatUri));
     if (parents.size > 0)
-      await removeNewDirectories(ctx, job, (directory) => parents.has(formatUri(directory)));
+      await removeNewDirectories(ctx, job, tolerance, (directory) => parents.has(formatUri(directory)));
   };
-  await unlessRefused(ctx, job.root.uri, remove());
+  await unlessRefused(ctx, job.root.uri, remove(), tolerance);
 }
 
 /** Removes the directories that the job has created, if they are empty. */
 export async function removeNewDirectories(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   job: JobAttempt,
+  tolerance: Tolerance,
   isMeant: (directory: StoreUri) => boolean = () => true,
 ): Promise<void> {
-  const removal = readNewDirectories(ctx, job).then((created) => removeIfEmpty(ctx, created.filter(isMeant)));
-  await unlessRefused(ctx, job.root.uri, removal);
+  const removal = readNewDirectories(ctx, job, tolerance).then((created) =>
+    removeIfEmpty(ctx, created.filter(isMeant), tolerance),
+  );
+  await unlessRefused(ctx, job.root.uri, removal, tolerance);
 }
 
 export async function thatCreateDirectories<T extends StoreUri>(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   uploads: readonly T[],
 ): Promise<T[]> {
   const found: T[] = [];
@@ -66,18 +78,16 @@ export async function thatCreateDirectories<T extends StoreUri>(
 
 /** A retry would be refused too, and an empty directory must not keep a job from ending. */
 async function unlessRefused(
-  { logger, overrule }: AppContext,
+  { logger }: DirectoriesContext,
   uri: StoreUri,
   removal: Promise<unknown> | undefined,
+  tolerance: Tolerance,
 ): Promise<void> {
   try {
     await removal;
-  } catch (error) {
-    if (!isRefusal(error) && !isStoreError(error, 'precondition-failed'))
-      throwUnlessOverruled(overrule, error);
-    logger.warn('could not clean up a directory that the job created', {
-      path: formatUri(uri),
-      error: error.message,
-    });
+  } catch (thrown) {
+    const isRefused = isRefusal(thrown) || isStoreError(thrown, 'precondition-failed');
+    const error = (isRefused ? thrown : tolerance.overrule(thrown)).message;
+    logger.warn('could not clean up a directory that the job created', { path: formatUri(uri), error });
   }
 }

@@ -2,7 +2,7 @@ import { pushAll } from '../../core/collections/push-all.js';
 import { isCommitterError } from '../../core/errors.js';
 import { parseUri } from '../../core/uri.js';
 import { isStoreError, type ListedObject } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { listQueue } from '../queue/list-queue.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { ExpiredRerunRecords } from './expire-rerun-records.js';
@@ -45,7 +45,7 @@ const jobConcurrency = 8;
  * race.
  */
 export async function collectGarbage(
-  ctx: AppContext,
+  ctx: PublicationContext,
   options: GcOptions,
   onJob?: (job: GcJob) => void,
 ): Promise<GcReport> {
@@ -114,7 +114,7 @@ export async function collectGarbage(
 
 /** Runs after the jobs are processed, so that the uploads of abandoned jobs are no longer protected as running. */
 async function abortOrphans(
-  ctx: AppContext,
+  ctx: PublicationContext,
   { prefix, olderThanMs, dryRun }: GcOptions,
 ): Promise<Pick<GcReport, 'uploads' | 'uploadsProblem'>> {
   if (prefix === undefined) return {};

@@ -1,6 +1,6 @@
 import { isRerunRecord, rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
 import type { ListedObject } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
 import type { Root } from '../records/roots.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -22,7 +22,7 @@ export class ExpiredRerunRecords {
     if (lastModifiedMs <= this.#notAfterMs && isRerunRecord(this.root.staging.key, key)) this.#keys.push(key);
   }
 
-  async remove(ctx: AppContext): Promise<void> {
+  async remove(ctx: PublicationContext): Promise<void> {
     const { store, staging } = this.root;
     await eachLimit(this.#keys, ctx.options.recordConcurrency, async (key) => {
       // Another gc may have deleted the receipt since the listing, and a new job may have used the key.

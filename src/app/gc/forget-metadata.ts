@@ -1,5 +1,5 @@
 import { metadataDirectory } from '../../core/layout/staging-layout.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -14,7 +14,7 @@ const marginMs = 3_600_000;
  * @param sinceMs the start time of the oldest job, in any root, that still has task records.
  */
 export async function forgetMetadata(
-  ctx: AppContext,
+  ctx: PublicationContext,
   stagings: readonly Root[],
   sinceMs: number,
 ): Promise<void> {

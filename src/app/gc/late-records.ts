@@ -3,7 +3,7 @@ import { PackedList } from '../../core/collections/packed-list.js';
 import { isUndone } from '../../core/job/job-state.js';
 import type { Plan } from '../../core/records/plan.js';
 import { Sweep } from '../cleanup/sweep.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { removeOutputs } from '../publication/rollback.js';
 import type { DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -26,7 +26,7 @@ export const noLateRecords: LateRecords = { ...noRecords, uploads: 0 };
  * the records and ledger segments that it has read. Job attempts that have not ended are skipped.
  */
 export async function processLateRecords(
-  ctx: AppContext,
+  ctx: PublicationContext,
   job: JobAttempt,
   states: ReadonlyMap<number, DecidingState>,
   dryRun: boolean,

@@ -1,5 +1,5 @@
 import type { CallSignal } from '../../ports/call-signal.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
 import { stagingName, type Root } from '../records/roots.js';
@@ -11,7 +11,11 @@ import { automaticGc, GcPeriod, type GcSchedule } from './schedule.js';
 import { TableMonitor } from './table-monitor.js';
 
 /** Repairs stale jobs and runs `gc` in every staging root, until the signal is aborted. */
-export async function maintain(ctx: AppContext, schedule: GcSchedule, stop: CallSignal): Promise<void> {
+export async function maintain(
+  ctx: PublicationContext,
+  schedule: GcSchedule,
+  stop: CallSignal,
+): Promise<void> {
   const { enabled, afterMs } = ctx.options.recovery;
   if (!enabled && schedule.intervalMs === 0) return;
   // Jitter keeps daemons that started together from finding the same stale job at the same moment.
@@ -35,7 +39,7 @@ export class Maintenance {
   readonly #tables: TableMonitor;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly root: Root,
     private readonly schedule: GcSchedule,
   ) {

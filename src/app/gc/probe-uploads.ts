@@ -1,7 +1,7 @@
 import { isProbeKey, probeLifeMs } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedUpload, type ObjectStore } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { stagedName, type Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 
@@ -29,7 +29,7 @@ interface Place {
 
 /** Aborts the uploads that killed probes left in a staging root, and in the roots that use it. */
 export async function abortProbeUploads(
-  ctx: AppContext,
+  ctx: PublicationContext,
   root: Root,
   query: ProbeUploadsQuery,
 ): Promise<ProbeUpload[]> {
@@ -56,7 +56,7 @@ export async function abortProbeUploads(
 }
 
 /** A store is probed in its staging root, and permissions are probed in the destinations of jobs. */
-function placesOf({ roots }: AppContext, root: Root, scope: StoreUri | undefined): Place[] {
+function placesOf({ roots }: PublicationContext, root: Root, scope: StoreUri | undefined): Place[] {
   const stagingOf = (each: Root): string => stagedName(each, each.staging.key);
   const outputs = roots.all
     .filter((each) => stagingOf(each) === stagingOf(root))
@@ -78,7 +78,10 @@ function isStale(
   return lifeMs <= 0 || (initiatedMs !== undefined && initiatedMs <= nowMs - lifeMs);
 }
 
-async function* uploadsIn({ logger }: AppContext, { store, directory }: Place): AsyncGenerator<ListedUpload> {
+async function* uploadsIn(
+  { logger }: PublicationContext,
+  { store, directory }: Place,
+): AsyncGenerator<ListedUpload> {
   const prefix = directory.key === '' ? '' : `${directory.key}/`;
   try {
     let continuation: string | undefined;

@@ -3,7 +3,7 @@ import { sha256Hex } from '../../core/records/canonical-json.js';
 import { queueEntryBody } from '../../core/records/ticket.js';
 import { formatUri } from '../../core/uri.js';
 import { isStoreError, writeOnceOptions, type ObjectRef } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import type { Root } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
 import { abandonedAfterDays } from './abandoned-after.js';
@@ -27,7 +27,7 @@ export class GcPeriod {
   readonly #lease: GcLease;
 
   constructor(
-    { clock, roots }: Pick<AppContext, 'clock' | 'roots'>,
+    { clock, roots }: Pick<PublicationContext, 'clock' | 'roots'>,
     private readonly root: Root,
     private readonly schedule: GcSchedule,
   ) {

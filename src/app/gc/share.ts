@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { probeLifeMs } from '../../core/layout/staging-layout.js';
 import type { GcLease } from '../../core/queue/layout.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { listQueue } from '../queue/list-queue.js';
 import type { Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
@@ -27,7 +27,7 @@ export interface ShareRequest extends Pick<Share, 'openCommits'> {
 }
 
 /** Does a short program's part of `gc`, if no process has run `gc` lately (docs/decisions/0074). */
-export async function doShare(ctx: AppContext, request: ShareRequest): Promise<void> {
+export async function doShare(ctx: PublicationContext, request: ShareRequest): Promise<void> {
   const { root, schedule, leases = (await listQueue(root)).gcLeases } = request;
   const period = new GcPeriod(ctx, root, schedule);
   const sinceMs = period.sinceLastRunMs(leases);
@@ -51,7 +51,7 @@ export async function doShare(ctx: AppContext, request: ShareRequest): Promise<v
 }
 
 /** A new staging root has no lease either. One listing shows that it is not worth a run. */
-async function isNew({ clock }: AppContext, { store, staging }: Root): Promise<boolean> {
+async function isNew({ clock }: PublicationContext, { store, staging }: Root): Promise<boolean> {
   const { objects, next } = await store.list(staging.bucket, `${staging.key}/`, { etagsOptional: true });
   return (
     next === undefined && objects.every(({ lastModifiedMs }) => lastModifiedMs > clock.nowMs() - probeLifeMs)

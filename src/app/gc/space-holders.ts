@@ -1,7 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import { showAge } from '../../core/text/amounts.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { stagedJobs, type StagedJob } from '../records/staged-jobs.js';
@@ -16,7 +16,11 @@ const patience = { withinMs: 5_000 };
  * Adds the unfinished jobs of other programs to the error of a full disk or quota, because their uploads are hidden. A
  * shared daemon adds nothing, since those jobs may belong to other principals. Other errors are returned as they are.
  */
-export async function withSpaceHolders(ctx: AppContext, thrown: unknown, where: string): Promise<unknown> {
+export async function withSpaceHolders(
+  ctx: PublicationContext,
+  thrown: unknown,
+  where: string,
+): Promise<unknown> {
   const { reason, message, cause } = toError(thrown, where);
   if (!isStoreError(cause) || !isOutOfSpace(cause) || ctx.options.isPrivate !== true) return thrown;
   const holders = await ctx.singleFlight.run('space holders', () => describeHolders(ctx)).catch(() => []);
@@ -24,7 +28,7 @@ export async function withSpaceHolders(ctx: AppContext, thrown: unknown, where: 
   return new CommitterError(reason, [message, ...holders].join('. '), { cause });
 }
 
-async function describeHolders(ctx: AppContext): Promise<string[]> {
+async function describeHolders(ctx: PublicationContext): Promise<string[]> {
   const own = ctx.jobs.lastCalls();
   const open: (StagedJob & { readonly root: Root })[] = [];
   // These roots need no probe, which would have to write.

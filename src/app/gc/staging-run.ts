@@ -7,7 +7,7 @@ import type { JobToken } from '../../core/ids.js';
 import { probeLifeMs } from '../../core/layout/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { expiredChanges } from '../publication/record-changes.js';
 import { listQueue, type Queue } from '../queue/list-queue.js';
 import { isCopy } from '../records/copies.js';
@@ -48,7 +48,7 @@ const unrecordedMarginMs = 86_400_000;
 /** One pass over one staging root. */
 export class StagingRun {
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly root: Root,
     private readonly nowMs: number,
     private readonly options: GcOptions,

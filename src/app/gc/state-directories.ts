@@ -1,7 +1,7 @@
 import { deepestFirst, directoriesAbove } from '../../core/destination/directories.js';
 import { changesDirectory, notesDirectory, queueDirectory } from '../../core/layout/staging-layout.js';
-import type { AppContext } from '../context.js';
 import { bucketHasRealDirectories } from '../directories/real-directories.js';
+import type { PublicationContext } from '../publication/context.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -11,7 +11,7 @@ import { ignoring } from '../support/store-errors.js';
  * Removes the empty real directories that a killed daemon or an earlier release has left in a staging root. A running
  * job is not disturbed, because each write creates its directories again.
  */
-export async function removeStateDirectories(ctx: AppContext, root: Root): Promise<void> {
+export async function removeStateDirectories(ctx: PublicationContext, root: Root): Promise<void> {
   const { store, staging, stagingStoreName } = root;
   if (stagingStoreName !== undefined || !(await bucketHasRealDirectories(ctx, root, staging))) return;
   const { bucket } = staging;

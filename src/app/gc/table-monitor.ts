@@ -1,6 +1,6 @@
 import type { TableState } from '../../core/errors.js';
-import type { AppContext } from '../context.js';
 import { findTroubles, type Trouble } from '../damage/troubles.js';
+import type { PublicationContext } from '../publication/context.js';
 import { idOf, type Queue } from '../queue/list-queue.js';
 import { stagingName, type Root } from '../records/roots.js';
 
@@ -16,7 +16,7 @@ export class TableMonitor {
   #isChecking = false;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly root: Root,
   ) {
     this.#report([]);

@@ -6,7 +6,6 @@ import { tokenPrefix } from '../../core/layout/staging-layout.js';
 import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
-import type { AppContext } from '../context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -24,8 +23,9 @@ import { leftJobError, streamRestartReason } from '../records/left-job.js';
 import { overwroteObjects } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
-import { isImpasse } from '../support/refusals.js';
+import { isImpasse, strict, type Tolerance } from '../support/refusals.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
+import type { JobContext } from './context.js';
 import { isTokenSetUp, standInFor } from './early-abort.js';
 import { withAdvice } from './stuck-commit.js';
 
@@ -36,7 +36,7 @@ export interface AbortJobInput {
 }
 
 export async function abortJob(
-  ctx: AppContext,
+  ctx: JobContext,
   input: AbortJobInput,
   principal: string,
 ): Promise<{ published: boolean }> {
@@ -82,7 +82,7 @@ interface Aborted {
 
 /** Picks the token to abort: the one that is set up, else one that an earlier job attempt used, else the first. */
 async function chooseToken(
-  ctx: AppContext,
+  ctx: JobContext,
   ref: JobRef,
   address: JobAddress,
   principal: string,
@@ -111,7 +111,7 @@ async function chooseToken(
  * @throws CommitterError JOB_NOT_FOUND if the only jobs found have other destinations. The caller may not end those.
  */
 async function tokenOfDestination(
-  ctx: AppContext,
+  ctx: JobContext,
   { root, tokens, ...address }: JobAddress,
   principal: string,
 ): Promise<JobToken | undefined> {
@@ -140,14 +140,19 @@ async function tokenOfDestination(
  * - An unfinished publication is rolled back.
  * - A published job is finished.
  */
-export async function abortUpTo(ctx: AppContext, last: JobAttempt, reason: string): Promise<Aborted> {
-  const endings = await endAll(ctx, last, reason);
+export async function abortUpTo(
+  ctx: JobContext,
+  last: JobAttempt,
+  reason: string,
+  tolerance = strict,
+): Promise<Aborted> {
+  const endings = await endAll(ctx, last, reason, tolerance);
   const published = endings.some(({ ending }) => ending === 'published');
   if (!published) {
-    const processed = await abortLosers(ctx, last);
+    const processed = await abortLosers(ctx, last, tolerance);
     const undone = endings.filter(({ ending }) => ending === 'undone').map(({ attempt }) => attempt);
     if (undone.length === 0) removeProcessed(ctx, processed);
-    else scheduleRollbackRecheck(ctx, undone, processed);
+    else scheduleRollbackRecheck(ctx, undone, processed, tolerance);
   }
   const message = published ? 'abort ignored because the job is already published' : 'job aborted';
   ctx.logger.info(message, { job: last.token, job_attempt: last.number, published });
@@ -162,9 +167,10 @@ type AttemptEnd = 'published' | 'undone' | 'aborted' | { readonly left: string }
 
 /** Ends the adopted job attempt first. If its commit is published, the other attempts need no abort. */
 async function endAll(
-  ctx: AppContext,
+  ctx: JobContext,
   last: JobAttempt,
   reason: string,
+  tolerance: Tolerance,
 ): Promise<readonly { readonly attempt: JobAttempt; readonly ending: AttemptEnd }[]> {
   const endings: { attempt: JobAttempt; ending: AttemptEnd }[] = [];
   const job = await Job.read(last);
@@ -175,14 +181,14 @@ async function endAll(
     if (decision?.decision === 'superseded')
       throw jobRefusal(last.token, { state: 'superseded', by: decision.by }, nothingAborted);
     const attempt = last.at(adopts);
-    const ending = await end(ctx, attempt, last, reason);
+    const ending = await end(ctx, attempt, last, reason, tolerance);
     endings.push({ attempt, ending });
     if (ending === 'published') return endings;
   }
   for (let number = last.number; number >= 0; number--) {
     if (number === adopts) continue;
     const attempt = number === job?.number ? job : last.at(number);
-    endings.push({ attempt, ending: await end(ctx, attempt, last, reason) });
+    endings.push({ attempt, ending: await end(ctx, attempt, last, reason, tolerance) });
   }
   return endings;
 }
@@ -190,10 +196,11 @@ async function endAll(
 const nothingAborted = 'nothing was aborted';
 
 async function end(
-  ctx: AppContext,
+  ctx: JobContext,
   attempt: JobAttempt,
   last: JobAttempt,
   reason: string,
+  tolerance: Tolerance,
 ): Promise<AttemptEnd> {
   const { token } = attempt;
   await decideAbort(ctx, attempt, reason);
@@ -209,11 +216,11 @@ async function end(
         if (attempt.number < last.number) return 'aborted';
         throw jobRefusal(token, now, nothingAborted);
       case 'report as published':
-        abortLeftovers(ctx, last);
+        abortLeftovers(ctx, last, tolerance);
         return 'published';
       case 'finish': {
         const job = await requireJob(attempt);
-        await CommitQueue.during(ctx, job, (queue) => new Publication(ctx, job, queue).run(now));
+        await CommitQueue.during(ctx, job, (queue) => new Publication(ctx, job, queue, tolerance).run(now));
         return 'published';
       }
       case 'OVERWROTE_OBJECTS':
@@ -225,7 +232,7 @@ async function end(
         await beginRollback(ctx, attempt, reason);
         break;
       case 'finish the rollback':
-        await finishRollback(ctx, attempt, now.decision);
+        await finishRollback(ctx, attempt, now.decision, tolerance);
         break;
     }
   }

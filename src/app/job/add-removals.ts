@@ -1,12 +1,13 @@
 import { settings } from '../../core/text/advice.js';
 import { CommitterError } from '../../core/errors.js';
 import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/job/removals.js';
-import { inTime, type AppContext } from '../context.js';
+import { inTime } from '../context.js';
 import { readCurrentJob } from '../records/current-job.js';
 import type { JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
 import { parseRelativePath } from '../requests/relative-path.js';
+import type { JobContext } from './context.js';
 import { refuseUnwritable } from './refuse-unwritable.js';
 
 export interface AddRemovalsInput {
@@ -16,7 +17,7 @@ export interface AddRemovalsInput {
 
 /** Stores the removals in job.json. Every commit reads that record again when it begins, so none can miss them. */
 export async function addRemovals(
-  ctx: AppContext,
+  ctx: JobContext,
   input: AddRemovalsInput,
   principal: string,
 ): Promise<void> {
@@ -42,7 +43,7 @@ export async function addRemovals(
   refuseUsedToken(job.token, await job.decidedBy.readState());
 }
 
-function checkRemovals(ctx: AppContext, job: Job, { files, directories }: Removals): void {
+function checkRemovals(ctx: JobContext, job: Job, { files, directories }: Removals): void {
   if (job.record.options.conflictMode === 'fail') {
     throw new CommitterError(
       'INVALID_FIELD',

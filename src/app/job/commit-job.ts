@@ -11,7 +11,6 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
-import type { AppContext } from '../context.js';
 import { tableWarnings } from '../damage/table-check.js';
 import { decide, type CommitRequest, type Repeated } from '../decision/decide.js';
 import { Publication } from '../publication/publication.js';
@@ -20,8 +19,10 @@ import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
+import { strict } from '../support/refusals.js';
 import { reportResult } from '../support/report-result.js';
 import { taskRecordsOf } from '../task-records/modes.js';
+import type { JobContext } from './context.js';
 import { pathsAmong, readPaths, type PublishedPaths } from './published-paths.js';
 import { refuseOtherWinners } from './refuse-other-winners.js';
 import { withAdvice } from './stuck-commit.js';
@@ -56,7 +57,7 @@ export interface CommitHeader extends Pick<CommitJobInput, 'job' | 'readAge' | '
 }
 
 export async function commitJob(
-  ctx: AppContext,
+  ctx: JobContext,
   input: CommitJobInput,
   principal: string,
   cancelled?: CallSignal,
@@ -74,7 +75,7 @@ export async function commitJob(
 
 /** Concurrent calls with the same winners share one commit. */
 export function commitWinners(
-  ctx: AppContext,
+  ctx: JobContext,
   job: Job,
   {
     exact,
@@ -101,7 +102,7 @@ function parseAll(attempts: Iterable<AttemptRef>): PackedList<TaskAttempt> {
 
 /** Resumes the commit from the state in the store, and runs until the job is done or the commit fails. */
 export async function commitSetUpJob(
-  ctx: AppContext,
+  ctx: JobContext,
   job: Job,
   named: CommitRequest,
 ): Promise<CommitJobResult> {
@@ -126,7 +127,7 @@ export async function commitSetUpJob(
   return result;
 }
 
-async function commit(ctx: AppContext, found: Job, named: CommitRequest): Promise<CommitJobResult> {
+async function commit(ctx: JobContext, found: Job, named: CommitRequest): Promise<CommitJobResult> {
   const ended = await publishInQueue(ctx, found, named).catch(async (error: unknown) => {
     throw await withAdvice(ctx, found, 'commitJob', error);
   });
@@ -161,7 +162,7 @@ interface Published extends Planning {
  * 3. Publish ({@link Publication}).
  */
 async function publishInQueue(
-  ctx: AppContext,
+  ctx: JobContext,
   found: Job,
   named: CommitRequest,
 ): Promise<Published | Repeated> {
@@ -189,7 +190,7 @@ async function publishInQueue(
 
 /** Passes the plan straight to the publication and keeps no reference, so that a large plan can be freed early. */
 async function beginPublication(
-  ctx: AppContext,
+  ctx: JobContext,
   job: Job,
   queue: CommitQueue,
   seen: JobState,
@@ -206,7 +207,7 @@ async function beginPublication(
   const isLate = taskRecordsOf(ctx, job).writesAtJobCommit && decided !== undefined;
   if (state.state === 'done' || (isLate && hasEnded(state))) abortLeftovers(ctx, job);
   return {
-    publication: new Publication(ctx, job, queue, decided, named.byHand !== true),
+    publication: new Publication(ctx, job, queue, strict, decided, named.byHand !== true),
     state,
     isOwnPlan: decided?.planned !== undefined,
     added: decided?.planned?.sets.added,

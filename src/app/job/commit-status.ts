@@ -1,12 +1,12 @@
 import { isCommitterError } from '../../core/errors.js';
 import { describeWait } from '../../core/queue/wait.js';
-import type { AppContext } from '../context.js';
 import { currentWait } from '../queue/waits.js';
 import type { JobRef } from '../records/job-directory.js';
+import type { JobContext } from './context.js';
 
 /** Answers from memory once the job is set up, so that a driver can poll without causing store requests. */
 export async function getCommitStatus(
-  ctx: AppContext,
+  ctx: JobContext,
   ref: JobRef,
   principal: string,
 ): Promise<{ readonly waitsFor: string; readonly explanation: string }> {

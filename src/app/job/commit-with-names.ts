@@ -2,11 +2,11 @@ import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { readOf, type Read } from '../../core/job/stale-read.js';
 import type { CallSignal } from '../../ports/call-signal.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { commitWinners, type CommitHeader, type CommitJobResult } from './commit-job.js';
+import type { JobContext } from './context.js';
 
 const maxAttempts = 10_000_000;
 
@@ -15,14 +15,14 @@ export class CommitWithNames {
   readonly #winners = new PackedList<TaskAttempt>();
 
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: JobContext,
     private readonly job: Job,
     private readonly count: number,
     private readonly read: Read | undefined,
     private readonly hasNoRows: boolean | undefined,
   ) {}
 
-  static async begin(ctx: AppContext, input: CommitHeader, principal: string): Promise<CommitWithNames> {
+  static async begin(ctx: JobContext, input: CommitHeader, principal: string): Promise<CommitWithNames> {
     const { pendingsetCount: count } = input;
     if (!(count <= maxAttempts)) {
       throw new CommitterError(

@@ -8,9 +8,9 @@ import type { DriverPendingset } from '../task-records/claims.js';
 import { openSubmitted } from '../task-records/driver-records.js';
 import { checkSubmission } from '../task-records/modes.js';
 import { commitSetUpJob, type CommitHeader, type CommitJobResult } from './commit-job.js';
-import type { AppContext } from '../context.js';
 import { heldBytesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
+import type { JobContext } from './context.js';
 
 const maxPendingsets = 1_000_000;
 
@@ -21,7 +21,7 @@ export class CommitWithPendingsets {
   #heldBytes = 0;
 
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: JobContext,
     private readonly job: Job,
     private readonly count: number,
     private readonly read: Read | undefined,
@@ -29,7 +29,7 @@ export class CommitWithPendingsets {
   ) {}
 
   static async begin(
-    ctx: AppContext,
+    ctx: JobContext,
     input: CommitHeader,
     principal: string,
   ): Promise<CommitWithPendingsets> {

@@ -1,12 +1,12 @@
 import type { JobOptions } from '../../core/records/job-record.js';
 import { noRemovals, type Removals } from '../../core/job/removals.js';
-import type { AppContext } from '../context.js';
 import { readCurrentJob } from '../records/current-job.js';
 import type { JobRef } from '../records/job-directory.js';
+import type { JobContext } from './context.js';
 
 /** Tells a task what the commit of its job is going to delete. */
 export async function describeDeletions(
-  ctx: AppContext,
+  ctx: JobContext,
   ref: JobRef,
   principal: string,
 ): Promise<{ readonly options: JobOptions; readonly removals: Removals }> {

@@ -1,10 +1,11 @@
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { JobToken } from '../../core/ids.js';
-import { isoNow, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { refuseRepeatedSetup } from '../records/refuse-used-token.js';
 import { mapLimit } from '../support/map-limit.js';
+import type { JobContext } from './context.js';
 
 /**
  * An AbortJob may overtake its SetupJob, and must still make that SetupJob fail. If roots are restricted to principals, such
@@ -13,7 +14,7 @@ import { mapLimit } from '../support/map-limit.js';
 
 /** Returns the job attempt that stands in for `attempt`, or `undefined` if principals share all roots. */
 export function standInFor(
-  { roots }: AppContext,
+  { roots }: JobContext,
   attempt: JobAttempt,
   principal: string,
 ): JobAttempt | undefined {
@@ -22,7 +23,7 @@ export function standInFor(
   return new JobAttempt(attempt.root, token, attempt.number);
 }
 
-export async function isTokenSetUp(ctx: AppContext, attempt: JobAttempt): Promise<boolean> {
+export async function isTokenSetUp(ctx: JobContext, attempt: JobAttempt): Promise<boolean> {
   const records = await mapLimit(await listAttempts(attempt), ctx.options.recordConcurrency, (number) =>
     attempt.at(number).readJob(),
   );
@@ -36,7 +37,7 @@ export async function isTokenSetUp(ctx: AppContext, attempt: JobAttempt): Promis
  * @throws CommitterError JOB_ABORTED
  */
 export async function refuseEarlyAbort(
-  ctx: AppContext,
+  ctx: JobContext,
   attempt: JobAttempt,
   principal: string,
 ): Promise<void> {

@@ -1,15 +1,15 @@
-import type { AppContext } from '../context.js';
 import { fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import { loadRecord } from '../records/load-records.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { JobContext } from './context.js';
 
 /** The result is used in an error message, so a few tasks are enough. */
 const maxTasks = 10;
 
 /** Finds tasks that have committed files and that the driver does not know of. */
 export async function findOmittedTasks(
-  ctx: AppContext,
+  ctx: JobContext,
   input: { readonly job: JobRef; readonly knownTasks: readonly string[] },
   principal: string,
 ): Promise<string[]> {

@@ -2,11 +2,11 @@ import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import { isOwnState } from '../../core/destination/work-in-progress.js';
 import type { ListedObject } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { headFile } from '../requests/head-file.js';
 import { parseRelativePath } from '../requests/relative-path.js';
 import { allDone } from '../support/map-limit.js';
+import type { JobContext } from './context.js';
 
 export interface ListFilesInput {
   readonly job: JobRef;
@@ -28,7 +28,7 @@ const maxPageSize = 1_000;
 
 /** Lists one page of what a path in the job's destination holds now. */
 export async function listFiles(
-  ctx: AppContext,
+  ctx: JobContext,
   { job: ref, path, recursive, pageSize, pageToken }: ListFilesInput,
   principal: string,
 ): Promise<{ readonly files: ListedFile[]; readonly nextPageToken: string }> {

@@ -3,10 +3,10 @@ import type { JobOptions } from '../../core/records/job-record.js';
 import { probePrefix } from '../../core/layout/staging-layout.js';
 import { formatUri, joinKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
+import type { JobContext } from './context.js';
 
 /** The results of the checks that leave nothing in the store, and so may run before a job is known to be new. */
 interface EarlyChecks {
@@ -16,7 +16,7 @@ interface EarlyChecks {
 
 /** Sends the first requests of {@link refuseUnwritable}, which reports their failures. */
 export async function checkEarly(
-  ctx: AppContext,
+  ctx: JobContext,
   root: Root,
   destination: StoreUri,
   conflictMode: JobOptions['conflictMode'],
@@ -37,7 +37,7 @@ export async function checkEarly(
  * @returns warnings about missing permissions that the job can do without.
  */
 export async function refuseUnwritable(
-  ctx: AppContext,
+  ctx: JobContext,
   root: Root,
   destination: StoreUri,
   conflictMode: JobOptions['conflictMode'],

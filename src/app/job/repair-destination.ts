@@ -1,8 +1,8 @@
 import { parseToken } from '../../core/ids.js';
 import type { JobOptions } from '../../core/records/job-record.js';
-import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { Predecessors } from '../repair/repair-first.js';
+import type { JobContext } from './context.js';
 
 /**
  * Ends the dead jobs that SetupJob has found.
@@ -10,7 +10,7 @@ import { Predecessors } from '../repair/repair-first.js';
  * @param patienceMs after this time the job is set up anyway. The repair goes on, and the job's gates wait for it.
  */
 export async function endPredecessors(
-  ctx: AppContext,
+  ctx: JobContext,
   found: readonly Predecessors[],
   { conflictMode, conflictScope }: JobOptions,
   patienceMs = Infinity,
@@ -33,17 +33,13 @@ const longestTimerMs = 2 ** 31;
 
 /** Ends the dead jobs for a client that reads the destination before it sets up its job. */
 export async function repairDestination(
-  ctx: AppContext,
+  ctx: JobContext,
   ref: JobRef,
   principal: string,
   isCancelled: () => boolean,
 ): Promise<void> {
   const { root, destination, tokens } = ctx.jobs.address(ref, principal);
-  const found = await Predecessors.find(ctx, {
-    root,
-    destination,
-    token: parseToken(tokens[0] ?? ''),
-    isCancelled,
-  });
-  await Promise.all(found.map((each) => each.beforeReading()));
+  const token = parseToken(tokens[0] ?? '');
+  const { predecessors } = await Predecessors.find(ctx, { root, destination, token, isCancelled });
+  await Promise.all(predecessors.map((each) => each.beforeReading()));
 }

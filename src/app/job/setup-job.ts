@@ -8,13 +8,12 @@ import {
   type JobOptions,
   type JobRecord,
 } from '../../core/records/job-record.js';
-import type { GcLease } from '../../core/queue/layout.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { keyWarnings, setupWarnings } from '../../core/job/setup-warnings.js';
 import { inHadoop, settings } from '../../core/text/advice.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
 import type { ObjectHead } from '../../ports/object-store.js';
-import { inTime, isoNow, protocolVersion, type AppContext } from '../context.js';
+import { inTime, isoNow, protocolVersion } from '../context.js';
 import { markerOf } from '../publication/success-marker.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts, refuseOthersJob, type JobAddress, type JobRef } from '../records/job-directory.js';
@@ -30,6 +29,7 @@ import { headFile } from '../requests/head-file.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { chooseRecordMode } from '../task-records/modes.js';
 import type { RerunAnswer } from './commit-job.js';
+import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
 import { checkEarly, refuseUnwritable } from './refuse-unwritable.js';
 import { endPredecessors } from './repair-destination.js';
@@ -51,7 +51,7 @@ export interface SetupJobInput {
 }
 
 export async function setupJob(
-  ctx: AppContext,
+  ctx: JobContext,
   input: SetupJobInput,
   principal: string,
 ): Promise<{ token: string; replacesHidden: boolean; warnings: string[] } & RerunAnswer> {
@@ -69,19 +69,11 @@ export async function setupJob(
   }
   const { root, jobAttempt } = address;
   const attempt = new JobAttempt(root, token, jobAttempt);
-  let leases: readonly GcLease[] | undefined;
-  const onLeases = (listed: readonly GcLease[]): unknown => (leases = listed);
-  const newcomer = {
-    onLeases,
-    root,
-    token,
-    destination: address.destination,
-    isCancelled: input.isCancelled,
-  };
+  const newcomer = { root, token, destination: address.destination, isCancelled: input.isCancelled };
   const destination = formatUri(address.destination);
   const findMarker = async (): Promise<ObjectHead | undefined> =>
     mayPublishNothing(options) ? undefined : root.store.head(markerOf({ destination }));
-  const [known, isOntoFile, predecessors, checks, earlyMarker] = await allDone(
+  const [known, isOntoFile, { predecessors, leases }, checks, earlyMarker] = await allDone(
     listAttempts(attempt),
     appendsToFile(root, address.destination, input.options),
     Predecessors.find(ctx, newcomer),
@@ -174,7 +166,7 @@ function rerunAnswerOf({ committedBy }: Pick<JobRecord, 'committedBy'>): RerunAn
 
 /** Runs the checks of {@link setupJob} that write nothing to the store, for a dry run. */
 export async function previewSetup(
-  ctx: AppContext,
+  ctx: JobContext,
   destination: string,
   options: JobOptions,
   principal: string,
@@ -289,7 +281,7 @@ function checkConflictPaths(
   }
 }
 
-function refuseOtherDriver(ctx: AppContext, existing: JobRecord, asked: JobRecord): void {
+function refuseOtherDriver(ctx: JobContext, existing: JobRecord, asked: JobRecord): void {
   if (existing.setupId === asked.setupId && existing.fingerprint === asked.fingerprint) return;
   const why = existing.setupId === asked.setupId ? 'with other arguments' : 'by another driver';
   throw new CommitterError(

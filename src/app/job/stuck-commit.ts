@@ -1,15 +1,15 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { jobStep } from '../../core/job/job-rules.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { isImpasse } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
 import { toError } from '../support/store-errors.js';
+import type { JobContext } from './context.js';
 
 /** Adds the way out to an error that has stopped a commit half-way and that a retry alone does not cure. */
 export async function withAdvice(
-  ctx: AppContext,
+  ctx: JobContext,
   job: Job,
   call: 'commitJob' | 'abortJob',
   thrown: unknown,

@@ -1,8 +1,9 @@
 import { jobStep } from '../../core/job/job-rules.js';
-import { isoNow, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
 import { finishRollback } from '../publication/rollback.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { refuseOperatorsDecision } from '../records/operator-decision.js';
+import type { JobContext } from './context.js';
 
 /**
  * Prevents all earlier job attempts from making a decision. An undecided attempt is marked as superseded, even if it
@@ -12,7 +13,7 @@ import { refuseOperatorsDecision } from '../records/operator-decision.js';
  * @throws CommitterError JOB_COMMITTED if an operator made that commit.
  */
 export async function supersedeEarlierAttempts(
-  ctx: AppContext,
+  ctx: JobContext,
   attempt: JobAttempt,
 ): Promise<number | undefined> {
   let adopts: number | undefined;

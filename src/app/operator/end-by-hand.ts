@@ -1,12 +1,12 @@
 import type { Wish } from '../../core/job/dead-job.js';
-import type { CommitterError } from '../../core/errors.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { ignoreUnreadable } from '../../core/records/codec.js';
 import { abortLosers } from '../cleanup/sweep.js';
-import { isoNow, leaveOutUnreadable, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
 import { abortUpTo } from '../job/abort-job.js';
+import type { JobContext } from '../job/context.js';
 import type { KeyFate } from '../publication/rollback.js';
 import { listQueue } from '../queue/list-queue.js';
 import { auditEnd } from '../records/audit.js';
@@ -18,6 +18,7 @@ import { endAbandoned } from '../repair/end-abandoned.js';
 import { removeEntries } from '../repair/repair-job.js';
 import { recordRepair } from '../reruns/record-repair.js';
 import { eachLimit } from '../support/map-limit.js';
+import { strict, type Tolerance } from '../support/refusals.js';
 import { abortListedUploads } from '../uploads/exclusive-destination.js';
 import { lastSetUp, type JobAttempts } from './job-summary.js';
 import { Override } from './override.js';
@@ -48,39 +49,34 @@ interface Request {
  * Implements `jobs repair` and `jobs abort`. Except for a plain abort, it also frees the table of a job that has
  * unreadable records, or that the store keeps from ending ({@link Override}).
  */
-export async function endByHand(
-  strict: AppContext,
-  found: JobAttempts,
-  request: Request,
-): Promise<ManualEnd> {
-  const unreadable = new Set<string>();
-  const leaveOut = ({ message }: CommitterError): void => void unreadable.add(message);
+export async function endByHand(given: JobContext, found: JobAttempts, request: Request): Promise<ManualEnd> {
   const override = new Override();
-  const { refused } = override;
-  const [ctx, attempts] =
-    request.wish === 'abort' ? [strict, found] : override.applyTo({ ...strict, leaveOut }, found);
+  const { refused, unreadable } = override;
+  const tolerance = request.wish === 'abort' ? strict : override;
+  const [ctx, attempts] = tolerance === strict ? [given, found] : override.applyTo(given, found);
   try {
-    const ended = await override.run(() => endReadable(ctx, attempts, request));
+    const ended = await override.run(() => endReadable(ctx, attempts, request, tolerance));
     return { ...ended, unreadable: [...unreadable].sort(), refused };
   } catch (error) {
-    leaveOutUnreadable(ctx, error);
-    const wasQueued = await evict(ctx, attempts, request.reason);
+    tolerance.leaveOut(error);
+    const wasQueued = await evict(ctx, attempts, request.reason, tolerance);
     if (!wasQueued && request.wish === 'force') throw error;
     return { published: false, keys: [], unreadable: [...unreadable].sort(), refused };
   }
 }
 
 /** An operator acts for the job's principal, whom the operator's own configuration need not name. */
-export function onBehalfOf(ctx: AppContext, { destination }: Job): AppContext {
+export function onBehalfOf(ctx: JobContext, { destination }: Job): JobContext {
   const own = ctx.roots.rootOf(destination);
   const roots = ctx.roots.all.map((root) => (root === own ? { ...root, principals: undefined } : root));
   return { ...ctx, roots: new Roots(roots) };
 }
 
 async function endReadable(
-  ctx: AppContext,
+  ctx: JobContext,
   attempts: JobAttempts,
   request: Request,
+  tolerance: Tolerance,
 ): Promise<Omit<ManualEnd, 'unreadable' | 'refused'>> {
   const keys: ReportedKey[] = [];
   for (const current of new Set((await readStates(attempts)).values())) {
@@ -90,15 +86,13 @@ async function endReadable(
     const overwrites = new Set((await job.readPlan(current.state.decision.plan))?.overwrites);
     await endAbandoned(onBehalfOf(ctx, job), current, {
       ...request,
+      tolerance,
       observe: (file, fate) => keys.push({ uri: uriOf(file), fate, overwrote: overwrites.has(uriOf(file)) }),
     });
   }
-  const { published } = await abortUpTo(
-    ctx,
-    await successorOf(attempts.at(-1) ?? attempts[0]),
-    request.reason,
-  );
-  if (!published) await abortListedUploads(ctx, (await lastSetUp(attempts)).attempt);
+  const last = await successorOf(attempts.at(-1) ?? attempts[0]);
+  const { published } = await abortUpTo(ctx, last, request.reason, tolerance);
+  if (!published) await abortListedUploads(ctx, (await lastSetUp(attempts)).attempt, tolerance);
   return { published, keys: keys.sort((a, b) => (a.uri < b.uri ? -1 : 1)) };
 }
 
@@ -113,23 +107,28 @@ async function successorOf(attempt: JobAttempt): Promise<JobAttempt> {
  *
  * @returns false if the job is not queued. It then blocks nothing, and its directory may hold foreign data.
  */
-async function evict(ctx: AppContext, attempts: JobAttempts, why: string): Promise<boolean> {
+async function evict(
+  ctx: JobContext,
+  attempts: JobAttempts,
+  why: string,
+  tolerance: Tolerance,
+): Promise<boolean> {
   const [first] = attempts;
   const queued = (await listQueue(first.root)).jobs.filter(({ token }) => token === first.token);
   const reason = `${why}. The destination was left as it was, because a record of the job cannot be read`;
   await eachLimit(queued, ctx.options.recordConcurrency, async (entry) => {
     const attempt = first.at(entry.jobAttempt);
-    await recordDamage(ctx, attempt);
+    await recordDamage(ctx, attempt, tolerance);
     await auditEnd(ctx, attempt, { result: 'left', reason });
     await fence(ctx, attempt, reason);
-    await abortLosers(ctx, attempt);
+    await abortLosers(ctx, attempt, tolerance);
     await removeEntries(ctx, first.root, entry);
   });
   return queued.length > 0;
 }
 
 /** Ends the job in those records that can still be written. An unreadable record stops every daemon by itself. */
-async function fence(ctx: AppContext, attempt: JobAttempt, reason: string): Promise<void> {
+async function fence(ctx: JobContext, attempt: JobAttempt, reason: string): Promise<void> {
   const at = isoNow(ctx.clock);
   const decision = await attempt
     .createDecision({ decision: 'abort', reason, decidedAt: at })

@@ -7,7 +7,8 @@ import { ignoreUnreadable } from '../../core/records/codec.js';
 import { decodeReceipt, type Receipt } from '../../core/records/receipt.js';
 import { formatUri, quote, type StoreUri } from '../../core/uri.js';
 import type { ObjectRef } from '../../ports/object-store.js';
-import { inTime, type AppContext } from '../context.js';
+import { inTime } from '../context.js';
+import type { JobContext } from '../job/context.js';
 import { listQueue, readTicket } from '../queue/list-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
@@ -36,7 +37,7 @@ export interface ForgottenKey {
  *
  * @throws CommitterError CONCURRENT_OPERATION
  */
-export async function forgetKey(ctx: AppContext, key: string, uri: StoreUri): Promise<ForgottenKey> {
+export async function forgetKey(ctx: JobContext, key: string, uri: StoreUri): Promise<ForgottenKey> {
   checkIdempotencyKey(key);
   const target = { root: ctx.roots.requireRoot(uri), destination: uri };
   const destination = formatUri(uri);
@@ -71,7 +72,7 @@ interface FoundReceipt {
 }
 
 /** An original from another mount point comes before its copy, without which a repeated command could not find it. */
-async function findReceipts(ctx: AppContext, target: Target, key: string): Promise<FoundReceipt[]> {
+async function findReceipts(ctx: JobContext, target: Target, key: string): Promise<FoundReceipt[]> {
   const readAll = async (places: readonly ReceiptPlace[]): Promise<FoundReceipt[]> =>
     (await mapLimit(places, ctx.options.recordConcurrency, read)).filter((each) => each !== undefined);
   const places = receiptPlaces(target, key);
@@ -96,7 +97,7 @@ async function read({ root, hash }: ReceiptPlace): Promise<FoundReceipt | undefi
 }
 
 /** A job writes its receipt before it ends. If it lost that receipt now, a run that waits for it would publish too. */
-async function refuseOpenCommit(ctx: AppContext, target: Target, key: string): Promise<void> {
+async function refuseOpenCommit(ctx: JobContext, target: Target, key: string): Promise<void> {
   const { root } = target;
   const hashes = keyHashesOf(target, key);
   await eachLimit((await listQueue(root)).jobs, ctx.options.recordConcurrency, async (job) => {

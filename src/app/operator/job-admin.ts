@@ -3,10 +3,10 @@ import { parseToken, type JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import { parseTokens } from '../../core/layout/staging-layout.js';
-import type { AppContext } from '../context.js';
 import type { DamagedFiles } from '../damage/damage.js';
 import { findTroubles } from '../damage/troubles.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
+import type { JobContext } from '../job/context.js';
 import { findBlocker } from '../queue/blockers.js';
 import { listDamage, listQueue } from '../queue/list-queue.js';
 import { copyRefusal, isCopy } from '../records/copies.js';
@@ -45,9 +45,9 @@ export interface JobDetails extends JobSummary, Readonly<RecordCounts>, Partial<
 
 /** The operator commands for jobs of any principal. They need only the store, so they work without the driver. */
 export class JobAdmin {
-  private readonly ctx: AppContext;
+  private readonly ctx: JobContext;
 
-  constructor(ctx: AppContext) {
+  constructor(ctx: JobContext) {
     this.ctx = { ...ctx, actor: 'operator' };
   }
 

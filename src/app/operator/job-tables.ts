@@ -1,8 +1,8 @@
 import type { JobToken } from '../../core/ids.js';
 import { parseUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import { Damage, type DamagedFiles } from '../damage/damage.js';
 import { findTroubles, type Trouble } from '../damage/troubles.js';
+import type { JobContext } from '../job/context.js';
 import { listDamage, type Queue } from '../queue/list-queue.js';
 import { isCopy } from '../records/copies.js';
 import { stagingName, type Root } from '../records/roots.js';
@@ -10,7 +10,7 @@ import type { JobSummary } from './job-summary.js';
 
 /** Adds what a job's own records do not show: that it is a copy, or the state of its table. */
 export function withTable<T extends JobSummary>(
-  ctx: AppContext,
+  ctx: JobContext,
   root: Root,
   job: T,
   troubles: readonly Trouble[],
@@ -30,7 +30,7 @@ export function withTable<T extends JobSummary>(
 
 /** Like {@link withTable}, and also names the files of a damaged table. */
 export async function describeTable(
-  ctx: AppContext,
+  ctx: JobContext,
   root: Root,
   job: JobSummary,
   queue: Queue,
@@ -63,7 +63,7 @@ export function otherLeftJobs(
     }));
 }
 
-export async function damageOf(ctx: AppContext, root: Root, token: JobToken): Promise<Damage[]> {
+export async function damageOf(ctx: JobContext, root: Root, token: JobToken): Promise<Damage[]> {
   return Damage.read(
     ctx,
     root,

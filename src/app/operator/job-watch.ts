@@ -1,7 +1,7 @@
 import type { JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
-import type { AppContext } from '../context.js';
 import { findTroubles } from '../damage/troubles.js';
+import type { JobContext } from '../job/context.js';
 import { findBlocker } from '../queue/blockers.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
@@ -51,7 +51,7 @@ const patienceMs = 10_000;
 export class JobWatch {
   readonly #roots: readonly WatchedStaging[];
 
-  constructor(private readonly ctx: AppContext) {
+  constructor(private readonly ctx: JobContext) {
     this.#roots = stagingRoots(ctx.roots.all).map((root) => new WatchedStaging(root, ctx));
   }
 
@@ -89,7 +89,7 @@ class WatchedStaging {
 
   constructor(
     private readonly root: Root,
-    private readonly ctx: AppContext,
+    private readonly ctx: JobContext,
   ) {
     this.seen = { name: stagingName(root), listedAtMs: undefined, jobs: [], unread: 0 };
   }

@@ -1,9 +1,9 @@
 import { isCommitterError } from '../../core/errors.js';
 import { isStoreError, StoreError, type ObjectStore } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { JobContext } from '../job/context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { Roots, stagingName, type Root } from '../records/roots.js';
-import { isImpasse } from '../support/refusals.js';
+import { isImpasse, type Tolerance } from '../support/refusals.js';
 import { withMethods } from '../support/with-methods.js';
 import type { JobAttempts } from './job-summary.js';
 
@@ -13,15 +13,16 @@ const maxRefusals = 5;
  * The rule by which an operator frees a table: the command does without whatever the store will not do, and reports it.
  * An outage still fails the command, because the job can be ended properly afterwards (docs/decisions/0071).
  */
-export class Override {
+export class Override implements Tolerance {
   /** The first failures that were overruled. */
   readonly refused: string[] = [];
+  /** The error of each record that was left out. */
+  readonly unreadable = new Set<string>();
   #isSecondTry = false;
 
   /** Returns the context and the job with which the command must work. The staging root must have been probed. */
-  applyTo(ctx: AppContext, [first, ...later]: JobAttempts): [AppContext, JobAttempts] {
-    const overrule = (failure: unknown): boolean => this.#overrule(failure);
-    if (first.root.store.capabilities.conditionalPut) return [{ ...ctx, overrule }, [first, ...later]];
+  applyTo(ctx: JobContext, [first, ...later]: JobAttempts): [JobContext, JobAttempts] {
+    if (first.root.store.capabilities.conditionalPut) return [ctx, [first, ...later]];
     this.refused.push(
       `${stagingName(first.root)} no longer supports conditional PUT, so new jobs need another staging root`,
     );
@@ -29,7 +30,7 @@ export class Override {
     const adapted = (root: Root): Root => (root.store === first.root.store ? { ...root, store } : root);
     const attempt = new JobAttempt(adapted(first.root), first.token, first.number);
     return [
-      { ...ctx, overrule, roots: new Roots(ctx.roots.all.map(adapted)) },
+      { ...ctx, roots: new Roots(ctx.roots.all.map(adapted)) },
       [attempt, ...later.map(({ number }) => attempt.at(number))],
     ];
   }
@@ -45,13 +46,19 @@ export class Override {
     }
   }
 
-  #overrule(failure: unknown): boolean {
+  readonly leaveOut = (error: unknown): undefined => {
+    if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
+    this.unreadable.add(error.message);
+  };
+
+  readonly overrule = (failure: unknown): Error => {
     const isOverruled = isStoreError(failure)
       ? isImpasse(failure) && (!mayPass(failure) || this.#isSecondTry)
       : isCommitterError(failure, 'STORE_ACCESS_DENIED', 'UNSUPPORTED', 'CONCURRENT_OPERATION');
-    if (isOverruled && this.refused.length < maxRefusals) this.refused.push((failure as Error).message);
-    return isOverruled;
-  }
+    if (!isOverruled || !(failure instanceof Error)) throw failure;
+    if (this.refused.length < maxRefusals) this.refused.push(failure.message);
+    return failure;
+  };
 }
 
 /** A 409 may come from a race, and a garbled response from a gateway that restarts. */

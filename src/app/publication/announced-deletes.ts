@@ -2,7 +2,7 @@
  * Several calls can roll back one job. If one of them finishes while a DELETE of another is in flight, that DELETE could
  * hit the file of a rerun. So a call announces its DELETEs in the store, and the rollback ends only after all of them.
  */
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { isOnLocalDisk } from '../queue/late-requests.js';
 import { pause } from '../queue/poller.js';
 import { reportingOneWait } from '../queue/waits.js';
@@ -17,7 +17,7 @@ const firstPollMs = 100;
 
 /** Runs `work`, which must await `announce` before the fence check of each DELETE. */
 export async function announcingDeletes(
-  ctx: AppContext,
+  ctx: QueueContext,
   deciding: JobAttempt,
   work: (announce: () => Promise<unknown>) => Promise<void>,
 ): Promise<void> {
@@ -50,12 +50,12 @@ export async function announcingDeletes(
  * Call this once the job's objects are gone. No further DELETE then passes its fence, so the wait is over when all
  * announcements are withdrawn, or after `requestBoundMs`.
  */
-export async function outwaitDeletes(ctx: AppContext, deciding: JobAttempt): Promise<void> {
+export async function outwaitDeletes(ctx: QueueContext, deciding: JobAttempt): Promise<void> {
   if (isOnLocalDisk(ctx, deciding.root)) return;
   await reportingOneWait(ctx, deciding, (reporting) => outwait(reporting, deciding));
 }
 
-async function outwait(ctx: AppContext, deciding: JobAttempt): Promise<void> {
+async function outwait(ctx: QueueContext, deciding: JobAttempt): Promise<void> {
   const { clock } = ctx;
   const endMs = clock.monotonicMs() + ctx.options.requestBoundMs;
   for (let pollMs = firstPollMs; await mayBeAnnounced(deciding); pollMs *= 2) {

@@ -2,13 +2,14 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import type { Plan } from '../../core/records/plan.js';
-import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
 import type { RecordSet } from '../records/record-set.js';
 import type { Stored } from '../records/record-store.js';
 import type { WinnerSets } from '../records/winner-sets.js';
+import type { Tolerance } from '../support/refusals.js';
+import type { PublicationContext } from './context.js';
 
 /** The plan and the pendingsets that a commit decision publishes. */
 export interface Planned {
@@ -20,9 +21,10 @@ export interface Planned {
 
 /** What every step of a publication works with. */
 export interface Commit extends Planned {
-  readonly ctx: AppContext;
+  readonly ctx: PublicationContext;
   readonly queue: CommitQueue;
   readonly job: Job;
+  readonly tolerance: Tolerance;
   /** The job attempt that holds the decision and the outcome. It is an earlier attempt if the commit was adopted. */
   readonly deciding: JobAttempt;
   /** job.json of the attempt that decided. Its options apply, even if a later attempt adopted the commit. */

@@ -14,7 +14,8 @@ import {
   type ObjectStore,
   type StoreError,
 } from '../../ports/object-store.js';
-import { patiently, type AppContext } from '../context.js';
+import { patiently } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import { sameEtag } from '../records/record-set.js';
 import { headOrList } from '../support/head-or-list.js';
@@ -42,7 +43,7 @@ export interface Completion extends Readonly<Pick<CompleteFacts, 'replaces' | 'r
  * @throws CommitterError FOREIGN_OBJECT if the upload can never produce the object.
  */
 export async function completeFile(
-  ctx: AppContext,
+  ctx: RecordsContext,
   file: PendingFile,
   how: Completion,
 ): Promise<'published' | Rejection> {
@@ -83,7 +84,7 @@ class Upload {
   #conflict: StoreError | undefined;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: RecordsContext,
     private readonly file: PendingFile,
     private readonly how: Completion,
   ) {

@@ -33,15 +33,18 @@ export async function emptiedDirectories({ ctx, job, plan, record }: Commit): Pr
  * new directories. The job is published, so a failure is only logged.
  */
 export async function settleDirectories(commit: Commit, losers: readonly StoreUri[]): Promise<void> {
-  const { ctx, job } = commit;
+  const { ctx, job, tolerance } = commit;
   try {
-    const parents = (await discardParts(ctx, losers)).filter((parent) => !isWithin(parent, job.destination));
+    const parents = (await discardParts(ctx, losers, tolerance)).filter(
+      (parent) => !isWithin(parent, job.destination),
+    );
     if (parents.length > 0) {
-      const created = (await readNewDirectories(ctx, job)).map(withSlash);
+      const created = (await readNewDirectories(ctx, job, tolerance)).map(withSlash);
       const removable = new Set([...created, ...(await emptiedDirectories(commit))].map(formatUri));
       await removeIfEmpty(
         ctx,
         parents.filter((parent) => removable.has(formatUri(withSlash(parent)))),
+        tolerance,
       );
     }
     if (await hasRealDirectories(ctx, job.destination)) await forgetNewDirectories(ctx, job);

@@ -4,7 +4,7 @@ import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
 import { formatUri, joinKey } from '../../core/uri.js';
 import type { ListedObject, ObjectRef, PutOptions } from '../../ports/object-store.js';
-import { inTime, type AppContext } from '../context.js';
+import { inTime } from '../context.js';
 import { outputsOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { eachWinner } from '../records/load-records.js';
@@ -14,6 +14,7 @@ import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import type { PublicationContext } from './context.js';
 import { confirmPublished, ensurePublished } from './published.js';
 
 /** One manifest of a destination (docs/tasks/manifests.md). It is replaced only if it has not changed since it was read. */
@@ -30,7 +31,7 @@ const maxTries = 20;
  * Creates missing manifests from the destination's current files. This must run before the decision. Afterwards a
  * concurrent job could list some of this job's files and mistake them for existing data.
  */
-export async function ensureManifests(ctx: AppContext, job: Job): Promise<void> {
+export async function ensureManifests(ctx: PublicationContext, job: Job): Promise<void> {
   const missing = (await readManifests(job)).filter(({ found }) => found === undefined);
   const files = missing.length === 0 ? [] : await listDataFiles(ctx, job);
   await eachLimit(missing, formats.length, (manifest) =>
@@ -53,7 +54,7 @@ export async function switchManifests(commit: Commit): Promise<boolean> {
   // The reads below take long in a large table, and a failure among them must not lead to a rollback.
   if (!(await ensurePublished(commit))) return false;
   const own = new Set<string>();
-  const isWhole = await eachWinner(ctx, job, plan.winners, (set) => {
+  const isWhole = await eachWinner(ctx, job, plan.winners, commit.tolerance, (set) => {
     for (const { key } of outputsOf([set])) own.add(key);
   });
   if (!isWhole && !(await confirmPublished(commit))) return false;
@@ -95,7 +96,7 @@ function readManifests({ root, destination }: Job): Promise<Manifest[]> {
 }
 
 async function listDataFiles(
-  { roots }: AppContext,
+  { roots }: PublicationContext,
   { root, destination, record }: Job,
 ): Promise<ListedObject[]> {
   // A daemon that may not use the destination would find no files, and empty the manifests.

@@ -5,7 +5,7 @@ import { isSuccessMarker } from '../../core/records/success-marker.js';
 import { parseUri } from '../../core/uri.js';
 import type { ObjectRef, ObjectStore } from '../../ports/object-store.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
-import { patiently, type AppContext } from '../context.js';
+import { patiently } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
 import { sameEtag } from '../records/record-set.js';
@@ -15,6 +15,7 @@ import { Limit } from '../support/limit.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import type { PublicationContext } from './context.js';
 import { removeOutputs } from './rollback.js';
 import { excludesSiblings, markerOf } from './success-marker.js';
 
@@ -30,7 +31,7 @@ export interface OldMarker {
  * Call this after the decision, or in the job's turn if it {@link excludesSiblings}. From then on no other job writes the
  * marker until this job is published.
  */
-export async function findOldMarker(ctx: AppContext, queue: CommitQueue): Promise<OldMarker> {
+export async function findOldMarker(ctx: PublicationContext, queue: CommitQueue): Promise<OldMarker> {
   const { record, root } = queue.job;
   // A sibling that saw this job undecided may be writing the marker. Only a listing after the decision shows all of them.
   if (!excludesSiblings(record)) await queue.listAgain(patiently(ctx));
@@ -99,7 +100,7 @@ export async function restoreOldMarker(commit: Commit, { object, body }: OldMark
 }
 
 /** False if another writer has changed an object that the job was to overwrite. That writer may not have finished. */
-async function isUntouched(ctx: AppContext, { overwrittenEtags }: Plan): Promise<boolean> {
+async function isUntouched(ctx: PublicationContext, { overwrittenEtags }: Plan): Promise<boolean> {
   const same = await mapLimit(overwrittenEtags, ctx.options.recordConcurrency, async ([uri, etag]) => {
     const object = parseUri(uri, 'uri');
     return sameEtag((await ctx.roots.storeOf(object).head(object))?.etag, etag);

@@ -21,7 +21,7 @@ export async function preventOverwrites(commit: Commit, gate: PendingFile): Prom
   const limit = new Limit(ctx.options.recordConcurrency);
   await revokeUploads(ctx, [gate], limit);
   let published = 0;
-  const isWhole = await eachWinner(ctx, deciding, plan.winners, async (set) => {
+  const isWhole = await eachWinner(ctx, deciding, plan.winners, commit.tolerance, async (set) => {
     const files = [...outputsOf([set])].filter((file) => checked.has(uriOf(file)));
     await eachLimit(files, ctx.options.recordConcurrency, async (file) => {
       if (isMadeBy(await limit.run(() => ctx.roots.storeOf(file).head(file)), file)) published++;

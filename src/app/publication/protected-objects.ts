@@ -3,7 +3,6 @@ import { commitbridgeIdName, uriOf } from '../../core/records/attempt-record.js'
 import type { CommitDecision } from '../../core/records/decision.js';
 import { byProtection } from '../../core/records/outcome.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -11,7 +10,9 @@ import { eachWinner } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
+import type { Tolerance } from '../support/refusals.js';
 import type { Commit } from './commit.js';
+import type { PublicationContext } from './context.js';
 import type { Failure } from './make-visible.js';
 
 /**
@@ -19,13 +20,13 @@ import type { Failure } from './make-visible.js';
  * job that has overwritten an object stays open, so that it can be finished once the protection is lifted.
  */
 export async function yieldToProtection(
-  { ctx, deciding, decision, plan }: Commit,
+  { ctx, deciding, decision, plan, tolerance }: Commit,
   thrown: unknown,
 ): Promise<Failure> {
   const cause = isCommitterError(thrown, 'STORE_ACCESS_DENIED') ? thrown.cause : thrown;
   const [example] = plan.overwrites;
   if (!isStoreError(cause, 'immutable') || example === undefined) throw thrown;
-  if (await hasOverwritten(ctx, deciding, decision)) throw thrown;
+  if (await hasOverwritten(ctx, deciding, decision, tolerance)) throw thrown;
   return {
     reason: 'DESTINATION_EXISTS',
     problem: `${byProtection}, and the job reuses names such as ${example}: ${cause.message}. Lift that protection, or give the files new names`,
@@ -34,9 +35,10 @@ export async function yieldToProtection(
 
 /** True if a rollback would not restore the old files. False also if another call has ended the job and deleted its records. */
 export async function hasOverwritten(
-  ctx: AppContext,
+  ctx: PublicationContext,
   deciding: JobAttempt,
   decision: CommitDecision,
+  tolerance: Tolerance,
 ): Promise<boolean> {
   const plan = await deciding.readPlan(decision.plan);
   if (plan === undefined) return false;
@@ -45,7 +47,7 @@ export async function hasOverwritten(
   for (const deletion of plan.deletions) if (overwrites.has(uriOf(deletion))) return true;
   const limit = new Limit(ctx.options.recordConcurrency);
   let overwritten = 0;
-  await eachWinner(ctx, deciding, plan.winners, (set) =>
+  await eachWinner(ctx, deciding, plan.winners, tolerance, (set) =>
     eachLimit(outputsOf([set]), ctx.options.recordConcurrency, async (file) => {
       if (!overwrites.has(uriOf(file))) return;
       const found = await limit.run(() => ctx.roots.storeOf(file).head(file));

@@ -3,12 +3,13 @@ import { jobStep } from '../../core/job/job-rules.js';
 import { isUndone, type JobState } from '../../core/job/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import type { AppContext } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import type { Job } from '../records/job.js';
 import { commitRefusal } from '../records/left-job.js';
 import { WinnerSets } from '../records/winner-sets.js';
+import type { Tolerance } from '../support/refusals.js';
 import type { Commit, Planned } from './commit.js';
+import type { PublicationContext } from './context.js';
 import type { OldMarker } from './old-markers.js';
 import { finishRollback, removeOutputs } from './rollback.js';
 import { runSteps } from './steps.js';
@@ -22,9 +23,10 @@ export interface Known extends Pick<Commit, 'decidedHere'> {
 /** Runs {@link runSteps} from the state in the store, and again whenever another call has changed that state. */
 export class Publication {
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly job: Job,
     private readonly queue: CommitQueue,
+    private readonly tolerance: Tolerance,
     private known: Known = { decidedHere: false },
     private readonly isForDriver = false,
   ) {
@@ -46,7 +48,7 @@ export class Publication {
           throw commitRefusal(this.ctx, this.job, now);
         case 'finish the rollback, then reject':
           await this.queue.fallQuiet();
-          await finishRollback(this.ctx, this.job.decidedBy, now.decision);
+          await finishRollback(this.ctx, this.job.decidedBy, now.decision, this.tolerance);
           throw commitRefusal(this.ctx, this.job, now);
         case 'JOB_ABORTED':
         case 'JOB_SUPERSEDED':
@@ -95,16 +97,31 @@ export class Publication {
   }
 
   async #load(known: Known, decision: CommitDecision, state: Commit['state']): Promise<Commit> {
-    const { ctx, queue, job, isForDriver } = this;
+    const { ctx, queue, job, tolerance, isForDriver } = this;
     const { decidedHere, planned = await this.#readPlanned(decision) } = known;
     const deciding = job.decidedBy;
     const record = deciding === job ? job.record : await deciding.readJob();
-    return { ctx, queue, job, deciding, record, decision, decidedHere, isForDriver, state, ...planned };
+    return {
+      ctx,
+      queue,
+      job,
+      tolerance,
+      deciding,
+      record,
+      decision,
+      decidedHere,
+      isForDriver,
+      state,
+      ...planned,
+    };
   }
 
   async #readPlanned(decision: CommitDecision): Promise<Planned> {
     const plan = await this.job.decidedBy.readPlan(decision.plan);
-    const sets = plan === undefined ? undefined : await WinnerSets.load(this.ctx, this.job, plan.winners);
+    const sets =
+      plan === undefined
+        ? undefined
+        : await WinnerSets.load(this.ctx, this.job, plan.winners, this.tolerance);
     if (plan !== undefined && sets !== undefined) return { plan, sets };
     const key = this.job.decidedBy.layout.plan(decision.plan);
     throw unreadable(key, 'this commit plan, or a record that it lists, is gone');

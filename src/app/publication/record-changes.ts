@@ -4,7 +4,7 @@ import { everywhere } from '../../core/queue/layout.js';
 import { encodeChanges, type Change } from '../../core/records/change-record.js';
 import { formatUri, isWithin, parseUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import { patiently, type AppContext } from '../context.js';
+import { patiently } from '../context.js';
 import type { CommitQueue } from '../queue/commit-queue.js';
 import { idOf, type QueuedJob } from '../queue/list-queue.js';
 import { listChanges } from '../records/change-records.js';
@@ -12,6 +12,7 @@ import { RecordStore } from '../records/record-store.js';
 import { stagedName, stagingName, type Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
+import type { PublicationContext } from './context.js';
 
 /** How often the commits of one process look for expired records. */
 const expiryIntervalMs = 5 * 60_000;
@@ -45,7 +46,7 @@ export async function recordChanges({ ctx, queue, decision, plan, sets }: Commit
   return expired;
 }
 
-async function findExpired(ctx: AppContext, queue: CommitQueue): Promise<string[]> {
+async function findExpired(ctx: PublicationContext, queue: CommitQueue): Promise<string[]> {
   const { root } = queue.job;
   const name = stagedName(root, root.staging.key);
   const nowMs = ctx.clock.monotonicMs();

@@ -12,7 +12,7 @@ import {
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import { removeProcessed, scheduleSecondCleanup, type Processed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
-import { inTime, isoNow, type AppContext } from '../context.js';
+import { inTime, isoNow } from '../context.js';
 import { recordDamage, recordLoss } from '../damage/record-damage.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import { removeNewDirectories } from '../directories/remove-directories.js';
@@ -29,11 +29,17 @@ import { sendFenced } from '../support/fenced-requests.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
+import { strict, type Tolerance } from '../support/refusals.js';
 import { announcingDeletes, outwaitDeletes } from './announced-deletes.js';
+import type { PublicationContext } from './context.js';
 import { hasOverwritten } from './protected-objects.js';
 
 /** Writes the outcome `rollback`. Returns false if the job was published first. */
-export async function beginRollback(ctx: AppContext, deciding: JobAttempt, reason: string): Promise<boolean> {
+export async function beginRollback(
+  ctx: PublicationContext,
+  deciding: JobAttempt,
+  reason: string,
+): Promise<boolean> {
   const { value } = await deciding.createOutcome({ outcome: 'rollback', reason, at: isoNow(ctx.clock) });
   return value.outcome === 'rollback' || value.outcome === 'rolled-back';
 }
@@ -58,15 +64,16 @@ export type ObserveKey = (file: OutputFile, fate: KeyFate) => void;
  * says to keep them. Any daemon can safely repeat this.
  */
 export async function finishRollback(
-  ctx: AppContext,
+  ctx: PublicationContext,
   deciding: JobAttempt,
   decision: CommitDecision,
+  tolerance = strict,
   observe?: ObserveKey,
 ): Promise<void> {
   const stored = await deciding.readOutcome();
   if (stored?.value.outcome !== 'rollback') return;
   const limit = new Limit(ctx.options.recordConcurrency);
-  const winners = await winnersOf(ctx, deciding, decision, limit);
+  const winners = await winnersOf(ctx, deciding, decision, limit, tolerance);
   let unread = decision.files;
   let inlineFiles = 0;
   let lateUploads = 0;
@@ -75,7 +82,7 @@ export async function finishRollback(
     unread -= set.files.length + set.inline.length;
     inlineFiles += set.inline.length;
     lateUploads += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
-    await revokeUploads(ctx, set.files, limit, ctx.overrule);
+    await revokeUploads(ctx, set.files, limit, tolerance);
     for (const file of outputsOf([set])) if (await hasRealDirectories(ctx, file)) filesInDirectories++;
   });
   let keepsFiles = stored.value.keepsFiles === true;
@@ -83,7 +90,7 @@ export async function finishRollback(
     // Another call, with an identity that the protection exempts, may have overwritten an object just before the rollback
     // began. Deleting that file would empty its key. After the wait, every call finds the same.
     await outwaitRequests(ctx, deciding);
-    keepsFiles ||= await hasOverwritten(ctx, deciding, decision);
+    keepsFiles ||= await hasOverwritten(ctx, deciding, decision, tolerance);
   }
   const removedEarly = new Set<string>();
   // Readers should not see the job's files during the wait below. A store with late Completes skips this pass, because
@@ -103,22 +110,22 @@ export async function finishRollback(
     await outwaitDeletes(ctx, deciding);
   } else if (observe !== undefined) await visitOutputs(ctx, winners, limit, inspect, observe);
   // The files of an unreadable task record stay too.
-  const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding));
+  const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding, tolerance));
   if (isForced(stored.value)) await recordLoss(ctx, deciding, decision);
   // The job publishes nothing, so every upload counts as a loser.
-  const processed = await abortLosers(ctx, deciding);
-  if (filesInDirectories > 0) await removeNewDirectories(ctx, deciding);
+  const processed = await abortLosers(ctx, deciding, tolerance);
+  if (filesInDirectories > 0) await removeNewDirectories(ctx, deciding, tolerance);
   const result = isLeft || keepsFiles ? 'left' : 'rolled-back';
   // The rerun of an overwrite replaces any rows that another program has compacted. That of an append would repeat them.
   const mayRemain = async (job: Job): Promise<boolean> =>
     isLeft ||
     unread > 0 ||
-    (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision));
+    (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision, tolerance));
   await recordRepair(ctx, deciding, decision, result, mayRemain);
   await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
   const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
   await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
-  scheduleRollbackRecheck(ctx, [deciding], processed);
+  scheduleRollbackRecheck(ctx, [deciding], processed, tolerance);
 }
 
 /**
@@ -129,16 +136,22 @@ export async function finishRollback(
  * @param undone the job attempts that this call or an earlier one rolled back.
  */
 export function scheduleRollbackRecheck(
-  ctx: AppContext,
+  ctx: PublicationContext,
   undone: readonly JobAttempt[],
   processed: Processed,
+  tolerance: Tolerance,
 ): void {
   scheduleSecondCleanup(ctx, processed.aborted, async () => {
     const limit = new Limit(ctx.options.recordConcurrency);
     for (const deciding of undone) {
       const state = await deciding.readState();
       if (!isUndone(state)) continue;
-      await removeOutputs(ctx, deciding, await winnersOf(ctx, deciding, state.decision, limit), limit);
+      await removeOutputs(
+        ctx,
+        deciding,
+        await winnersOf(ctx, deciding, state.decision, limit, tolerance),
+        limit,
+      );
     }
     removeProcessed(ctx, { ...processed, aborted: [] });
   });
@@ -148,14 +161,16 @@ type EachWinner = (visit: (set: PendingSet) => Promise<void>) => Promise<void>;
 
 /** Reads the winners again on each pass, because a concurrent commit may already hold them all in memory. */
 async function winnersOf(
-  ctx: AppContext,
+  ctx: PublicationContext,
   deciding: JobAttempt,
   decision: CommitDecision,
   limit: Limit,
+  tolerance: Tolerance,
 ): Promise<EachWinner> {
   const plan = await deciding.readPlan(decision.plan);
   return async (visit) => {
-    if (plan !== undefined && (await eachWinner(ctx, deciding, plan.winners, visit, limit))) return;
+    if (plan !== undefined && (await eachWinner(ctx, deciding, plan.winners, tolerance, visit, limit)))
+      return;
     // Records are deleted only after the outcome `rolled-back`, so another call should have finished the rollback.
     const outcome = await deciding.readOutcome();
     if (outcome?.value.outcome === 'rollback')
@@ -168,7 +183,7 @@ async function winnersOf(
 
 /** Deletes the objects at the winners' final keys that are provably this job's. */
 export function removeOutputs(
-  ctx: AppContext,
+  ctx: PublicationContext,
   deciding: JobAttempt,
   winners: EachWinner,
   limit = new Limit(ctx.options.recordConcurrency),
@@ -186,7 +201,7 @@ async function inspect(store: ObjectStore, file: OutputFile): Promise<KeyFate> {
 }
 
 function visitOutputs(
-  ctx: AppContext,
+  ctx: PublicationContext,
   winners: EachWinner,
   limit: Limit,
   visit: (store: ObjectStore, file: OutputFile) => Promise<KeyFate>,

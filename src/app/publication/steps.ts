@@ -2,11 +2,12 @@ import { isUndone } from '../../core/job/job-state.js';
 import { isByProtection, type Outcome } from '../../core/records/outcome.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
-import { inTime, isoNow, leniently } from '../context.js';
+import { inTime, isoNow } from '../context.js';
 import { hasEnded } from '../queue/liveness.js';
 import { auditEnd } from '../records/audit.js';
 import type { Stored } from '../records/record-store.js';
 import { allDone } from '../support/map-limit.js';
+import { leniently } from '../support/refusals.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import { createDestination } from './create-destination.js';
@@ -69,7 +70,9 @@ export async function runSteps(commit: Commit, knownMarker: OldMarker | undefine
     // 9a needs 7, or a reader that trusts the marker would see old and new rows together.
     writeMarker(commit, isResumed, earlyMarker),
     // 9b needs the decision, or it could abort the winners of another call's plan.
-    abortLosers(leniently(ctx), job, sets.uploads, commit.records).catch(ignoring()),
+    abortLosers(ctx, job, leniently(ctx.logger, commit.tolerance), sets.uploads, commit.records).catch(
+      ignoring(),
+    ),
   );
   // If another call wrote an outcome before 5, a rollback may still need the job's records.
   if (commit.state !== 'published') return 'stopped';
@@ -87,7 +90,7 @@ export async function runSteps(commit: Commit, knownMarker: OldMarker | undefine
     queue.fallQuiet(),
   );
   // A failure of 9b must not make a published job look failed.
-  if (isDone && processed === undefined) abortLeftovers(ctx, job);
+  if (isDone && processed === undefined) abortLeftovers(ctx, job, commit.tolerance);
   return isDone ? 'done' : 'stopped';
 }
 
@@ -114,7 +117,7 @@ async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Pr
   // The usual cause is an earlier commit, whose table is complete again without this job's files.
   if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
   await commit.queue.fallQuiet();
-  await finishRollback(ctx, deciding, commit.decision);
+  await finishRollback(ctx, deciding, commit.decision, commit.tolerance);
   const mayBeLeft = isByProtection({ reason: failure.problem });
   return mayBeLeft && !isUndone(await deciding.readState()) ? 'stopped' : failure;
 }

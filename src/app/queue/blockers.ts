@@ -2,10 +2,10 @@ import type { QueueName } from '../../core/queue/layout.js';
 import { compareTickets, mayWaitFor, mustWaitFor, type Waiter } from '../../core/queue/order.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { Ticket } from '../../core/records/ticket.js';
-import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
+import type { QueueContext } from './context.js';
 import { idOf, readTicket, type QueuedJob } from './list-queue.js';
 import { waitFor } from './liveness.js';
 import type { Neighbours } from './commit-queue.js';
@@ -26,7 +26,7 @@ export class Blockers {
 
   /** @param own a job whose ticket was stored before any listing that is passed to {@link first} began */
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: QueueContext,
     private readonly root: Root,
     private readonly own: Waiter,
   ) {}
@@ -57,7 +57,7 @@ export class Blockers {
 
 /** Finds the job that an undecided job waits for, from one listing of the queue. Used only for display. */
 export async function findBlocker(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   name: QueueName,
   jobs: readonly QueuedJob[],

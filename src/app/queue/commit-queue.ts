@@ -12,12 +12,13 @@ import {
 import { isExclusive } from '../../core/records/job-record.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import { randomHex, type AppContext } from '../context.js';
+import { randomHex } from '../context.js';
 import { Job } from '../records/job.js';
 import { RecordStore } from '../records/record-store.js';
 import { Roots, stagingName } from '../records/roots.js';
 import { deleteAll } from '../support/delete-all.js';
 import { ignoring } from '../support/store-errors.js';
+import type { QueueContext } from './context.js';
 import { sendingCalls } from './late-requests.js';
 import { Lease } from './lease.js';
 import { idOf, listEntries, type Queue, type QueuedJob } from './list-queue.js';
@@ -76,7 +77,7 @@ export class CommitQueue {
   #clockOffsetMs = -Infinity;
 
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: QueueContext,
     job: Job,
     private readonly isRepair: boolean,
   ) {
@@ -92,7 +93,7 @@ export class CommitQueue {
   }
 
   /** Runs a call for a job. `work` begins while the announcement is still in flight. */
-  static async during<T>(ctx: AppContext, job: Job, work: (queue: CommitQueue) => Promise<T>): Promise<T> {
+  static async during<T>(ctx: QueueContext, job: Job, work: (queue: CommitQueue) => Promise<T>): Promise<T> {
     const queue = new CommitQueue(ctx, job, false);
     // The daemon does not wait for its calls when it closes, so a queued call cannot count on reaching its end.
     const onClosing = (): void => {
@@ -114,7 +115,7 @@ export class CommitQueue {
    * concurrent repair fails if its listing lacks it. It blocks no job then, and the repair loop or gc removes it.
    */
   static async duringRepair<T>(
-    ctx: AppContext,
+    ctx: QueueContext,
     job: Job,
     work: (queue: CommitQueue) => Promise<T>,
   ): Promise<T> {
@@ -157,7 +158,7 @@ export class CommitQueue {
   }
 
   /** Returns the context and the job through which this call must send all its requests to the destination. */
-  watch(ctx: AppContext, { root, record }: Job): { readonly ctx: AppContext; readonly job: Job } {
+  watch<C extends QueueContext>(ctx: C, { root, record }: Job): { readonly ctx: C; readonly job: Job } {
     const roots = new Roots(ctx.roots.all.map((each) => this.#requests.watch(each)));
     return { ctx: { ...ctx, roots }, job: new Job(this.#requests.watch(root), record) };
   }
@@ -277,8 +278,7 @@ export class CommitQueue {
   }
 
   async #delete(keys: readonly string[]): Promise<void> {
-    const { store, staging } = this.job.root;
-    await deleteAll(store, staging.bucket, keys, 1);
+    await deleteAll(this.job.root.store, this.job.bucket, keys, 1);
   }
 
   async #list(call?: Patience): Promise<Neighbours> {

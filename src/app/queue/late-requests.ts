@@ -1,23 +1,23 @@
 import { leaseMs } from '../../core/queue/caller.js';
 import { everywhere } from '../../core/queue/layout.js';
-import type { AppContext } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
+import type { QueueContext } from './context.js';
 import { listEntries, type QueuedCall, type QueuedJob } from './list-queue.js';
 import { hasEnded } from './liveness.js';
 import { pause } from './poller.js';
 import { reportingOneWait } from './waits.js';
 
 /** A network can deliver the request of a dead process. A local disk cannot. */
-export function isOnLocalDisk({ host }: AppContext, { uri, staging }: Root): boolean {
+export function isOnLocalDisk({ host }: QueueContext, { uri, staging }: Root): boolean {
   return (
     uri.scheme === 'file' && staging.scheme === undefined && host?.isLocalDisk(`/${staging.key}`) === true
   );
 }
 
 /** The calls of a job that may have a request in flight, or may still send one. */
-export function sendingCalls(ctx: AppContext, root: Root, job: QueuedJob): QueuedCall[] {
+export function sendingCalls(ctx: QueueContext, root: Root, job: QueuedJob): QueuedCall[] {
   const writesLocally = (): boolean =>
     job.intents.every(({ area }) => area !== everywhere) && isOnLocalDisk(ctx, root);
   return job.calls.filter(({ isQuiet, daemon }) => !isQuiet && !(hasEnded(ctx, daemon) && writesLocally()));
@@ -29,7 +29,7 @@ export function sendingCalls(ctx: AppContext, root: Root, job: QueuedJob): Queue
  * @param job must come from a listing that began after the outcome that stops the job was written. A call signs, renews
  * its lease and then reads the outcome, so that listing shows the lease of every call that missed the outcome.
  */
-export function landsUntilMs(ctx: AppContext, root: Root, job: QueuedJob): number {
+export function landsUntilMs(ctx: QueueContext, root: Root, job: QueuedJob): number {
   // An adapter with late Completes signs them internally, where the lease is not checked.
   const isBounded = ctx.roots.all.every(({ store }) => !store.capabilities.lateCompletes);
   const endOf = ({ keepsLease, renewedMs }: QueuedCall): number =>
@@ -43,11 +43,11 @@ const firstPollMs = 100;
  * Returns once no request of the job's publication can take effect any more. Call it after writing the outcome
  * `rollback`. It waits for `requestBoundMs` at most.
  */
-export async function outwaitRequests(ctx: AppContext, deciding: JobAttempt): Promise<void> {
+export async function outwaitRequests(ctx: QueueContext, deciding: JobAttempt): Promise<void> {
   await reportingOneWait(ctx, deciding, (reporting) => outwait(reporting, deciding));
 }
 
-async function outwait(ctx: AppContext, deciding: JobAttempt): Promise<void> {
+async function outwait(ctx: QueueContext, deciding: JobAttempt): Promise<void> {
   const { clock } = ctx;
   const { root, token } = deciding;
   const name = { token, jobAttempt: deciding.number };

@@ -14,11 +14,12 @@ import {
 import { intentSpeller, respelledScope } from '../../core/queue/spellings.js';
 import { decodeTicket, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import type { AppContext, RecoveryOptions } from '../context.js';
+import type { RecoveryOptions } from '../context.js';
 import { sameEtag } from '../records/record-set.js';
 import { RecordStore } from '../records/record-store.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
+import type { RunningCommits } from './running-commits.js';
 
 /** The entries of one call or repair. */
 export interface QueuedCall extends Caller {
@@ -131,11 +132,15 @@ export function listedName(root: Root, { entries }: QueuedJob): string {
 }
 
 /** Returns `undefined` if the job had no ticket when it was listed, and perhaps if it has left the queue since. */
-export async function readTicket(ctx: AppContext, root: Root, job: QueuedJob): Promise<Ticket | undefined> {
+export async function readTicket(
+  { commits }: { readonly commits: RunningCommits },
+  root: Root,
+  job: QueuedJob,
+): Promise<Ticket | undefined> {
   const { uri, store, staging } = root;
   const { ticketEtag } = job;
   if (ticketEtag === undefined) return undefined;
-  const found = await ctx.commits.tickets.read(
+  const found = await commits.tickets.read(
     `${listedName(root, job)} ${ticketEtag}`,
     () => new RecordStore(store, staging.bucket).read(ticketKey(staging.key, job), decodeTicket),
     (stored) => ticketEtag !== '' && sameEtag(stored?.etag, ticketEtag),

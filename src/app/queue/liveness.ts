@@ -1,7 +1,8 @@
 import type { Wait } from '../../core/queue/wait.js';
 import type { ProcessId } from '../../ports/host.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 import type { Root } from '../records/roots.js';
+import type { QueueContext } from './context.js';
 import { isStale, listEntries, type QueuedJob } from './list-queue.js';
 import { pause } from './poller.js';
 import { renewalDueMs } from './renewal.js';
@@ -17,7 +18,7 @@ import { renewalDueMs } from './renewal.js';
 export type Liveness = 'alive' | 'overdue' | 'stale' | 'dead';
 
 /** @param nowMs the store's time */
-export function livenessOf(ctx: AppContext, job: QueuedJob, nowMs: number): Liveness {
+export function livenessOf(ctx: QueueContext, job: QueuedJob, nowMs: number): Liveness {
   const { recovery } = ctx.options;
   const calls = job.calls
     .filter(({ isRepair }) => !isRepair)
@@ -36,13 +37,13 @@ export function livenessOf(ctx: AppContext, job: QueuedJob, nowMs: number): Live
 }
 
 /** True if the job is due for repair. */
-export function isAbandoned(ctx: AppContext, job: QueuedJob, nowMs: number): boolean {
+export function isAbandoned(ctx: QueueContext, job: QueuedJob, nowMs: number): boolean {
   const liveness = livenessOf(ctx, job, nowMs);
   return liveness === 'stale' || liveness === 'dead';
 }
 
 /** Describes a wait for a job that has not ended. */
-export function waitFor(ctx: AppContext, job: QueuedJob, nowMs: number): Wait {
+export function waitFor(ctx: QueueContext, job: QueuedJob, nowMs: number): Wait {
   const { recovery } = ctx.options;
   const liveness = livenessOf(ctx, job, nowMs);
   if (liveness === 'alive') return { job: job.token, reason: 'turn' };
@@ -51,7 +52,7 @@ export function waitFor(ctx: AppContext, job: QueuedJob, nowMs: number): Wait {
   return { job: job.token, reason: 'silence', remainingMs: repairMs - nowMs };
 }
 
-export function hasEnded({ host }: Pick<AppContext, 'host'>, process: ProcessId | undefined): boolean {
+export function hasEnded({ host }: Pick<Context, 'host'>, process: ProcessId | undefined): boolean {
   return process !== undefined && host?.hasEnded(process) === true;
 }
 
@@ -60,7 +61,7 @@ const longestOutageMs = 3_600_000;
 
 /** After an outage of the store every job looks stale, so a daemon that may be alive gets time to renew. */
 export async function staysSilent(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   job: QueuedJob,
   nowMs: number,

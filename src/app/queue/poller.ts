@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 
 const minIntervalMs = 20;
 const maxIntervalMs = 2_000;
@@ -8,7 +8,7 @@ const maxIntervalMs = 2_000;
 export class Poller {
   readonly #startedMs: number;
 
-  constructor(private readonly ctx: Pick<AppContext, 'clock' | 'background'>) {
+  constructor(private readonly ctx: Pick<Context, 'clock' | 'background'>) {
     this.#startedMs = ctx.clock.monotonicMs();
   }
 
@@ -22,7 +22,7 @@ export class Poller {
 }
 
 /** @throws CommitterError DRAINING if the daemon shuts down, so that the client retries at another daemon. */
-export async function pause(ctx: Pick<AppContext, 'clock' | 'background'>, ms: number): Promise<void> {
+export async function pause(ctx: Pick<Context, 'clock' | 'background'>, ms: number): Promise<void> {
   try {
     await ctx.clock.sleep(ms, ctx.background.closing);
   } catch {
@@ -34,7 +34,7 @@ const cancelCheckMs = 100;
 
 /** Waits for work that may sleep for long. If the caller gives up first, the work continues in the background. */
 export async function unlessCancelled(
-  ctx: Pick<AppContext, 'clock' | 'background'>,
+  ctx: Pick<Context, 'clock' | 'background'>,
   work: Promise<void>,
   isCancelled: (() => boolean) | undefined,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import type { QueueName } from '../../core/queue/layout.js';
-import type { AppContext } from '../context.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
+import type { QueueContext } from './context.js';
 import { landsUntilMs } from './late-requests.js';
 import { listEntries } from './list-queue.js';
 
@@ -16,7 +16,7 @@ export type Presence = 'active' | 'draining' | 'over';
 
 /** @param nowMs the store's time */
 export async function readPresence(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   name: QueueName,
   nowMs: number,
@@ -28,7 +28,7 @@ export async function readPresence(
 
 /** The store's time until which the job may change its destination. It is `Infinity` until the job has ended. */
 export async function presentUntilMs(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   { token, jobAttempt }: QueueName,
   nowMs: number,

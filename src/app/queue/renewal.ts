@@ -1,4 +1,4 @@
-import type { AppContext, RecoveryOptions } from '../context.js';
+import type { RecoveryOptions, Context } from '../context.js';
 
 function renewalIntervalMs({ afterMs }: RecoveryOptions): number {
   return Math.min(5_000, afterMs / 10);
@@ -15,7 +15,7 @@ export class Renewal {
   #cancel: () => void;
 
   constructor(
-    private readonly ctx: Pick<AppContext, 'clock' | 'options'>,
+    private readonly ctx: Pick<Context, 'clock' | 'options'>,
     private readonly renew: () => Promise<unknown>,
   ) {
     this.#cancel = this.#schedule();

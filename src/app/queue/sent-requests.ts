@@ -1,5 +1,5 @@
 import { isStoreError, type CallOptions, type ObjectStore } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { fenceSeconds } from '../support/fenced-requests.js';
 import { withMethods } from '../support/with-methods.js';
@@ -15,7 +15,7 @@ export class SentRequests {
 
   /** @param afterSigning runs between the signing of a request and the check that allows the request. */
   constructor(
-    private readonly ctx: Pick<AppContext, 'clock' | 'options'>,
+    private readonly ctx: Pick<Context, 'clock' | 'options'>,
     private readonly afterSigning: () => Promise<void>,
   ) {}
 

@@ -1,12 +1,12 @@
 import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
 import { isForced } from '../../core/records/outcome.js';
-import type { AppContext } from '../context.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { commitRefusal } from '../records/left-job.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
+import type { QueueContext } from './context.js';
 import { sendingCalls } from './late-requests.js';
 import { idOf, listedName, type QueuedJob } from './list-queue.js';
 import { livenessOf } from './liveness.js';
@@ -28,7 +28,7 @@ function siblingsOf({ own, others }: Neighbours): QueuedJob[] {
 }
 
 /** The siblings whose commits have stopped, but are not due for repair yet. */
-export function overdueSiblings(ctx: AppContext, neighbours: Neighbours, nowMs: number): QueuedJob[] {
+export function overdueSiblings(ctx: QueueContext, neighbours: Neighbours, nowMs: number): QueuedJob[] {
   if (!ctx.options.recovery.enabled) return [];
   return siblingsOf(neighbours).filter((job) => livenessOf(ctx, job, nowMs) === 'overdue');
 }
@@ -38,7 +38,7 @@ export function overdueSiblings(ctx: AppContext, neighbours: Neighbours, nowMs: 
  * be the job's rerun and would double its rows. An undecided job has published nothing, and only its driver can resume it.
  */
 export async function overdueBlocker(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   jobs: readonly QueuedJob[],
   nowMs: number,
@@ -58,7 +58,7 @@ export async function overdueBlocker(
 const usualClosingMs = 1_000;
 
 /** Returns once no sibling can write the marker without having seen this job. */
-export async function outwaitClosingSiblings(ctx: AppContext, queue: CommitQueue): Promise<void> {
+export async function outwaitClosingSiblings(ctx: QueueContext, queue: CommitQueue): Promise<void> {
   // The marker was signed before `closing` was announced. If the sibling's daemon has died, the signature expires.
   const remainingMs = (job: QueuedJob): number =>
     Math.max(...sendingCalls(ctx, queue.job.root, job).flatMap(({ closingMs }) => closingMs ?? [])) +
@@ -94,7 +94,7 @@ async function isPublished(attempt: JobAttempt): Promise<boolean> {
 const siblingsAhead = 8;
 
 /** True if a sibling is publishing, and so will write the marker. An undecided sibling may still be refused or die. */
-export async function hasUnfinishedSibling(ctx: AppContext, queue: CommitQueue): Promise<boolean> {
+export async function hasUnfinishedSibling(ctx: QueueContext, queue: CommitQueue): Promise<boolean> {
   const { root } = queue.job;
   const neighbours = await queue.listAgain();
   const { own } = neighbours;

@@ -1,8 +1,8 @@
 import type { JobToken } from '../../core/ids.js';
 import { describeWait, type Wait } from '../../core/queue/wait.js';
 import { formatUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
+import type { QueueContext } from './context.js';
 
 interface Waiter {
   readonly root: Root;
@@ -13,15 +13,15 @@ function keyOf({ root, token }: Waiter): string {
   return `${formatUri(root.uri)} ${token}`;
 }
 
-export function currentWait({ commits }: AppContext, job: Waiter): Wait | undefined {
+export function currentWait({ commits }: QueueContext, job: Waiter): Wait | undefined {
   return commits.waits.get(keyOf(job));
 }
 
 /** Runs a call of a job with a context whose waits appear in the log and in GetCommitStatus. */
-export async function reportingWaits<T>(
-  ctx: AppContext,
+export async function reportingWaits<C extends QueueContext, T>(
+  ctx: C,
   job: Waiter,
-  work: (ctx: AppContext) => Promise<T>,
+  work: (ctx: C) => Promise<T>,
 ): Promise<T> {
   const { waits } = ctx.commits;
   const { token } = job;
@@ -50,9 +50,9 @@ export async function reportingWaits<T>(
 
 /** Reports a wait as part of the enclosing call, or as a wait of `job` if that call reports none. */
 export async function reportingOneWait(
-  ctx: AppContext,
+  ctx: QueueContext,
   job: Waiter,
-  wait: (ctx: AppContext) => Promise<void>,
+  wait: (ctx: QueueContext) => Promise<void>,
 ): Promise<void> {
   if (ctx.onWait === undefined) return reportingWaits(ctx, job, wait);
   await wait(ctx);

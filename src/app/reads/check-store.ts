@@ -3,9 +3,10 @@ import { CommitterError } from '../../core/errors.js';
 import { checkPrefix, probeIdBytes } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, joinKey, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type CallOptions, type ObjectRef } from '../../ports/object-store.js';
-import { randomHex, type AppContext } from '../context.js';
+import { randomHex } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { ignoring, toError } from '../support/store-errors.js';
+import type { ReadsContext } from './context.js';
 
 export interface CheckStoreInput {
   readonly directory: string;
@@ -44,7 +45,7 @@ const call: CallOptions = { isExpected: isUntrusted };
  * object, the witness, and the client reports whether it sees it. Any daemon can serve the next round.
  */
 export async function checkStore(
-  ctx: AppContext,
+  ctx: ReadsContext,
   input: CheckStoreInput,
   principal: string,
 ): Promise<CheckStoreResult> {
@@ -72,7 +73,7 @@ class StoreCheck {
   readonly #scratch: string | undefined;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: ReadsContext,
     private readonly root: Root,
     private readonly directory: StoreUri,
     private readonly readOnly: boolean,

@@ -4,7 +4,7 @@ import type { ListedDirectories } from '../../core/destination/listed-directorie
 import { respelledUri } from '../../core/queue/spellings.js';
 import { decodeChanges, type Change } from '../../core/records/change-record.js';
 import { isBeingWritten } from '../../core/layout/staging-layout.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 import type { ListedChange } from '../records/change-records.js';
 import { eachLimit } from '../support/map-limit.js';
 import { yieldToEventLoop } from '../support/yield-to-event-loop.js';
@@ -31,7 +31,7 @@ export class Corrections {
   readonly #jobs = new Map<ListedChange, JobChanges>();
 
   constructor(
-    private readonly ctx: Pick<AppContext, 'clock'>,
+    private readonly ctx: Pick<Context, 'clock'>,
     private readonly directories: ListedDirectories,
     /** The jobs whose files were all visible before the listing. */
     private readonly publishedEarlier: ReadonlySet<ListedChange>,

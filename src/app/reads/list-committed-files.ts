@@ -5,7 +5,6 @@ import { ListedDirectories, type Position } from '../../core/destination/listed-
 import { defaultStagingKey } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { CallSignal } from '../../ports/call-signal.js';
-import type { AppContext } from '../context.js';
 import { Damage } from '../damage/damage.js';
 import { listDamage } from '../queue/list-queue.js';
 import { Poller } from '../queue/poller.js';
@@ -14,6 +13,7 @@ import { stagingRoots } from '../records/staging-roots.js';
 import { mapLimit } from '../support/map-limit.js';
 import { repairCommand } from '../support/repair-command.js';
 import { ConcurrentJobs, Disturbed } from './concurrent-jobs.js';
+import type { ReadsContext } from './context.js';
 import { Corrections, type FoundFile } from './corrections.js';
 import { listDirectories } from './list-directories.js';
 import { refuseFileOrGlob } from './refuse-file-or-glob.js';
@@ -39,7 +39,7 @@ const patience = { ms: 60_000, tries: 3 };
 
 /** Lists the data files below some directories, with each job included completely or not at all (docs/decisions/0046). */
 export async function listCommittedFiles(
-  ctx: AppContext,
+  ctx: ReadsContext,
   input: { readonly directories: readonly string[]; readonly skipUnserved?: boolean },
   principal: string,
   cancelled?: CallSignal,
@@ -87,7 +87,7 @@ class Listing {
   #hasWarned = false;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: ReadsContext,
     private readonly directories: ListedDirectories,
     private readonly cancelled: CallSignal | undefined,
   ) {
@@ -211,7 +211,7 @@ function omissionWarning({ token }: ListedChange): string {
   return `The list omits job ${token}, whose commit has not ended. That job may still be published, even if its driver has died.`;
 }
 
-function keptChanging(ctx: AppContext, { token, root }: ListedChange): CommitterError {
+function keptChanging(ctx: ReadsContext, { token, root }: ListedChange): CommitterError {
   const command = repairCommand(ctx, { token, destination: formatUri(root.uri) });
   return new CommitterError(
     'STORE_UNAVAILABLE',

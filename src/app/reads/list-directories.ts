@@ -1,14 +1,14 @@
 import { groupDirectories, GroupListing, keyPrefixOf } from '../../core/destination/directory-groups.js';
 import type { StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedObject } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
+import type { ReadsContext } from './context.js';
 
 /** Visits each object below the directories once. The partitions of a table share one flat listing. */
 export async function listDirectories(
-  { readRoots, options }: Pick<AppContext, 'readRoots' | 'options'>,
+  { readRoots, options }: Pick<ReadsContext, 'readRoots' | 'options'>,
   directories: readonly StoreUri[],
   visit: (file: StoreUri, object: ListedObject) => void,
 ): Promise<void> {

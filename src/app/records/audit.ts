@@ -6,8 +6,9 @@ import type { Plan } from '../../core/records/plan.js';
 import { canonicalScheme, formatUri, isKeyWithin, parentKey, type StoreUri } from '../../core/uri.js';
 import type { LogFields } from '../../ports/logger.js';
 import { isStoreError } from '../../ports/object-store.js';
-import { isoNow, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
 import { yieldToEventLoop } from '../support/yield-to-event-loop.js';
+import type { RecordsContext } from './context.js';
 import type { JobAttempt } from './job-attempt.js';
 import { Job } from './job.js';
 import type { Creation } from './record-store.js';
@@ -32,7 +33,7 @@ interface End {
  * Logs whose job has ended and what it changed. Call this just before the write of the final outcome. No daemon resumes
  * the job after that write, so a crash may repeat the line but cannot lose it.
  */
-export async function auditEnd(ctx: AppContext, attempt: JobAttempt, end: End): Promise<void> {
+export async function auditEnd(ctx: RecordsContext, attempt: JobAttempt, end: End): Promise<void> {
   const { result, reason, decision, wasPublished = result === 'committed' } = end;
   const record =
     end.record ?? (attempt instanceof Job ? attempt.record : await attempt.readJob().catch(unknown));
@@ -60,7 +61,7 @@ export async function auditEnd(ctx: AppContext, attempt: JobAttempt, end: End): 
 
 /** Writes the decision `abort`, unless the job attempt has a decision already. */
 export async function decideAbort(
-  ctx: AppContext,
+  ctx: RecordsContext,
   attempt: JobAttempt,
   reason: string,
   committedBy?: string,
@@ -77,7 +78,7 @@ function unknown(error: unknown): undefined {
 }
 
 async function replacedBy(
-  { clock }: AppContext,
+  { clock }: RecordsContext,
   { deletions, overwrites }: Pick<Plan, 'overwrites'> & { readonly deletions: Iterable<StoreUri> },
   destination: string,
 ): Promise<LogFields> {

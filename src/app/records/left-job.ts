@@ -1,8 +1,8 @@
 import { CommitterError } from '../../core/errors.js';
 import { jobRefusal } from '../../core/job/job-rules.js';
 import { whyLeft, type JobState } from '../../core/job/job-state.js';
-import type { AppContext } from '../context.js';
 import { commandFor } from '../support/repair-command.js';
+import type { RecordsContext } from './context.js';
 import type { Job } from './job.js';
 
 /**
@@ -13,7 +13,7 @@ export const streamRestartReason = 'its driver is gone and a new driver repeats 
 
 /** A job that a repair has left is neither published nor rolled back, so CommitJob and AbortJob may report neither. */
 export function leftJobError(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: { readonly token: string; readonly destination: string },
   why: string,
 ): CommitterError {
@@ -24,7 +24,7 @@ export function leftJobError(
 }
 
 /** The error for a commit whose job another call has ended. */
-export function commitRefusal(ctx: AppContext, { token, record }: Job, state: JobState): CommitterError {
+export function commitRefusal(ctx: RecordsContext, { token, record }: Job, state: JobState): CommitterError {
   const why = whyLeft(state);
   return why === undefined ? jobRefusal(token, state) : leftJobError(ctx, record, why);
 }

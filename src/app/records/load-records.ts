@@ -3,7 +3,8 @@ import type { IndexedClaim } from '../../core/records/claim.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import { leaveOutUnreadable, type AppContext } from '../context.js';
+import type { Tolerance } from '../support/refusals.js';
+import type { RecordsContext } from './context.js';
 import type { JobAttempt, ListedRecord } from './job-attempt.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -26,31 +27,23 @@ export async function loadRecord(
 
 /**
  * Visits each winner's pendingset after verifying it against the plan's digest. Only the records being
- * processed are in memory, so the job can have any size. Unreadable records are skipped if
- * {@link AppContext.leaveOut} is set.
+ * processed are in memory, so the job can have any size.
  *
  * @param limit bounds the reads. `visit` can share it for its own store requests.
  * @returns false if a record no longer exists. All other winners are still visited.
  */
 export async function eachWinner(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: JobAttempt,
   winners: Iterable<Winner>,
+  { leaveOut }: Tolerance,
   visit: (set: PendingSet, winner: Winner) => Promise<void> | void,
   limit = new Limit(ctx.options.recordConcurrency),
 ): Promise<boolean> {
   const reader = new WinnerReader(job);
   let gone = 0;
   await eachLimit(winners, ctx.options.recordConcurrency, async (winner) => {
-    const read = await limit.run(() =>
-      reader.read(winner).then(
-        (set) => ({ set }),
-        (error: unknown) => {
-          leaveOutUnreadable(ctx, error);
-          return undefined;
-        },
-      ),
-    );
+    const read = await limit.run(() => reader.read(winner).then((set) => ({ set }), leaveOut));
     if (read === undefined) return;
     if (read.set === undefined) gone++;
     else await visit(read.set, winner);

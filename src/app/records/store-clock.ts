@@ -1,8 +1,9 @@
 import { probePrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import { randomHex, type AppContext } from '../context.js';
+import { randomHex } from '../context.js';
 import { listAll } from '../support/list-all.js';
+import type { RecordsContext } from './context.js';
 import type { Root } from './roots.js';
 
 /**
@@ -10,7 +11,7 @@ import type { Root } from './roots.js';
  * Ages must be computed from this clock alone. If the local clock were an hour off, `gc` could treat a
  * running job as abandoned.
  */
-export async function storeNowMs(ctx: AppContext, { store, staging }: Root): Promise<number> {
+export async function storeNowMs(ctx: RecordsContext, { store, staging }: Root): Promise<number> {
   const key = joinKey(staging.key, `${probePrefix}gc-${randomHex(ctx.random, 12)}`);
   const object = { bucket: staging.bucket, key };
   await store.put(object, Buffer.from('Written by commitbridge gc to learn the time of the store.\n'), {});

@@ -7,7 +7,9 @@ import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
 import { maxFilenames } from '../../core/records/success-marker.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import { patiently, type AppContext } from '../context.js';
+import { patiently } from '../context.js';
+import { strict } from '../support/refusals.js';
+import type { RecordsContext } from './context.js';
 import { fileCount, heldBytesOf, outputsOf } from './files-of.js';
 import type { JobAttempt } from './job-attempt.js';
 import { eachWinner, placeOf, WinnerReader } from './load-records.js';
@@ -47,7 +49,7 @@ export class WinnerSets {
 
   /** @param winners the winners whose pendingsets will be passed to {@link add}, in any order. */
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: RecordsContext,
     /** Any attempt of the job. */
     private readonly job: JobAttempt,
     private readonly winners: Iterable<Winner>,
@@ -58,15 +60,16 @@ export class WinnerSets {
 
   /**
    * Loads the pendingsets that a plan publishes, and verifies each against the plan. Returns `undefined` if
-   * one no longer exists. Unreadable records are skipped if {@link AppContext.leaveOut} is set.
+   * one no longer exists.
    */
   static async load(
-    ctx: AppContext,
+    ctx: RecordsContext,
     job: JobAttempt,
     winners: Iterable<Winner>,
+    tolerance = strict,
   ): Promise<WinnerSets | undefined> {
     const sets = new WinnerSets(ctx, job, winners);
-    const isWhole = await eachWinner(ctx, job, winners, (set) => sets.add(set));
+    const isWhole = await eachWinner(ctx, job, winners, tolerance, (set) => sets.add(set));
     return isWhole ? sets : undefined;
   }
 

@@ -5,7 +5,7 @@ import type { CommitDecision } from '../../core/records/decision.js';
 import { byForce } from '../../core/records/outcome.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { Publication } from '../publication/publication.js';
 import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -15,7 +15,7 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
-import { throwUnlessOverruled } from '../support/refusals.js';
+import { strict, type Tolerance } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
 import { ignoring } from '../support/store-errors.js';
 import { leaveAsItIs } from './leave.js';
@@ -24,13 +24,14 @@ import { survey, type Survey } from './survey.js';
 export interface EndRequest {
   readonly wish: Exclude<Wish, 'commit'>;
   readonly reason: string;
+  readonly tolerance?: Tolerance;
   /** Receives each key of a job that is neither published nor cleanly rolled back. */
   readonly observe?: ObserveKey;
 }
 
 /** What a repair would do now, or `undefined` if the job has already ended. */
 export async function previewEnding(
-  ctx: AppContext,
+  ctx: PublicationContext,
   { deciding, state }: DecidingState,
 ): Promise<Ending | undefined> {
   const found = await survey(ctx, deciding, state);
@@ -40,7 +41,7 @@ export async function previewEnding(
 }
 
 /** @throws CommitterError FOREIGN_OBJECT if `jobs commit` would put the job's data over that of a later writer. */
-export async function refuseStaleCommit(ctx: AppContext, job: Job): Promise<void> {
+export async function refuseStaleCommit(ctx: PublicationContext, job: Job): Promise<void> {
   const { deciding, state } = await readDecidingState(job.decidedBy);
   try {
     const found = await survey(ctx, deciding, state);
@@ -58,7 +59,7 @@ export async function refuseStaleCommit(ctx: AppContext, job: Job): Promise<void
  * @throws CommitterError OVERWROTE_OBJECTS or FOREIGN_OBJECT if the abort that an operator asks for would lose data.
  */
 export async function endAbandoned(
-  ctx: AppContext,
+  ctx: PublicationContext,
   from: DecidingState,
   request: EndRequest,
 ): Promise<Ending | undefined> {
@@ -85,7 +86,7 @@ export async function endAbandoned(
 
 /** The store may also refuse the survey, or the rollback of a job that it has refused to finish. */
 async function endDespiteRefusals(
-  ctx: AppContext,
+  ctx: PublicationContext,
   job: Job,
   state: OpenCommit,
   request: EndRequest,
@@ -93,33 +94,31 @@ async function endDespiteRefusals(
   try {
     return await endCommit(ctx, job, state, request);
   } catch (thrown) {
-    const why = `${request.reason}. The destination was left as it was, because ${overruled(ctx, thrown)}`;
+    const why = `${request.reason}. The destination was left as it was, because ${overruled(request, thrown)}`;
     const now = await job.readState();
-    return isOpenCommit(now) && (await leaveAsItIs(ctx, job, now, why, request.observe))
-      ? 'leave'
-      : undefined;
+    return isOpenCommit(now) && (await leaveAsItIs(ctx, job, now, why, request)) ? 'leave' : undefined;
   }
 }
 
 /** Describes a refusal that the operator overrules. Rethrows any other error. */
-function overruled({ overrule }: AppContext, thrown: unknown): string {
-  throwUnlessOverruled(overrule, thrown);
-  return isStoreError(thrown) ? `the store refused a request: ${thrown.message}` : thrown.message;
+function overruled({ tolerance = strict }: EndRequest, thrown: unknown): string {
+  const { message } = tolerance.overrule(thrown);
+  return isStoreError(thrown) ? `the store refused a request: ${message}` : message;
 }
 
 /** Returns `undefined` if another call changed the job's state first. */
 async function endCommit(
-  ctx: AppContext,
+  ctx: PublicationContext,
   job: Job,
   state: OpenCommit,
   request: EndRequest,
 ): Promise<Ending | undefined> {
-  let found = await survey(ctx, job, state);
+  let found = await survey(ctx, job, state, request.tolerance);
   // The job's rerun has other names for its new files, so finishing this job would double their rows.
   if (request.wish === 'repair' && found.gate !== undefined && !(await isAdopted(ctx, job))) {
     await revokeUploads(ctx, [found.gate]).catch(ignoring('access-denied'));
     // The abort may have been denied, or a daemon that is still alive may have completed the upload first.
-    found = await survey(ctx, job, state);
+    found = await survey(ctx, job, state, request.tolerance);
   }
   const ending = decideEnding(state, found, request.wish);
   if (ending === 'refuse') {
@@ -132,25 +131,28 @@ async function endCommit(
   } catch (thrown) {
     // Only the attempt shows that the store rejects the parts of an upload, or protects a file.
     const isLost = isCommitterError(thrown, 'FOREIGN_OBJECT');
-    const obstacle = isLost ? 'one of its uploads is unusable' : overruled(ctx, thrown);
+    const obstacle = isLost ? 'one of its uploads is unusable' : overruled(request, thrown);
     const now = await job.readState();
     if (!isOpenCommit(now)) return undefined;
-    const stuck = { ...(await survey(ctx, job, now)), lost: 1, obstacle };
+    const stuck = { ...(await survey(ctx, job, now, request.tolerance)), lost: 1, obstacle };
     const next = ending === 'finish' ? decideEnding(now, stuck, request.wish) : 'leave';
     return carryOut(ctx, job, now, { ending: next, found: stuck }, request);
   }
 }
 
 async function carryOut(
-  ctx: AppContext,
+  ctx: PublicationContext,
   job: Job,
   state: OpenCommit,
   { ending, found }: { readonly ending: ReturnType<typeof decideEnding>; readonly found: Survey },
-  { wish, reason, observe }: EndRequest,
+  request: EndRequest,
 ): Promise<Ending | undefined> {
   const { decision } = state;
+  const { wish, reason, observe, tolerance = strict } = request;
   if (ending === 'finish') {
-    await CommitQueue.duringRepair(ctx, job, (queue) => new Publication(ctx, job, queue).run(state));
+    await CommitQueue.duringRepair(ctx, job, (queue) =>
+      new Publication(ctx, job, queue, tolerance).run(state),
+    );
     return ending;
   }
   if (ending === 'roll-back') {
@@ -162,22 +164,22 @@ async function carryOut(
         : `. The rollback left ${found.changed} of its keys as they were, because ${found.obstacle ?? ''}. Check them for rows of this job`;
     const why = isForced ? `${reason}${byForce}${found.obstacle ?? ''}` : reason + kept;
     if (state.state === 'publishing' && !(await beginRollback(ctx, job, why))) return undefined;
-    await finishRollback(ctx, job, decision, isForced ? observe : undefined);
+    await finishRollback(ctx, job, decision, tolerance, isForced ? observe : undefined);
     return ending;
   }
   const why = `${reason}. The destination was left as it was, with ${found.visible} of the job's ${decision.files} files, because ${found.obstacle ?? ''}`;
-  return (await leaveAsItIs(ctx, job, state, why, observe)) ? 'leave' : undefined;
+  return (await leaveAsItIs(ctx, job, state, why, request)) ? 'leave' : undefined;
 }
 
 /** A restarted application master may run for hours between adopting a commit and calling CommitJob. */
-export async function isAdopted(ctx: AppContext, job: JobAttempt): Promise<boolean> {
+export async function isAdopted(ctx: PublicationContext, job: JobAttempt): Promise<boolean> {
   const later = (await listAttempts(job)).filter((number) => number > job.number);
   const records = await mapLimit(later, ctx.options.recordConcurrency, (number) => job.at(number).readJob());
   return records.some((record) => record?.adopts === job.number);
 }
 
 export function overwroteObjects(
-  ctx: AppContext,
+  ctx: PublicationContext,
   { token, record }: Job,
   { overwrites }: CommitDecision,
 ): CommitterError {
@@ -188,7 +190,7 @@ export function overwroteObjects(
 }
 
 function othersRelyOnIt(
-  ctx: AppContext,
+  ctx: PublicationContext,
   job: Job,
   action: string,
   { obstacle = '' }: Survey,

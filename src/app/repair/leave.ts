@@ -1,13 +1,15 @@
 import type { OpenCommit } from '../../core/job/job-state.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
-import { inTime, isoNow, leniently, type AppContext } from '../context.js';
+import { inTime, isoNow } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
+import type { PublicationContext } from '../publication/context.js';
 import { finishRollback, type ObserveKey } from '../publication/rollback.js';
 import { auditEnd } from '../records/audit.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { recordRepair } from '../reruns/record-repair.js';
 import { mayHoldRowsOf } from '../reruns/remaining-data.js';
+import { strict, leniently, type Tolerance } from '../support/refusals.js';
 
 /**
  * Ends a commit and aborts its open uploads, but changes no visible file. The outcome records that, so that no later
@@ -16,21 +18,21 @@ import { mayHoldRowsOf } from '../reruns/remaining-data.js';
  * @returns false if another call has moved the job on from `state`.
  */
 export async function leaveAsItIs(
-  ctx: AppContext,
+  ctx: PublicationContext,
   deciding: JobAttempt,
   state: OpenCommit,
   reason: string,
-  observe?: ObserveKey,
+  { tolerance = strict, observe }: { readonly tolerance?: Tolerance; readonly observe?: ObserveKey },
 ): Promise<boolean> {
   const left = { keepsFiles: true, reason, at: isoNow(ctx.clock) } as const;
   if (state.state === 'published') {
     const stored = await deciding.readOutcome();
     if (stored?.value.outcome !== 'published') return false;
-    await recordDamage(ctx, deciding);
+    await recordDamage(ctx, deciding, tolerance);
     // Every winner's upload is completed, so aborting it has no effect.
-    const processed = await abortLosers(leniently(ctx), deciding);
+    const processed = await abortLosers(ctx, deciding, leniently(ctx.logger, tolerance));
     await recordRepair(ctx, deciding, state.decision, 'left', (job) =>
-      mayHoldRowsOf(ctx, job, state.decision),
+      mayHoldRowsOf(ctx, job, state.decision, tolerance),
     );
     await auditEnd(ctx, deciding, { result: 'left', reason, decision: state.decision, wasPublished: true });
     if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))
@@ -46,6 +48,6 @@ export async function leaveAsItIs(
     if (stored?.value.outcome !== 'rollback') return false;
     if (!(await deciding.replaceOutcome(outcome, stored.etag, inTime(ctx)))) return false;
   }
-  await finishRollback(ctx, deciding, state.decision, observe);
+  await finishRollback(ctx, deciding, state.decision, tolerance, observe);
   return true;
 }

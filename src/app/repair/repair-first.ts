@@ -6,7 +6,7 @@ import { areasOverlap } from '../../core/queue/order.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { Decision } from '../../core/records/decision.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { idOf, listedName, readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned, livenessOf, waitFor } from '../queue/liveness.js';
 import { Poller, unlessCancelled } from '../queue/poller.js';
@@ -27,10 +27,14 @@ export interface Newcomer {
   readonly root: Root;
   readonly token: JobToken;
   readonly destination: StoreUri;
-  /** Receives the leases that the listing of its own staging root shows. */
-  readonly onLeases?: (leases: readonly GcLease[]) => void;
   /** True once the caller has given up. */
   readonly isCancelled?: (() => boolean) | undefined;
+}
+
+interface Found {
+  readonly predecessors: Predecessors[];
+  /** The leases in the newcomer's own staging root, if that was listed. */
+  readonly leases: readonly GcLease[] | undefined;
 }
 
 /**
@@ -46,7 +50,7 @@ export class Predecessors implements DestinationGate {
   #listedMs: number;
 
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly newcomer: Newcomer,
     jobs: readonly QueuedJob[],
   ) {
@@ -55,22 +59,16 @@ export class Predecessors implements DestinationGate {
   }
 
   /** Lists the queue of each staging root of the destination, and returns an instance for each that has such commits. */
-  static async find(ctx: AppContext, newcomer: Newcomer): Promise<Predecessors[]> {
-    if (!ctx.options.recovery.enabled) return [];
+  static async find(ctx: PublicationContext, newcomer: Newcomer): Promise<Found> {
     const area = [intentFor(newcomer.destination, false)];
-    const found = await mapLimit(
-      stagingRoots([newcomer.root]),
-      ctx.options.recordConcurrency,
-      async (root) => {
-        const { jobs, gcLeases } = await ctx.queueListings.list(root);
-        if (root === newcomer.root) newcomer.onLeases?.(gcLeases);
-        const near = jobs.filter(
-          ({ token, intents }) => token !== newcomer.token && areasOverlap(area, intents),
-        );
-        return near.length === 0 ? [] : [new Predecessors(ctx, { ...newcomer, root }, near)];
-      },
-    );
-    return found.flat();
+    const roots = ctx.options.recovery.enabled ? stagingRoots([newcomer.root]) : [];
+    const queues = await mapLimit(roots, ctx.options.recordConcurrency, async (root) => {
+      const { jobs, gcLeases } = await ctx.queueListings.list(root);
+      const near = jobs.filter((job) => job.token !== newcomer.token && areasOverlap(area, job.intents));
+      return { gcLeases, found: near.length === 0 ? [] : new Predecessors(ctx, { ...newcomer, root }, near) };
+    });
+    const leases = queues[roots.indexOf(newcomer.root)]?.gcLeases;
+    return { predecessors: queues.flatMap(({ found }) => found), leases };
   }
 
   /** Ends the dead jobs, and waits for those that have missed their renewals. It does not wait for the others. */
@@ -203,7 +201,7 @@ export class Predecessors implements DestinationGate {
     });
   }
 
-  async #examine(ctx: AppContext, job: QueuedJob, nowMs: number): Promise<void> {
+  async #examine(ctx: PublicationContext, job: QueuedJob, nowMs: number): Promise<void> {
     const { root, destination } = this.newcomer;
     try {
       if (isAbandoned(ctx, job, nowMs)) await repairJob(ctx, root, job, nowMs, formatUri(destination));

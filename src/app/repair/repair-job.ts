@@ -2,7 +2,7 @@ import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import type { QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
 import { CommitQueue } from '../queue/commit-queue.js';
@@ -27,7 +27,7 @@ import { endAbandoned, isAdopted } from './end-abandoned.js';
  * @throws CommitterError whose message names the command that frees the table.
  */
 export async function repairJob(
-  ctx: AppContext,
+  ctx: PublicationContext,
   root: Root,
   stale: QueuedJob,
   nowMs: number,
@@ -65,7 +65,7 @@ export async function repairJob(
 }
 
 async function repairServed(
-  ctx: AppContext,
+  ctx: PublicationContext,
   root: Root,
   stale: QueuedJob,
   job: Job | undefined,
@@ -82,19 +82,24 @@ async function repairServed(
     await endStaleJob(ctx, job, livenessOf(ctx, stale, nowMs));
 }
 
-async function mustEnd(ctx: AppContext, root: Root, stale: QueuedJob, nowMs: number): Promise<boolean> {
+async function mustEnd(
+  ctx: PublicationContext,
+  root: Root,
+  stale: QueuedJob,
+  nowMs: number,
+): Promise<boolean> {
   if (!ctx.options.recovery.enabled) return false;
   return (await readPresence(ctx, root, stale, nowMs)) === 'active' && staysSilent(ctx, root, stale, nowMs);
 }
 
 /** Daemons with different roots may share a staging root. A daemon cannot see the files of a job outside its own roots. */
-export function isServed({ roots }: AppContext, { destination, record }: Job): boolean {
+export function isServed({ roots }: PublicationContext, { destination, record }: Job): boolean {
   return roots.mayUse(destination, record.principal);
 }
 
 /** Removes the entries that ended jobs have left in the queue. */
 export async function removeLeftoverEntries(
-  ctx: AppContext,
+  ctx: PublicationContext,
   root: Root,
   jobs: readonly QueuedJob[],
   nowMs: number,
@@ -110,14 +115,14 @@ export async function removeLeftoverEntries(
 }
 
 export async function removeEntries(
-  ctx: AppContext,
+  ctx: PublicationContext,
   { store, staging }: Root,
   job: QueuedJob,
 ): Promise<void> {
   await deleteAll(store, staging.bucket, job.entries.keys(), ctx.options.recordConcurrency);
 }
 
-async function endStaleJob(ctx: AppContext, job: Job, liveness: Liveness): Promise<void> {
+async function endStaleJob(ctx: PublicationContext, job: Job, liveness: Liveness): Promise<void> {
   const fields = { job: job.token, job_attempt: job.number, destination: job.record.destination };
   const reason =
     liveness === 'dead'

@@ -1,12 +1,17 @@
 import { noFindings, type Findings } from '../../core/job/dead-job.js';
 import { isOpenCommit, type JobState, type OpenCommit } from '../../core/job/job-state.js';
-import { uriOf, type OutputFile, type PendingFile } from '../../core/records/attempt-record.js';
+import {
+  uriOf,
+  type OutputFile,
+  type PendingFile,
+  type PendingSet,
+} from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
 import type { StoreUri } from '../../core/uri.js';
 import type { ObjectHead } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { PublicationContext } from '../publication/context.js';
 import { isAsPlanned } from '../publication/delete-replaced.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
@@ -16,6 +21,7 @@ import { sameEtag } from '../records/record-set.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
+import { strict, type Tolerance } from '../support/refusals.js';
 import { mayBeOpen } from '../uploads/is-open.js';
 
 export interface Survey extends Findings {
@@ -33,14 +39,20 @@ export interface Survey extends Findings {
  *
  * @throws CommitterError RECORD_UNREADABLE also if another call has ended the job and deleted its records.
  */
-export async function survey(ctx: AppContext, deciding: JobAttempt, state: JobState): Promise<Survey> {
+export async function survey(
+  ctx: PublicationContext,
+  deciding: JobAttempt,
+  state: JobState,
+  tolerance = strict,
+): Promise<Survey> {
   if (!isOpenCommit(state)) return noFindings;
   const [plan, decidedMs = Infinity, rollbackMs = -Infinity] = await Promise.all([
     deciding.readPlan(state.decision.plan),
     deciding.decidedMs(),
     state.state === 'rolling-back' ? deciding.outcomeMs() : undefined,
   ]);
-  const found = plan && (await new Surveyor(ctx, state, plan, { decidedMs, rollbackMs }).run(deciding));
+  const found =
+    plan && (await new Surveyor(ctx, state, plan, { decidedMs, rollbackMs }).run(deciding, tolerance));
   if (found !== undefined) return found;
   const key = deciding.layout.plan(state.decision.plan);
   throw unreadable(key, 'this commit plan, or a record that it lists, is gone');
@@ -52,7 +64,7 @@ class Surveyor {
   readonly #overwrites: ReadonlySet<string>;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: PublicationContext,
     private readonly state: OpenCommit,
     private readonly plan: Plan,
     private readonly times: { readonly decidedMs: number; readonly rollbackMs: number },
@@ -61,7 +73,7 @@ class Surveyor {
   }
 
   /** Returns `undefined` if a record is gone. */
-  async run(deciding: JobAttempt): Promise<Survey | undefined> {
+  async run(deciding: JobAttempt, tolerance: Tolerance): Promise<Survey | undefined> {
     const { ctx, plan } = this;
     const { recordConcurrency } = ctx.options;
     const limit = new Limit(recordConcurrency);
@@ -84,14 +96,9 @@ class Surveyor {
       // The uploads to free keys and the trial upload come before every other overwrite.
       progress.isStopped ||= finding === 'lost' && (!replaces || uriOf(file) === plan.overwrites[0]);
     };
-    const isWhole = await eachWinner(
-      ctx,
-      deciding,
-      plan.winners,
-      (set) => eachLimit(outputsOf([set]), recordConcurrency, visit),
-      limit,
-    );
-    if (!isWhole) return undefined;
+    const visitSet = (set: PendingSet): Promise<void> =>
+      eachLimit(outputsOf([set]), recordConcurrency, visit);
+    if (!(await eachWinner(ctx, deciding, plan.winners, tolerance, visitSet, limit))) return undefined;
     await eachLimit(plan.deletions, recordConcurrency, async (old) => {
       progress.hasOverwritten ||= this.#overwrites.has(uriOf(old));
       note(old, await this.#checkReplaced(old));

@@ -2,7 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import type { PendingFile } from '../../core/records/attempt-record.js';
 import { quote } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import { parseFile, type FileRef } from './file-ref.js';
 import type { Job } from '../records/job.js';
 
@@ -23,7 +23,7 @@ const etagPattern = /^[\x21-\x7e]{1,256}$/;
 
 /** @throws CommitterError INVALID_PARTS, or any error of {@link parseFile} */
 export function parseClosedFile(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: Job,
   attempt: TaskAttempt,
   { pending, parts }: UploadedFileRef,

@@ -1,10 +1,10 @@
 import { isCoveredBy, type Protection } from '../../core/job/protection.js';
 import { parseUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { ProbeContext } from './context.js';
 
 /** Whether the store's own settings give this protection to the files in a directory. */
 export async function givesProtection(
-  ctx: AppContext,
+  ctx: ProbeContext,
   directory: string,
   { acl, encryption }: Protection,
   principal: string,

@@ -1,6 +1,6 @@
 import { isCoveredBy } from '../../core/job/protection.js';
 import type { StoreCapabilities } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 import type { Job } from '../records/job.js';
 
 export interface InlineLimits {
@@ -16,7 +16,7 @@ export interface InlineLimits {
  * success marker, by a PUT with a deadline.
  */
 export function inlineLimits(
-  { options }: Pick<AppContext, 'options'>,
+  { options }: Pick<Context, 'options'>,
   ...capabilities: readonly Pick<StoreCapabilities, 'presign'>[]
 ): InlineLimits {
   const { maxInlineBytes, maxInlineBytesPerAttempt } = options;
@@ -26,7 +26,7 @@ export function inlineLimits(
 
 /** Job state holds the content of inline files, so a job has none unless that state is encrypted as the job asks. */
 export function inlineLimitsOfJob(
-  ctx: Pick<AppContext, 'options'>,
+  ctx: Pick<Context, 'options'>,
   { record, root }: Job,
   capabilities: StoreCapabilities,
 ): InlineLimits {

@@ -12,9 +12,9 @@ import {
 } from '../../core/records/object-attributes.js';
 import { formatUri, parentKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
+import type { ProbeContext } from './context.js';
 
 /**
  * Checks that the root's store applies the attributes to files in a directory.
@@ -22,7 +22,7 @@ import type { Root } from '../records/roots.js';
  * @throws CommitterError UNSUPPORTED, PRINCIPAL_NOT_ALLOWED, STORE_ACCESS_DENIED
  */
 export async function requireAttributes(
-  ctx: AppContext,
+  ctx: ProbeContext,
   root: Root,
   directory: StoreUri,
   ofJob: ObjectAttributes | undefined,
@@ -54,7 +54,7 @@ export async function requireAttributes(
 }
 
 async function whyForbidden(
-  ctx: AppContext,
+  ctx: ProbeContext,
   root: Root,
   { acl, encryption }: Protection,
 ): Promise<string | undefined> {
@@ -85,7 +85,7 @@ function failureAt(directory: StoreUri, { protection }: ObjectAttributes): strin
 
 /** SetupJob has checked the job's own root. This checks the other roots that files are written to. */
 export async function requireAttributesAt(
-  ctx: AppContext,
+  ctx: ProbeContext,
   job: Job,
   files: readonly StoreUri[],
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { dataDirectories, maxReceiptDirectories } from '../../core/job/key-use.j
 import type { Change } from '../../core/records/change-record.js';
 import type { Receipt } from '../../core/records/receipt.js';
 import { formatUri, quote, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { forgetKeyCommand } from '../support/repair-command.js';
 import { readReceipt, type Target } from './receipts.js';
 import { findEmptied, hasAnyDataFile } from './remaining-data.js';
@@ -22,7 +22,7 @@ export interface Run {
  * @throws CommitterError KEY_IN_DOUBT if neither success nor a second publication would be safe.
  */
 export async function findPublisher(
-  ctx: AppContext,
+  ctx: QueueContext,
   target: Target,
   { key, writeName, added }: Run,
 ): Promise<string | undefined> {
@@ -63,7 +63,7 @@ const incomplete: Readonly<Record<Exclude<Receipt['result'], 'published'>, strin
 };
 
 async function findDoubt(
-  ctx: AppContext,
+  ctx: QueueContext,
   destination: StoreUri,
   { result, isEmpty, hasData, directories }: Receipt,
 ): Promise<Doubt | undefined> {

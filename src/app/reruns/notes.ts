@@ -6,7 +6,7 @@ import { Scope } from '../../core/queue/scope.js';
 import { respelledScope } from '../../core/queue/spellings.js';
 import { decodeNote, type RepairNote } from '../../core/records/repair-note.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { pause } from '../queue/poller.js';
 import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
@@ -25,7 +25,7 @@ export interface Repair {
 
 /** Returns the latest repair that outdates the read. In a table without notes, this takes one listing per staging root. */
 export async function findRepairSince(
-  ctx: AppContext,
+  ctx: QueueContext,
   root: Root,
   directory: StoreUri,
   read: Read,
@@ -36,7 +36,7 @@ export async function findRepairSince(
   return found.flat().sort((a, b) => b.staleUntilMs - a.staleUntilMs)[0];
 }
 
-async function repairsIn(ctx: AppContext, root: Root, directory: StoreUri, read: Read): Promise<Repair[]> {
+async function repairsIn(ctx: QueueContext, root: Root, directory: StoreUri, read: Read): Promise<Repair[]> {
   const listed = await listNotes(root, areaOf(directory));
   if (listed.length === 0) return [];
   // The store's time is a little old when it arrives. That makes a note look newer, which is the safe side.
@@ -74,7 +74,11 @@ async function listNotes({ store, staging }: Root, area: string): Promise<Listed
 const clockErrorMs = 1_500;
 
 /** Waits out the margin first, or the same repair would also fail a rerun that starts at once. */
-export async function refuseStaleRead(ctx: AppContext, directory: StoreUri, repair: Repair): Promise<never> {
+export async function refuseStaleRead(
+  ctx: QueueContext,
+  directory: StoreUri,
+  repair: Repair,
+): Promise<never> {
   const remainingMs = Math.min(readMarginMs, repair.staleUntilMs - ctx.clock.monotonicMs()) + clockErrorMs;
   if (remainingMs > 0) await pause(ctx, remainingMs);
   throw new CommitterError(

@@ -2,7 +2,8 @@ import { hashOfKey, hashOfKeyOnVolume, receiptKey } from '../../core/layout/reru
 import { decodeReceipt, encodeReceipt, type Receipt } from '../../core/records/receipt.js';
 import type { KeyHashes } from '../../core/records/ticket.js';
 import type { StoreUri } from '../../core/uri.js';
-import { patiently, type AppContext } from '../context.js';
+import { patiently } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
@@ -28,7 +29,7 @@ export function keyHashesOf({ root: { staging }, destination }: Target, key: str
  * It is not decoded, so that a damaged one cannot keep a job from ending.
  */
 export async function writeReceipt(
-  ctx: AppContext,
+  ctx: QueueContext,
   { store, staging }: Root,
   { keyHash, volumeKeyHash }: KeyHashes,
   receipt: Receipt,
@@ -61,7 +62,7 @@ export function receiptPlaces({ root: current, destination }: Target, key: strin
 }
 
 export async function readReceipt(
-  ctx: AppContext,
+  ctx: QueueContext,
   target: Target,
   key: string,
 ): Promise<Receipt | undefined> {

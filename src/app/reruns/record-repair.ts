@@ -7,7 +7,8 @@ import type { Decision } from '../../core/records/decision.js';
 import { encodeNote, type RepairNote } from '../../core/records/repair-note.js';
 import { decodeTicket } from '../../core/records/ticket.js';
 import { isWithin } from '../../core/uri.js';
-import { isoNow, type AppContext } from '../context.js';
+import { isoNow } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { RecordStore } from '../records/record-store.js';
@@ -23,7 +24,7 @@ import { keyHashesOf, writeReceipt } from './receipts.js';
  * @param mayRemain says whether the table may hold rows of a left job. If not, its idempotency key stays free.
  */
 export async function recordRepair(
-  ctx: AppContext,
+  ctx: QueueContext,
   deciding: JobAttempt,
   { decidedAt }: Pick<Decision, 'decidedAt'>,
   result: RepairNote['result'],

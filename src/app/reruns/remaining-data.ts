@@ -3,16 +3,16 @@ import { dataDirectories, isElsewhere } from '../../core/job/key-use.js';
 import { respelledUri } from '../../core/queue/spellings.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { joinKey, parseUri, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { QueueContext } from '../queue/context.js';
 import type { Job } from '../records/job.js';
 import { WinnerSets } from '../records/winner-sets.js';
 import { listAll } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
-import { isRefusal, isUnreadable } from '../support/refusals.js';
+import { isRefusal, isUnreadable, type Tolerance } from '../support/refusals.js';
 
 /** @param directories spelled as in a receipt. Their subdirectories do not count, because those are other partitions. */
 export async function findEmptied(
-  ctx: AppContext,
+  ctx: QueueContext,
   destination: StoreUri,
   directories: readonly string[],
 ): Promise<StoreUri[]> {
@@ -30,7 +30,7 @@ export async function findEmptied(
 }
 
 /** The check for a receipt that names no directories, because an older release wrote it. */
-export async function hasAnyDataFile({ roots }: AppContext, destination: StoreUri): Promise<boolean> {
+export async function hasAnyDataFile({ roots }: QueueContext, destination: StoreUri): Promise<boolean> {
   const objects = listAll(roots.storeOf(destination), destination.bucket, prefixOf(destination), {
     etagsOptional: true,
   });
@@ -43,10 +43,15 @@ export async function hasAnyDataFile({ roots }: AppContext, destination: StoreUr
  * False only if all directories of a job are known to be empty. The absence of its files is not enough,
  * because another program may have compacted them.
  */
-export async function mayHoldRowsOf(ctx: AppContext, job: Job, decision: CommitDecision): Promise<boolean> {
+export async function mayHoldRowsOf(
+  ctx: QueueContext,
+  job: Job,
+  decision: CommitDecision,
+  tolerance: Tolerance,
+): Promise<boolean> {
   try {
     const plan = await job.readPlan(decision.plan);
-    const sets = plan && (await WinnerSets.load(ctx, job, plan.winners));
+    const sets = plan && (await WinnerSets.load(ctx, job, plan.winners, tolerance));
     if (sets?.added.length !== decision.files) return true;
     const directories = dataDirectories(job.destination, sets.added);
     const emptied = await findEmptied(ctx, job.destination, directories);
@@ -57,7 +62,7 @@ export async function mayHoldRowsOf(ctx: AppContext, job: Job, decision: CommitD
   }
 }
 
-function locate({ roots }: AppContext, destination: StoreUri, name: string): StoreUri {
+function locate({ roots }: QueueContext, destination: StoreUri, name: string): StoreUri {
   if (!isElsewhere(name)) return { ...destination, key: joinKey(destination.key, name) };
   const written = parseUri(name, 'directory');
   // The first run may have reached the bucket under another scheme.

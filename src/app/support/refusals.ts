@@ -1,6 +1,6 @@
 import { isCommitterError } from '../../core/errors.js';
+import type { Logger } from '../../ports/logger.js';
 import { isStoreError, type StoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
 
 const kinds = ['access-denied', 'immutable', 'invalid', 'unsupported', 'key-too-long'] as const;
 
@@ -19,26 +19,37 @@ export function isImpasse(error: unknown): boolean {
   return !error.isTransient || error.isGarbled;
 }
 
-/** Rethrows a failure, unless an operator's command goes on despite it. */
-export function throwUnlessOverruled(
-  overrule: AppContext['overrule'],
-  error: unknown,
-): asserts error is Error {
-  if (overrule?.(error) !== true) throw error;
-}
-
 /** True if a record is corrupt or may not be read. Another team's record may be encrypted with that team's key. */
 export function isUnreadable(error: unknown): error is Error {
   return isCommitterError(error, 'RECORD_UNREADABLE') || isRefusal(error);
 }
 
+/** The failures that a caller does without. Each function reports such a failure, and rethrows any other. */
+export interface Tolerance {
+  /** Handles a failed read of a task record or ledger segment, which is skipped if this returns. */
+  readonly leaveOut: (error: unknown) => undefined;
+  /** Handles a failed request, without which the job is ended if this returns. */
+  readonly overrule: (error: unknown) => Error;
+}
+
+function rethrow(error: unknown): never {
+  throw error;
+}
+
+export const strict: Tolerance = { leaveOut: rethrow, overrule: rethrow };
+
+/** For a job that can no longer fail. Unreadable records and their uploads stay in the store. */
+export function leniently(logger: Logger, tolerance: Tolerance): Tolerance {
+  const leaveOut = (error: unknown): undefined => {
+    if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
+    logger.warn('skipped an unreadable record and left it in the store', { error });
+  };
+  return tolerance === strict ? { ...strict, leaveOut } : tolerance;
+}
+
 /** Logs a refused cleanup request, because the call's result does not depend on it. Rethrows any other error. */
-export function skipCleanup(
-  { logger, overrule }: Pick<AppContext, 'logger' | 'overrule'>,
-  job: string,
-  error: unknown,
-): void {
-  if (!isRefusal(error)) throwUnlessOverruled(overrule, error);
+export function skipCleanup(logger: Logger, job: string, thrown: unknown, { overrule } = strict): void {
+  const error = isRefusal(thrown) ? thrown : overrule(thrown);
   logger.warn('cleanup refused', {
     job,
     why: `Unused uploads of job ${job} may stay open: ${error.message}. Allow the request, and run commitbridge gc.`,

@@ -3,7 +3,7 @@ import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/
 import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
 import { unreadable } from '../../core/records/codec.js';
 import { notCommitted } from '../../core/task/winners.js';
-import type { AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
 
@@ -77,7 +77,7 @@ const writeConcurrency = 4;
  * @throws CommitterError WINNER_NOT_COMMITTED if an attempt was aborted. The job stays undecided.
  */
 export async function claimPendingsets(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: JobAttempt,
   submitted: readonly DriverPendingset[],
 ): Promise<string[]> {
@@ -117,7 +117,7 @@ function* chunksOf(submitted: readonly DriverPendingset[]): Generator<readonly T
 }
 
 async function refuseAborted(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: JobAttempt,
   submitted: readonly DriverPendingset[],
 ): Promise<void> {

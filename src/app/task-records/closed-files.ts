@@ -4,7 +4,7 @@ import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { ClosedFileRecord } from '../../core/records/closed-file.js';
 import { quote } from '../../core/uri.js';
-import type { AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
@@ -27,7 +27,7 @@ export function checkCloseFile(job: Job, uri: string): void {
  * ignored.
  */
 export async function readClosedFilesOf(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: Job,
   attempt: TaskAttempt,
 ): Promise<ClosedFileRecord[]> {
@@ -44,7 +44,11 @@ export async function readClosedFilesOf(
 /**
  * Call this only when no CommitTask can use the records any more, and their uploads are completed or aborted.
  */
-export async function removeClosedFilesOf(ctx: AppContext, job: Job, attempt: TaskAttempt): Promise<void> {
+export async function removeClosedFilesOf(
+  ctx: RecordsContext,
+  job: Job,
+  attempt: TaskAttempt,
+): Promise<void> {
   const records = await readClosedFilesOf(ctx, job, attempt);
   await eachLimit(records, ctx.options.recordConcurrency, (record) => removeClosedFile(job, record));
 }

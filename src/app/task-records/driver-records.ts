@@ -10,7 +10,6 @@ import {
   type UploadIdentity,
 } from '../../core/records/attempt-record.js';
 import { decodeClaimedPendingset, encodeClaimedPendingset } from '../../core/records/claimed-pendingset.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -24,6 +23,7 @@ import {
   submittedSet,
   type DriverPendingset,
 } from './claims.js';
+import type { TaskRecordsContext } from './context.js';
 import type { NamedWinners, TaskRecords, WinnerCollector } from './task-records.js';
 
 /** A pendingset must fit in one message, and gRPC clients in all languages accept 4 MiB by default. */
@@ -40,7 +40,7 @@ export class DriverRecords implements TaskRecords {
   readonly writesAtJobCommit = true;
 
   constructor(
-    protected readonly ctx: AppContext,
+    protected readonly ctx: TaskRecordsContext,
     protected readonly job: Job,
   ) {}
 

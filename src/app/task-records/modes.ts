@@ -1,14 +1,14 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobOptions } from '../../core/records/job-record.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
+import type { TaskRecordsContext } from './context.js';
 import { DriverRecords } from './driver-records.js';
 import { GroupedRecords } from './grouped-records.js';
 import { StoredRecords } from './stored-records.js';
 import type { TaskRecords } from './task-records.js';
 
 /** The mode `store` is the default mode plus the records of `closed-files.ts`. */
-export function taskRecordsOf(ctx: AppContext, job: Job): TaskRecords {
+export function taskRecordsOf(ctx: TaskRecordsContext, job: Job): TaskRecords {
   if (job.record.options.taskRecords !== 'driver') return new StoredRecords(ctx, job);
   return hasRecordGroups(job) ? new GroupedRecords(ctx, job) : new DriverRecords(ctx, job);
 }

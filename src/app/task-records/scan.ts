@@ -12,11 +12,12 @@ import {
   recordsInGroup,
   tokenPrefix,
 } from '../../core/layout/staging-layout.js';
-import { leaveOutUnreadable, type AppContext } from '../context.js';
+import type { RecordsContext } from '../records/context.js';
 import type { JobAttempt, ListedRecord } from '../records/job-attempt.js';
 import { loadRecord } from '../records/load-records.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit } from '../support/map-limit.js';
+import { strict } from '../support/refusals.js';
 import { claimsAtOnce, readClaimAt } from './claims.js';
 import { loadClosedFile } from './closed-files.js';
 
@@ -57,11 +58,11 @@ async function* stagedObjects(
  * and then the objects that list only uploads.
  */
 export async function scanRecords(
-  ctx: AppContext,
+  ctx: RecordsContext,
   job: JobAttempt,
   visit: (listed: StagedObject) => Promise<void>,
+  { leaveOut } = strict,
 ): Promise<void> {
-  const leaveOut = (error: unknown): void => leaveOutUnreadable(ctx, error);
   const claims = new PackedList<StagedObject>();
   const others = new PackedList<StagedObject>();
   await eachLimit(stagedObjects(job, leaveOut), ctx.options.recordConcurrency, async (listed) => {
@@ -77,23 +78,13 @@ interface StoredContent extends RecordContent {
   readonly etag?: string;
 }
 
-/** Returns `undefined` if the record no longer exists, or if it is unreadable and {@link AppContext.leaveOut} is set. */
-export function readContent(
-  ctx: AppContext,
-  job: JobAttempt,
+/** Returns `undefined` if the record no longer exists. */
+export async function readContent(
+  ctx: RecordsContext,
+  anyAttempt: JobAttempt,
   listed: StagedObject,
 ): Promise<StoredContent | undefined> {
-  return read(ctx, job.at(listed.jobAttempt), listed).catch((error: unknown) => {
-    leaveOutUnreadable(ctx, error);
-    return undefined;
-  });
-}
-
-async function read(
-  ctx: AppContext,
-  job: JobAttempt,
-  listed: StagedObject,
-): Promise<StoredContent | undefined> {
+  const job = anyAttempt.at(listed.jobAttempt);
   const { key } = listed;
   switch (listed.kind) {
     case 'record': {

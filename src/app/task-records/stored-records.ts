@@ -11,10 +11,10 @@ import {
 } from '../../core/records/attempt-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import { WinnerChoice } from '../../core/task/winners.js';
-import type { AppContext } from '../context.js';
 import type { ListedRecord } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
 import { loadRecord } from '../records/load-records.js';
+import type { TaskRecordsContext } from './context.js';
 import type { NamedWinners, TaskRecords, WinnerCollector } from './task-records.js';
 
 /** Each task attempt has one write-once record under `tasks/`, which decides between its commit and its abort. */
@@ -22,7 +22,7 @@ export class StoredRecords implements TaskRecords {
   readonly writesAtJobCommit = false;
 
   constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: TaskRecordsContext,
     private readonly job: Job,
   ) {}
 

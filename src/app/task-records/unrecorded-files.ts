@@ -2,9 +2,9 @@ import { PackedList } from '../../core/collections/packed-list.js';
 import { recordsInGroup } from '../../core/layout/staging-layout.js';
 import { uriOf, type UploadIdentity } from '../../core/records/attempt-record.js';
 import { UploadSet } from '../../core/uploads/abort-rule.js';
-import type { AppContext } from '../context.js';
 import { filesOf, identityOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
+import type { TaskRecordsContext } from './context.js';
 import { hasRecordGroups } from './modes.js';
 import { readContent, scanRecords } from './scan.js';
 
@@ -12,7 +12,7 @@ import { readContent, scanRecords } from './scan.js';
  * Returns the URIs of the uploads that only the ledger lists, if the job is undecided and may have deferred records.
  * A task that succeeded but whose record is not stored always has such an upload. So may a task that never finished.
  */
-export async function findUnrecordedFiles(ctx: AppContext, job: Job): Promise<string[]> {
+export async function findUnrecordedFiles(ctx: TaskRecordsContext, job: Job): Promise<string[]> {
   if (!hasRecordGroups(job) || (await job.readDecision()) !== undefined) return [];
   const opened = new PackedList<UploadIdentity>();
   const recorded = new UploadSet();

@@ -1,11 +1,11 @@
 import { CommitterError } from '../../core/errors.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
-import type { AppContext } from '../context.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
 import { skipCleanup } from '../support/refusals.js';
 import { removeClosedFile } from '../task-records/closed-files.js';
 import { taskRecordsOf } from '../task-records/modes.js';
+import type { TaskContext } from './context.js';
 
 /**
  * Aborts one upload of a running task attempt. The caller must not commit the file afterwards. A delayed
@@ -13,7 +13,7 @@ import { taskRecordsOf } from '../task-records/modes.js';
  * the file.
  */
 export async function abortFile(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: { readonly job: JobRef; readonly attempt: AttemptRef; readonly file: FileRef },
   principal: string,
 ): Promise<void> {
@@ -34,5 +34,5 @@ export async function abortFile(
   await ctx.roots
     .storeOf(upload)
     .abort(upload)
-    .catch((error: unknown) => skipCleanup(ctx, job.token, error));
+    .catch((error: unknown) => skipCleanup(ctx.logger, job.token, error));
 }

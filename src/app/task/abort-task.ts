@@ -13,7 +13,6 @@ import { isListed } from '../../core/records/plan.js';
 import { abortUploads } from '../cleanup/abort-uploads.js';
 import { removeRecord } from '../cleanup/late-writes.js';
 import { scheduleSecondCleanup } from '../cleanup/processed-records.js';
-import type { AppContext } from '../context.js';
 import { removeDirectoriesOfUploads } from '../directories/remove-directories.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { JobRef } from '../records/job-directory.js';
@@ -24,6 +23,7 @@ import { eachLimit } from '../support/map-limit.js';
 import { skipCleanup } from '../support/refusals.js';
 import { readClosedFilesOf, removeClosedFile } from '../task-records/closed-files.js';
 import { taskRecordsOf } from '../task-records/modes.js';
+import type { TaskContext } from './context.js';
 
 export interface AbortTaskInput {
   readonly job: JobRef;
@@ -32,7 +32,7 @@ export interface AbortTaskInput {
   readonly files: readonly FileRef[];
 }
 
-export async function abortTask(ctx: AppContext, input: AbortTaskInput, principal: string): Promise<void> {
+export async function abortTask(ctx: TaskContext, input: AbortTaskInput, principal: string): Promise<void> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
   const named = input.files.map((file) => parseFile(ctx.roots, job, attempt, file));
@@ -53,7 +53,7 @@ export async function abortTask(ctx: AppContext, input: AbortTaskInput, principa
     await abortUploads(ctx, abortable);
   } catch (error) {
     // The tombstone already keeps the attempt from being published.
-    skipCleanup(ctx, job.token, error);
+    skipCleanup(ctx.logger, job.token, error);
     return;
   }
   ctx.ledger.remove(job, abortable);

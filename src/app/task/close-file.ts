@@ -7,12 +7,12 @@ import { uploadsIn } from '../../core/records/attempt-record.js';
 import type { ClosedFileRecord } from '../../core/records/closed-file.js';
 import { quote } from '../../core/uri.js';
 import { hasEndedElsewhere } from '../cleanup/late-writes.js';
-import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseClosedFile, type UploadedFileRef } from '../requests/closed-file-ref.js';
 import { checkCloseFile, removeClosedFile } from '../task-records/closed-files.js';
+import type { TaskContext } from './context.js';
 
 export interface CloseFileInput {
   readonly job: JobRef;
@@ -25,7 +25,7 @@ export interface CloseFileInput {
  * its record first and then checks the attempt and the decision. A concurrent AbortTask or end of the job
  * therefore either sees the record or is seen by that check.
  */
-export async function closeFile(ctx: AppContext, input: CloseFileInput, principal: string): Promise<void> {
+export async function closeFile(ctx: TaskContext, input: CloseFileInput, principal: string): Promise<void> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
   checkCloseFile(job, input.file.pending.uri);
@@ -46,7 +46,7 @@ export async function closeFile(ctx: AppContext, input: CloseFileInput, principa
  * order, CommitTask and CommitJob could both run between the two reads, and this call would abort a winner's
  * upload.
  */
-async function settle(ctx: AppContext, job: Job, record: ClosedFileRecord): Promise<void> {
+async function settle(ctx: TaskContext, job: Job, record: ClosedFileRecord): Promise<void> {
   const { attempt, file } = record;
   const now = jobStep('closeFile', jobState(await job.readDecision(), undefined));
   const stored = await job.readRecord(attempt.task, attempt.number);
@@ -86,7 +86,7 @@ function refusal(
   );
 }
 
-async function discard(ctx: AppContext, job: Job, record: ClosedFileRecord): Promise<void> {
+async function discard(ctx: TaskContext, job: Job, record: ClosedFileRecord): Promise<void> {
   await ctx.roots.storeOf(record.file).abort(record.file);
   await removeClosedFile(job, record);
   ctx.ledger.remove(job, [record.file]);

@@ -12,7 +12,6 @@ import {
 } from '../../core/records/attempt-record.js';
 import { formatUri, quote } from '../../core/uri.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
-import type { AppContext } from '../context.js';
 import { byteCount, fileCount } from '../records/files-of.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
@@ -24,6 +23,7 @@ import { requireAttributesAt } from '../requests/require-attributes.js';
 import { reportResult } from '../support/report-result.js';
 import { readClosedFilesOf } from '../task-records/closed-files.js';
 import { taskRecordsOf } from '../task-records/modes.js';
+import type { TaskContext } from './context.js';
 import { settleRecord } from './settle-record.js';
 import { verifyCrc32 } from './verify-crc32.js';
 
@@ -66,14 +66,14 @@ export class TaskCommit {
   #inlineBytes = 0;
 
   private constructor(
-    private readonly ctx: AppContext,
+    private readonly ctx: TaskContext,
     private readonly job: Job,
     private readonly attempt: TaskAttempt,
     private readonly fileCount: number,
     private readonly winnersAreNamed: boolean,
   ) {}
 
-  static async begin(ctx: AppContext, input: TaskCommitInput, principal: string): Promise<TaskCommit> {
+  static async begin(ctx: TaskContext, input: TaskCommitInput, principal: string): Promise<TaskCommit> {
     const attempt = parseAttempt(input.attempt);
     const { fileCount, winnersAreNamed = false } = input;
     if (!Number.isSafeInteger(fileCount) || fileCount < 0) {

@@ -1,11 +1,11 @@
 import type { TaskAttempt } from '../../core/ids.js';
 import { sweepLedger } from '../cleanup/late-writes.js';
 import { scheduleSecondCleanup } from '../cleanup/processed-records.js';
-import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { hasRecordGroups } from '../task-records/modes.js';
+import type { TaskContext } from './context.js';
 
 export interface NeedsTaskCommitInput {
   readonly job: JobRef;
@@ -19,7 +19,7 @@ export interface NeedsTaskCommitInput {
  * over an earlier attempt that committed files but was abandoned by the framework.
  */
 export async function needsTaskCommit(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: NeedsTaskCommitInput,
   principal: string,
 ): Promise<boolean> {
@@ -29,7 +29,7 @@ export async function needsTaskCommit(
   return true;
 }
 
-async function announce(ctx: AppContext, job: Job, attempt: TaskAttempt): Promise<void> {
+async function announce(ctx: TaskContext, job: Job, attempt: TaskAttempt): Promise<void> {
   const segment = await ctx.ledger.announce(job, attempt.id);
   if (segment === undefined) return;
   // The job's cleanup may have listed the ledger before this segment arrived.

@@ -6,7 +6,7 @@ import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import { datedId, randomIdBytes } from '../../core/uploads/upload-order.js';
 import { formatUri } from '../../core/uri.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
-import { batchLimits, randomHex, type AppContext } from '../context.js';
+import { batchLimits, randomHex } from '../context.js';
 import { recordDirectoriesOfUpload } from '../directories/new-directories.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import { checkContentType, parseFileUri, type FileRef } from '../requests/file-ref.js';
@@ -14,6 +14,7 @@ import { requireAttributesAt } from '../requests/require-attributes.js';
 import type { JobRef } from '../records/job-directory.js';
 import { refuseUsedToken } from '../records/refuse-used-token.js';
 import { explainNameClash } from '../support/store-errors.js';
+import type { TaskContext } from './context.js';
 import { chooseRoute, type ClientAbilities, type PartRoute } from './part-route.js';
 import { planParts, signParts, type SignedPart } from './sign-parts.js';
 
@@ -39,7 +40,7 @@ export interface OpenedFile extends PartRoute {
  * later.
  */
 export async function openFiles(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: OpenFileInput,
   others: readonly Pick<OpenFileInput, 'uri' | 'firstPartChecksum'>[],
   principal: string,
@@ -74,7 +75,7 @@ function checkCounts(partsToSign: number, moreUris: number): void {
 }
 
 export async function openFile(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: OpenFileInput,
   principal: string,
 ): Promise<OpenedFile> {

@@ -3,7 +3,7 @@ import { CommitterError } from '../../core/errors.js';
 import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { formatUri } from '../../core/uri.js';
 import { partChecksumOf } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { Context } from '../context.js';
 import { isDirect, type Root } from '../records/roots.js';
 
 export interface ClientAbilities {
@@ -33,7 +33,7 @@ const warnedRoots = new WeakSet<Root>();
  * @throws CommitterError UNSUPPORTED if the root has no route for this client.
  */
 export function chooseRoute(
-  { logger }: Pick<AppContext, 'logger'>,
+  { logger }: Pick<Context, 'logger'>,
   root: Root,
   { stream, sendsChecksums = false }: ClientAbilities,
 ): PartRoute {

@@ -3,11 +3,11 @@ import { canonicalJson } from '../../core/records/canonical-json.js';
 import { CommitterError } from '../../core/errors.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { isListed } from '../../core/records/plan.js';
-import type { AppContext } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import type { Job } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { isRecoverable } from '../task-records/modes.js';
+import type { TaskContext } from './context.js';
 
 export interface RecoverTaskInput {
   readonly job: JobRef;
@@ -24,7 +24,7 @@ export interface RecoverTaskInput {
  * one.
  */
 export async function recoverTask(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: RecoverTaskInput,
   principal: string,
 ): Promise<void> {

@@ -4,8 +4,8 @@ import { jobRefusal } from '../../core/job/job-rules.js';
 import { hasEnded, jobState } from '../../core/job/job-state.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import { readPublished, sweepTaskRecords } from '../cleanup/late-writes.js';
-import type { AppContext } from '../context.js';
 import type { Job } from '../records/job.js';
+import type { TaskContext } from './context.js';
 
 /**
  * Checks the job's decision after a pendingset was written, and discards the pendingset if it came too late.
@@ -13,7 +13,7 @@ import type { Job } from '../records/job.js';
  *
  * @throws CommitterError JOB_ABORTED, JOB_COMMITTED or JOB_SUPERSEDED if the attempt will not be published.
  */
-export async function settleRecord(ctx: AppContext, job: Job, set: PendingSet): Promise<void> {
+export async function settleRecord(ctx: TaskContext, job: Job, set: PendingSet): Promise<void> {
   const decision = await job.readDecision();
   const published = await readPublished(job, decision);
   if (published?.hasAttempt(set.attempt) === true) {
@@ -34,7 +34,7 @@ export async function settleRecord(ctx: AppContext, job: Job, set: PendingSet): 
 }
 
 /** Like {@link settleRecord}, for pendingsets whose CommitTask has already responded. */
-export async function settleAnswered(ctx: AppContext, job: Job, sets: readonly PendingSet[]): Promise<void> {
+export async function settleAnswered(ctx: TaskContext, job: Job, sets: readonly PendingSet[]): Promise<void> {
   const published = await readPublished(job, await job.readDecision());
   const attempts = published === undefined ? 0 : await sweepTaskRecords(ctx, job, sets, published);
   if (attempts > 0)

@@ -1,14 +1,14 @@
 import type { ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { partChecksumOf } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
-import type { AppContext } from '../context.js';
 import { inlineLimitsOfJob, type InlineLimits } from '../requests/inline-limits.js';
 import type { JobRef } from '../records/job-directory.js';
 import { isDirect } from '../records/roots.js';
+import type { TaskContext } from './context.js';
 
 /** Sends no store request if job.json is cached. No state is created for the task attempt. */
 export async function setupTask(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: { readonly job: JobRef; readonly attempt: AttemptRef },
   principal: string,
 ): Promise<{ token: string; partChecksum: ChecksumAlgorithm | undefined } & InlineLimits> {

@@ -3,10 +3,11 @@ import type { ChecksumAlgorithm, PartChecksum } from '../../core/uploads/part-ch
 import { PartPlan } from '../../core/uploads/part-planning.js';
 import type { ObjectStore, UploadRef } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
-import { batchLimits, type AppContext } from '../context.js';
+import { batchLimits } from '../context.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
 import { mapLimit } from '../support/map-limit.js';
+import type { TaskContext } from './context.js';
 import { requireDirect, type PartRoute } from './part-route.js';
 
 export interface SignedPart {
@@ -38,7 +39,7 @@ export interface SignPartsInput {
 }
 
 export async function signMoreParts(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: SignPartsInput,
   principal: string,
 ): Promise<readonly SignedPart[]> {
@@ -77,7 +78,7 @@ export async function signMoreParts(
 }
 
 /** @throws CommitterError INVALID_FIELD */
-export function planParts(ctx: AppContext, store: ObjectStore, streamed: boolean, partBytes = 0): PartPlan {
+export function planParts(ctx: TaskContext, store: ObjectStore, streamed: boolean, partBytes = 0): PartPlan {
   if (partBytes < 0) {
     throw new CommitterError('INVALID_FIELD', 'part_bytes must be positive, or 0 to let the daemon choose');
   }
@@ -89,7 +90,7 @@ export function planParts(ctx: AppContext, store: ObjectStore, streamed: boolean
 }
 
 export function signParts(
-  ctx: AppContext,
+  ctx: TaskContext,
   store: ObjectStore,
   plan: PartPlan,
   { streamed, partChecksum, ...upload }: UploadRef & PartRoute,

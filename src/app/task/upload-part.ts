@@ -3,11 +3,12 @@ import { CommitterError } from '../../core/errors.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import { isStoreError, type PartInfo } from '../../ports/object-store.js';
-import { batchLimits, type AppContext } from '../context.js';
+import { batchLimits } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import { explainNameClash } from '../support/store-errors.js';
+import type { TaskContext } from './context.js';
 import { verifyCrc32 } from './verify-crc32.js';
 
 export interface UploadPartInput {
@@ -38,7 +39,7 @@ const maxSilenceMs = 30_000;
  * the upload.
  */
 export async function uploadPart(
-  ctx: AppContext,
+  ctx: TaskContext,
   input: UploadPartInput,
   principal: string,
 ): Promise<PartInfo> {

@@ -1,9 +1,9 @@
 import type { ListedUpload } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { DirectoriesContext } from '../directories/context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
-import { skipCleanup } from '../support/refusals.js';
+import { strict, skipCleanup } from '../support/refusals.js';
 import { listUploadsUnder } from './open-uploads.js';
 
 /**
@@ -12,7 +12,11 @@ import { listUploadsUnder } from './open-uploads.js';
  * does this regardless of other jobs: HADOOP-17318.) The job must have been set up, so AbortJob cannot clear
  * an arbitrary destination.
  */
-export async function abortListedUploads(ctx: AppContext, attempt: JobAttempt): Promise<void> {
+export async function abortListedUploads(
+  ctx: DirectoriesContext,
+  attempt: JobAttempt,
+  tolerance = strict,
+): Promise<void> {
   // Most configurations have no exclusive root. Return early to save the read of job.json.
   if (!ctx.roots.all.some(({ listing }) => listing === 'exclusive')) return;
   const job = await Job.read(attempt);
@@ -31,7 +35,7 @@ export async function abortListedUploads(ctx: AppContext, attempt: JobAttempt): 
     ctx.options.recordConcurrency,
     ({ key, uploadId }) => root.store.abort({ bucket, key, uploadId }),
   ).catch((error: unknown) => {
-    skipCleanup(ctx, job.token, error);
+    skipCleanup(ctx.logger, job.token, error, tolerance);
     return [];
   });
   if (aborted.length > 0)
@@ -40,7 +44,7 @@ export async function abortListedUploads(ctx: AppContext, attempt: JobAttempt): 
 
 /** Leaves out the uploads in a nested root that others write to, or that the job's principal may not use. */
 async function* exclusiveIn(
-  { roots }: AppContext,
+  { roots }: DirectoriesContext,
   { destination, record }: Job,
   uploads: AsyncIterable<ListedUpload>,
 ): AsyncGenerator<ListedUpload> {

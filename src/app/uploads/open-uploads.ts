@@ -4,7 +4,7 @@ import type { JobToken } from '../../core/ids.js';
 import { defaultStagingIn } from '../../core/layout/staging-layout.js';
 import { formatUri, isKeyWithin, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedUpload, type StoreError } from '../../ports/object-store.js';
-import type { AppContext } from '../context.js';
+import type { DirectoriesContext } from '../directories/context.js';
 import { discardParts } from '../directories/remove-directories.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -51,7 +51,7 @@ export interface AbortedUploads {
  * @throws CommitterError UNSUPPORTED if the store cannot list by prefix, or if the query has an age and the
  * store reports none.
  */
-export async function listOpenUploads(ctx: AppContext, query: UploadsQuery): Promise<OpenUpload[]> {
+export async function listOpenUploads(ctx: DirectoriesContext, query: UploadsQuery): Promise<OpenUpload[]> {
   // With no minimum age, include uploads dated in the future too. The current time comes from the staging
   // root's store, whose clock may differ from the output store's.
   const olderThanMs = query.olderThanMs === 0 ? -Infinity : query.olderThanMs;
@@ -66,7 +66,7 @@ export async function listOpenUploads(ctx: AppContext, query: UploadsQuery): Pro
  * {@link listOpenUploads}
  */
 export async function abortOpenUploads(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   query: UploadsQuery,
   dryRun: boolean,
 ): Promise<AbortedUploads> {
@@ -96,7 +96,7 @@ export async function abortOpenUploads(
 }
 
 async function findUploads(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   { prefix, olderThanMs }: UploadsQuery,
 ): Promise<{ place: StoreUri; root: Root; uploads: OpenUpload[]; owners: UploadOwners }> {
   const place = parseUri(prefix, '--prefix');

@@ -1,6 +1,6 @@
 import { uploadName } from '../../core/uploads/abort-rule.js';
 import type { JobToken } from '../../core/ids.js';
-import type { AppContext } from '../context.js';
+import type { DirectoriesContext } from '../directories/context.js';
 import { stagedJobs } from '../records/staged-jobs.js';
 import { readStates } from '../records/deciding-states.js';
 import { filesOf } from '../records/files-of.js';
@@ -30,7 +30,7 @@ export interface UploadOwners {
 
 /** Finds the owners of the wanted uploads by reading every job that still has records or ledger segments. */
 export async function findOwners(
-  ctx: AppContext,
+  ctx: DirectoriesContext,
   wanted: ReadonlySet<string>,
   teamRoots: readonly Root[] = [],
 ): Promise<UploadOwners> {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { protocolVersion, type AppContext } from '../../app/context.js';
+import type { AppContext } from '../../app/app.js';
+import { protocolVersion } from '../../app/context.js';
 import { abortJob } from '../../app/job/abort-job.js';
 import { commitJob } from '../../app/job/commit-job.js';
 import { setupJob } from '../../app/job/setup-job.js';

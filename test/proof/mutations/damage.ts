@@ -21,7 +21,7 @@ export const damageMutations: readonly Mutation[] = [
     [
       'half a job is left without a record',
       'app/publication/rollback.ts',
-      'await recordDamage(ctx, deciding)',
+      'await recordDamage(ctx, deciding, tolerance)',
       'false',
     ],
     [
@@ -49,7 +49,7 @@ export const damageMutations: readonly Mutation[] = [
   ...caughtBy('damage, an overwrite without its deletions', [
     'old files are left without a record',
     'app/repair/leave.ts',
-    'await recordDamage(ctx, deciding);',
+    'await recordDamage(ctx, deciding, tolerance);',
     '',
   ]),
   ...caughtBy(
@@ -86,7 +86,7 @@ export const damageMutations: readonly Mutation[] = [
   ...caughtBy('dead job, before its overwrite, returns', [
     'the repair trusts its abort without a second survey',
     ending,
-    '    found = await survey(ctx, job, state);',
+    '    found = await survey(ctx, job, state, request.tolerance);',
     'found = { ...found, cannotOverwrite: true };',
   ]),
   ...caughtBy('dead job, before its overwrite, adopted', [

@@ -13,7 +13,7 @@ export const denialMutations: readonly Mutation[] = caughtBy(
   [
     'a denied cleanup fails the call',
     'app/cleanup/sweep.ts',
-    'skipCleanup(ctx, upTo.token, refusal)',
+    'skipCleanup(ctx.logger, upTo.token, refusal, tolerance)',
     'throw refusal',
   ],
   [
@@ -25,8 +25,8 @@ export const denialMutations: readonly Mutation[] = caughtBy(
   [
     'an upload that cannot be revoked blocks the operator',
     'app/publication/rollback.ts',
-    'ctx.overrule',
-    'undefined',
+    'set.files, limit, tolerance',
+    'set.files, limit',
   ],
   [
     'a denied survey blocks the operator',

@@ -7,7 +7,7 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/steps.ts',
-        'abortLosers(leniently(ctx), job, sets.uploads, commit.records)',
+        'abortLosers(ctx, job, leniently(ctx.logger, commit.tolerance), sets.uploads, commit.records)',
         'Promise.resolve({ root: job.root, keys: [], aborted: [] })',
       ),
     ],

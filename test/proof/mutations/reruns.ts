@@ -100,7 +100,7 @@ export const rerunMutations: readonly Mutation[] = [
   mutation(
     'a dead run with empty directories keeps its key',
     'key, nothing is left after it is published',
-    edit('app/repair/leave.ts', 'mayHoldRowsOf(ctx, job, state.decision)', 'true'),
+    edit('app/repair/leave.ts', 'mayHoldRowsOf(ctx, job, state.decision, tolerance)', 'true'),
   ),
   mutation('forget-key keeps the receipt', 'key, forgotten', edit(forgetKey, 'of found)', 'of [])')),
   mutation(

@@ -1,4 +1,4 @@
-import type { AppContext } from '../../../src/app/context.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { collectGarbage } from '../../../src/app/gc/collect-garbage.js';
 import { Maintenance } from '../../../src/app/gc/maintenance.js';
 import { JobAdmin } from '../../../src/app/operator/job-admin.js';

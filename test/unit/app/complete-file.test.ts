@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { AppContext } from '../../../src/app/app.js';
 import { completeFile } from '../../../src/app/publication/complete-file.js';
-import type { AppContext } from '../../../src/app/context.js';
 import type { PendingFile } from '../../../src/core/records/attempt-record.js';
 import {
   StoreError,

@@ -2,7 +2,7 @@ import type * as zlib from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
-import type { AppContext } from '../../../src/app/context.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { findWinners } from '../../../src/app/decision/find-winners.js';
-import type { AppContext } from '../../../src/app/context.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Job } from '../../../src/app/records/job.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import type { AppContext } from '../../../src/app/context.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { processLateRecords } from '../../../src/app/gc/late-records.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';

@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
-import type { AppContext } from '../../../src/app/context.js';
+import type { AppContext } from '../../../src/app/app.js';
 import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Commit } from '../../../src/app/publication/commit.js';
 import { putInlineFiles } from '../../../src/app/publication/put-inline-files.js';

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { abortLosers } from '../../../src/app/cleanup/sweep.js';
-import type { AppContext } from '../../../src/app/context.js';
 import { processLateRecords } from '../../../src/app/gc/late-records.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import { Roots, type Root } from '../../../src/app/records/roots.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import type { AppContext } from '../../../src/app/context.js';
+import type { AppContext } from '../../../src/app/app.js';
 import { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { WinnerSets } from '../../../src/app/records/winner-sets.js';

@@ -4,7 +4,7 @@ import type { Decision } from '../../core/records/decision.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import type { Clock } from '../../ports/clock.js';
 import { Callers } from './callers.js';
-import { SharedReads } from './shared-reads.js';
+import { SharedReads } from '../support/shared-reads.js';
 
 /**
  * Tracks the jobs that this daemon is committing. The job's records do not show this.
