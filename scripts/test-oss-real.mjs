@@ -1,5 +1,5 @@
 // npm run test:oss-real: runs the conformance tests, protocol tests and a Spark job on the real OSS bucket that the
-// environment names. See docs/reference/oss.md.
+// environment names. See docs/reference/compatibility.md.
 import { requireTools, forQuickstart } from './lib/requirements.mjs';
 import { passThrough } from './lib/run.mjs';
 import {
@@ -22,7 +22,7 @@ const needed = [
 const missing = needed.filter((name) => (process.env[name] ?? '') === '');
 if (missing.length > 0) {
   console.error(
-    `test:oss-real did NOT run, because these variables are not set: ${missing.join(', ')}. See docs/reference/oss.md, "Real OSS".`,
+    `test:oss-real did NOT run, because these variables are not set: ${missing.join(', ')}. See docs/reference/compatibility.md#testing-your-own-store.`,
   );
   process.exitCode = 2;
 } else {

@@ -17,27 +17,18 @@ function flow(value: unknown): string {
 /** Renders docs/reference/configuration.md from the schema. */
 export function renderConfigDocs(): string {
   const lines = [
-    '# Configuration',
+    '# Daemon configuration',
     '',
-    'This page is generated from the schema in `src/config/schema.ts`.',
+    '<!-- `npm run gen` generates this page from src/config/schema.ts. -->',
     '',
-    '## The keys that most people need',
-    '',
-    '| keys | purpose |',
-    '|---|---|',
-    '| `roots[].uri`, `roots[].store` | where jobs may write |',
-    '| `roots[].staging` | where [job state](staging.md) is kept |',
-    '| `stores.NAME.type`, `.region`, `.endpoint` | which store to use |',
-    '| `stores.NAME.credentials` | needed only if the environment has none |',
-    '| `listen`, `tls`, `auth.tokensFile` | who can call the daemon |',
-    '| `admin.listen` | metrics and health checks |',
+    'Most daemons need only [`stores`](#stores) and [`roots`](#roots), as in the [example file](../../deploy/config.example.yaml).',
     '',
     '## Sources and syntax',
     '',
     'Each key is taken from the first source that sets it: a flag, an environment variable, the YAML file',
     '(`--config FILE` or `COMMITBRIDGE_CONFIG`), or the default. Sources are merged key by key, and a list counts as one key.',
     'Unknown keys are rejected. `commitbridge serve --print-config` prints each value and its source, with secrets masked.',
-    'It omits defaults that depend on other keys or on the store; the last column below describes those.',
+    'It omits defaults that depend on other keys or on the store.',
     '',
     '- Durations and sizes need a unit: `500ms`, `45s`, `15m`, `2h`, `7d`; `512KiB`, `8MiB`, `1GiB`.',
     '- Choices such as log levels are case-insensitive. `yes` and `on` mean true, and `no` and `off` mean false.',
@@ -52,35 +43,35 @@ export function renderConfigDocs(): string {
     '- The variables that Kubernetes sets for a Service named `commitbridge` or `commitbridge-…` are ignored.',
     '- If `COMMITBRIDGE_ENDPOINTS` is set, the daemon ignores [the variables that configure clients](../../clients/python/README.md#the-environment).',
     '',
-    '## All keys',
+    '## Top-level keys',
     '',
-    '| key | type | default | description |',
-    '|---|---|---|---|',
-    ...docRows(allKeys, []),
-    '',
+    renderKeys(allKeys, []),
   ];
   return lines.join('\n');
 }
 
-/** Returns the table rows for all keys below `key`. */
-function docRows(key: Key, path: Path): string[] {
-  return Object.entries(key.keys ?? {}).flatMap(([name, child]) => {
+/** Lists the plain keys of a section, and then each of its subsections under a heading. */
+function renderKeys(section: Key, path: Path): string {
+  const entries: string[] = [];
+  const subsections: string[] = [];
+  for (const [name, key] of Object.entries(section.keys ?? {})) {
     const own = [...path, name];
-    const { description = '', items, named, takes } = child;
-    if (items !== undefined) return [row(own, child), ...docRows(items, [...path, `${name}[]`])];
-    if (takes !== undefined) return [row(own, child)];
-    const head = `| **\`${dotted(own)}\`** | | | ${escape(description)} |`;
-    return [head, ...(named === undefined ? docRows(child, own) : docRows(named, [...own, 'NAME']))];
-  });
+    const { description = '', items, named } = key;
+    const takes = key.takes ?? (items?.takes && `list of ${items.takes}`);
+    if (takes !== undefined) {
+      entries.push(`- **\`${dotted(own)}\`** (${takes}${defaultOf(key)}). ${description}`);
+      continue;
+    }
+    subsections.push(`${path.length === 0 ? '##' : '###'} \`${dotted(own)}\``, '', description, '');
+    if (items !== undefined) subsections.push(renderKeys(items, [...path, `${name}[]`]));
+    else if (named !== undefined) subsections.push(renderKeys(named, [...own, 'NAME']));
+    else subsections.push(renderKeys(key, own));
+  }
+  return [...entries, '', ...subsections].join('\n');
 }
 
-function row(path: Path, { description = '', default: given, isOptional = false, ...key }: Key): string {
-  const takes = key.takes ?? (key.items?.takes === undefined ? 'list' : `list of ${key.items.takes}`);
-  const text = given?.toString() ?? '';
-  const otherwise = given === undefined && !isOptional ? 'required' : text === '' ? '' : `\`${text}\``;
-  return `| \`${dotted(path)}\` | ${escape(takes)} | ${otherwise} | ${escape(description)} |`;
-}
-
-function escape(text: string): string {
-  return text.replaceAll('|', '\\|');
+function defaultOf({ default: given, isOptional = false }: Key): string {
+  if (given === undefined) return isOptional ? '' : '; required';
+  const text = given.toString();
+  return text === '' ? '' : `; default \`${text}\``;
 }

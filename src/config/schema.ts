@@ -158,24 +158,21 @@ export const schema = section('', {
     ).prefault('16KiB'),
     urlTtl: duration('30s', '15m', 'How long a presigned part URL is valid.').prefault('15m'),
   }),
-  retry: section(
-    'Retries of store requests after transient failures. No other layer of the daemon retries them.',
-    {
-      attempts: integer(1, 100, 'Maximum attempts per request, including the first.').prefault(8),
-      baseDelay: duration(
-        '1ms',
-        '1m',
-        'Maximum delay before the first retry. It doubles with each retry.',
-      ).prefault('100ms'),
-      maxDelay: duration('1ms', '10m', 'Maximum delay between two attempts.').prefault('10s'),
-      patience: duration(
-        '0s',
-        '1d',
-        'How long CommitJob keeps retrying, beyond `attempts`, while the store throttles or does not respond. It ' +
-          'applies to completing uploads and to reading task records. Calls made by tasks never retry this long.',
-      ).prefault('5m'),
-    },
-  ),
+  retry: section('Retries of store requests after transient failures.', {
+    attempts: integer(1, 100, 'Maximum attempts per request, including the first.').prefault(8),
+    baseDelay: duration(
+      '1ms',
+      '1m',
+      'Maximum delay before the first retry. It doubles with each retry.',
+    ).prefault('100ms'),
+    maxDelay: duration('1ms', '10m', 'Maximum delay between two attempts.').prefault('10s'),
+    patience: duration(
+      '0s',
+      '1d',
+      'How long CommitJob keeps retrying, beyond `attempts`, while the store throttles or does not respond. It ' +
+        'applies to completing uploads and to reading task records. Calls made by tasks never retry this long.',
+    ).prefault('5m'),
+  }),
   timeouts: section('How long a store request may take.', {
     connect: duration('100ms', '1m', 'Timeout for opening a connection.').prefault('5s'),
     request: duration(

@@ -4,7 +4,7 @@ import { isStoreError, type ObjectRef } from '../../ports/object-store.js';
 import type { Root } from '../records/roots.js';
 import type { DirectoriesContext } from './context.js';
 
-/** Whether the URI is on a disk or in a hierarchical namespace. docs/reference/directories.md has the rules for such places. */
+/** Whether the URI is on a disk or in a hierarchical namespace. docs/reference/stores.md has their rules. */
 export async function hasRealDirectories(ctx: DirectoriesContext, uri: StoreUri): Promise<boolean> {
   const root = ctx.roots.rootOf(uri);
   return root !== undefined && bucketHasRealDirectories(ctx, root, root.uri);

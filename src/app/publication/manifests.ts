@@ -17,7 +17,7 @@ import type { Commit } from './commit.js';
 import type { PublicationContext } from './context.js';
 import { confirmPublished, ensurePublished } from './published.js';
 
-/** One manifest of a destination (docs/tasks/manifests.md). It is replaced only if it has not changed since it was read. */
+/** One manifest of a destination (docs/tasks/reading.md). It is replaced only if it has not changed since it was read. */
 interface Manifest {
   readonly format: ManifestFormat;
   readonly object: ObjectRef;

@@ -28,7 +28,7 @@ export async function checkLeftovers(
     message:
       `test data could not be removed: ${left.join(', ')}. If another check is running or was killed, the data may be from that check, ` +
       'and you can delete it afterwards. Otherwise the credentials lack permission to delete objects or abort uploads there, ' +
-      'which jobs also need: see "What S3 must allow" in docs/tasks/operations.md.',
+      'which jobs also need: see docs/reference/permissions.md.',
   };
 }
 

@@ -4,7 +4,7 @@
  */
 const ownName = /^\.commitbridge(?:$|-)/;
 
-/** Hidden names that a running writer still needs. docs/internals/protocol.md lists them for users. */
+/** Hidden names that a running writer still needs. docs/reference/commits.md lists them for users. */
 const workNames: readonly RegExp[] = [
   /^_temporary/, // Hadoop's FileOutputCommitter and manifest committer
   /^__magic/, // S3A's magic committer

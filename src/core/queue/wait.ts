@@ -1,6 +1,6 @@
 import type { JobToken } from '../ids.js';
 
-/** Why a call is waiting. docs/reference/shared-tables.md lists the timers. */
+/** Why a call is waiting. docs/reference/commits.md#waits lists the timers. */
 export interface Wait {
   /** The job that the call waits for. In a rollback this can be the call's own job. */
   readonly job: JobToken;

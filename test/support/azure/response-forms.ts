@@ -1,7 +1,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** The responses of the Blob service, in the forms that were recorded from real accounts (see docs/reference/azure.md). */
+/** The responses of the Blob service, in the forms that were recorded from real accounts (see docs/reference/compatibility.md). */
 
 export interface Blob {
   readonly body: Buffer;

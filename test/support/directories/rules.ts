@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { expectError, staging } from '../memory-daemon/index.js';
 import { overwrite, replace, write, type Lake } from './lake.js';
 
-/** The rules of docs/reference/directories.md, which hold on every store with real directories. */
+/** The rules of docs/reference/stores.md#real-directories, which hold on every store with real directories. */
 export function directoryRules(current: () => Lake): void {
   const rule = (title: string, test: (lake: Lake) => Promise<void>): void => it(title, () => test(current()));
 

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { parseXml, type XmlNode } from '../oss-double/xml.js';
 import type { S3Answer } from '../s3-double/calls.js';
 
-/** Turns the XML of the fake S3 into the forms that were recorded from Cloud Storage (see docs/reference/gcs.md). */
+/** Turns the XML of the fake S3 into the forms that were recorded from Cloud Storage (see docs/reference/compatibility.md). */
 
 const declaration = "<?xml version='1.0' encoding='UTF-8'?>";
 

@@ -1,25 +1,28 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const root = new URL('../../..', import.meta.url).pathname;
-const skipped = new Set(['node_modules', 'target', 'dist', 'generated', 'golden']);
-const self = 'test/unit/docs/links.test.ts';
+const skipped = /^(node_modules|target|dist|generated|golden|test-results|__pycache__|\.(?!github$|ci$).*)$/;
+/** These files name the pages of an earlier release, of another project or of a test's own directory. */
+const withForeignPaths = new Set([
+  'test/platform/released-values.yaml',
+  'test/support/azure/blob-endpoint.ts',
+  'test/unit/docs/links.test.ts',
+  'test/unit/scripts/versions.test.ts',
+]);
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
-    if (entry.isDirectory())
-      return skipped.has(entry.name) || entry.name.startsWith('.') ? [] : filesBelow(path);
+    if (entry.isDirectory()) return skipped.test(entry.name) || path === 'release' ? [] : filesBelow(path);
     return entry.isFile() ? [path] : [];
   });
 }
 
 const files = filesBelow('');
 const pages = files.filter((file) => file.endsWith('.md'));
-const sources = files.filter((file) =>
-  /\.(ts|js|mjs|java|scala|proto|go|py|xml|ya?ml|sh|service)$/.test(file),
-);
+const sources = files.filter((file) => !/\.(md|png|jar)$/.test(file) && !withForeignPaths.has(file));
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 /** The anchors that GitHub gives to the headings of a page. */
@@ -56,13 +59,13 @@ function deadLinks(page: string, markdown: string): string[] {
   return dead;
 }
 
-/** Returns broken references of the forms `docs/reference/oss.md#spark`, `docs/reference/oss.md, "Spark"` and `docs/decisions/0005`. */
+/** Returns the broken paths of pages in any text, such as a message, a comment or a file in deploy/. */
 function deadMentions(source: string): string[] {
   const dead: string[] = [];
-  for (const [mention, page = '', anchor, heading] of source.matchAll(
-    /\b(docs\/(?:tasks\/|reference\/|internals\/)?[\w-]+\.md)(?:#([\w-]+)|, "([^"]+)")?/g,
+  for (const [mention, page = '', anchor] of source.matchAll(
+    /\b((?:docs|clients|proto|test|bench)\/[\w/-]+\.md|(?:CONTRIBUTING|SECURITY)\.md)(?:#([\w-]+))?/g,
   ))
-    if (!isThere(page, anchor ?? [...anchorsOf(`# ${heading ?? ''}`)][0])) dead.push(mention);
+    if (!isThere(page, anchor)) dead.push(mention);
   for (const [mention, number = ''] of source.matchAll(/\bdecisions\/(\d{4})/g))
     if (!pages.some((page) => page.startsWith(`docs/decisions/${number}-`))) dead.push(mention);
   return dead;
@@ -75,24 +78,36 @@ describe('links to docs and repository files', () => {
   });
 
   it('every docs page that a source file mentions exists', () => {
-    const dead = sources
-      .filter((file) => file !== self && !/released-values|versions\.test/.test(file))
-      .flatMap((file) => deadMentions(textOf(file)).map((mention) => `${file}: ${mention}`));
+    const dead = sources.flatMap((file) =>
+      deadMentions(textOf(file)).map((mention) => `${file}: ${mention}`),
+    );
     expect(dead).toEqual([]);
   });
 
   it('the link checker reports a link to a file or heading that does not exist', () => {
-    const page = 'docs/reference/oss.md';
+    const page = 'docs/guide.md';
     expect(
       deadLinks(
         page,
-        '[a](oss.md#spark) [b](#spark) [c](../../README.md) `src/core` [d](https://x.example/y)',
+        '[a](guide.md#traps) [b](#traps) [c](../README.md) `src/core` [d](https://x.example/y)',
       ),
     ).toEqual([]);
     expect(deadLinks(page, '[a](none.md) [b](#none) `src/none`')).toEqual(['none.md', '#none', 'src/none']);
-    expect(deadMentions('docs/reference/oss.md, "Spark"; docs/reference/oss.md#spark')).toEqual([]);
-    expect(
-      deadMentions('docs/none.md, docs/reference/oss.md, "None"; docs/reference/oss.md#none; decisions/0001'),
-    ).toHaveLength(4);
+    expect(deadMentions('docs/tasks/reruns.md#spark; decisions/0006')).toEqual([]);
+    const dead = ['docs/reruns.md', 'docs/none/reruns.md', 'docs/tasks/reruns.md#none', 'decisions/0001'];
+    expect(deadMentions(dead.join(', '))).toEqual(dead);
+  });
+});
+
+describe('the layout of the manual', () => {
+  it('the index links to every page', () => {
+    const index = textOf('docs/README.md');
+    const manual = pages.filter((page) => /^docs\/(?!README|decisions\/\d)/.test(page));
+    expect(manual.filter((page) => !index.includes(`](${relative('docs', page)})`))).toEqual([]);
+  });
+
+  it('no page for users sends its reader to a decision record', () => {
+    const forUsers = pages.filter((page) => /^(README|clients\/|docs\/(guide|tasks|reference))/.test(page));
+    expect(forUsers.filter((page) => /decisions\/\d/.test(textOf(page)))).toEqual([]);
   });
 });
