@@ -120,6 +120,17 @@ def example(heading: str, directory: Path) -> str:
     return code.replace("s3://lake", f"{directory}/lake")
 
 
+def test_the_first_steps_of_the_readme_overwrite_a_partition_and_append_once(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    readme = (REPOSITORY / "clients/python/README.md").read_text()
+    append, overwrite, keyed = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)[:3]
+    monkeypatch.chdir(tmp_path)
+    exec(append + overwrite + keyed + keyed, {})
+    rows = [file.read_text().split()[1] for file in sorted(tmp_path.glob("events/*/*.csv"))]
+    assert rows == ["1,Ada", "2,Grace", "3,Edsger"]
+
+
 def test_the_airflow_example_publishes_each_dag_run_once(tmp_path: Path) -> None:
     for run in ("monday", "monday", "tuesday"):
         run_task(example("Airflow", tmp_path), run)

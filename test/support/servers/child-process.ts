@@ -6,6 +6,7 @@ const tailLimit = 64 * 1024;
 export interface ChildOptions {
   env?: Record<string, string | undefined>;
   cwd?: string;
+  stdin?: 'pipe';
   /** Creates the error to throw if the command is not found. */
   onMissing?: () => Error;
 }
@@ -47,7 +48,7 @@ export class ManagedChild {
     const child = spawn(command, args, {
       cwd: options.cwd,
       env: { ...process.env, ...options.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [options.stdin ?? 'ignore', 'pipe', 'pipe'],
       detached: true,
     });
     try {

@@ -45,7 +45,7 @@ export async function installPipSpark(version: PipSparkVersion): Promise<{ pytho
 export class PipSpark {
   private constructor(
     private readonly python: string,
-    private readonly home: string,
+    readonly home: string,
   ) {}
 
   /** Creates a Spark home. The jars in `added` are linked into its `jars` folder. */
@@ -107,7 +107,7 @@ export class PipSpark {
     await rm(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  private get env(): Record<string, string> {
+  get env(): Record<string, string> {
     return {
       SPARK_HOME: this.home,
       SPARK_CONF_DIR: join(this.home, 'conf'),

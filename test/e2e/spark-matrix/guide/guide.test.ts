@@ -1,0 +1,132 @@
+import { appendFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { bundleJar } from '../../../support/java/bundle-jar.js';
+import { Observer, StoreReader } from '../../../support/observer/index.js';
+import {
+  freePort,
+  repoRoot,
+  smallJvm,
+  startVersityGw,
+  type S3Access,
+} from '../../../support/servers/index.js';
+import { PipSpark, s3aConf, type PipSparkVersion } from '../../../support/spark/index.js';
+import { Gate } from '../../spark/gate.js';
+import { pipVersions } from '../versions.js';
+import { outputPattern, stepsOf, uuid, type Step } from '../../../support/manual/steps.js';
+import { Terminal } from '../../../support/manual/terminal.js';
+
+it.each(pipVersions())(
+  'the commands and programs of the guide print what it shows, on PySpark %s',
+  { timeout: 1_800_000 },
+  async (_name, version) => {
+    const server = await startVersityGw();
+    onTestFinished(() => server.stop());
+    const observer = await Observer.start({ endpoint: server.endpoint });
+    onTestFinished(() => observer.stop());
+    const bucket = new StoreReader(server, 'my-bucket');
+    onTestFinished(() => bucket.close());
+    await bucket.createBucket();
+    const { region, accessKey, secretKey } = server;
+    const follow = await newUser(version, { endpoint: observer.endpoint, region, accessKey, secretKey });
+
+    const steps = stepsOf(await readFile(join(repoRoot, 'docs/guide.md'), 'utf8'));
+    async function followThrough(words: string): Promise<void> {
+      const count = steps.findIndex(({ text }) => text.includes(words)) + 1;
+      expect(count, `the guide has no further step with '${words}'`).toBeGreaterThan(0);
+      for (const step of steps.splice(0, count)) await follow(step);
+    }
+    const table = async (): Promise<object> => ({
+      rows: (await bucket.parquetRows('events/')).rows,
+      hasSuccess: (await bucket.getObject('events/_SUCCESS')) !== undefined,
+    });
+
+    await followThrough('--limits-complete-concurrency');
+    expect(await table()).toEqual({ rows: 1200, hasSuccess: true });
+
+    // The gate holds the commit after its third file, so that the guide's loop cannot miss it.
+    const gate = new Gate(observer, { kind: 'put', key: /^events\/day=2\/part-/ }, { from: 4 });
+    await followThrough('maxRecordsPerFile');
+    await expect.poll(() => gate.held).not.toEqual([]);
+    await followThrough('--open');
+    gate.drop();
+    await expect.poll(table).toEqual({ rows: 1203, hasSuccess: false });
+
+    await followThrough('jobs repair');
+    expect(await table()).toEqual({ rows: 1200, hasSuccess: false });
+
+    for (const step of steps) await follow(step);
+    expect(await table()).toEqual({ rows: 1200, hasSuccess: true });
+    expect(await bucket.listUploads()).toEqual([]);
+  },
+);
+
+/**
+ * Sets up what the guide presumes: credentials, and a Spark that can read the bucket. The returned function follows one
+ * step. It changes only the path of the clone, the daemon's port and the token of a listed job.
+ */
+async function newUser(version: PipSparkVersion, store: S3Access): Promise<(step: Step) => Promise<void>> {
+  const clone = await mkdtemp(join(tmpdir(), 'commitbridge-guide-'));
+  onTestFinished(() => rm(clone, { recursive: true, force: true, maxRetries: 5 }));
+  const spark = await PipSpark.create(version, {
+    ...s3aConf(store),
+    'spark.master': 'local[2]',
+    'spark.local.dir': join(clone, 'scratch'),
+    'spark.driver.extraJavaOptions': smallJvm.join(' '),
+    'spark.ui.enabled': 'false',
+    'spark.sql.shuffle.partitions': '1',
+  });
+  onTestFinished(() => spark.remove());
+  const address = `127.0.0.1:${await freePort()}`;
+  const inherited = Object.keys(process.env).filter((name) => /^(AWS|COMMITBRIDGE)_/.test(name));
+  const terminal = await Terminal.open(clone, {
+    ...Object.fromEntries(inherited.map((name) => [name, undefined])),
+    ...spark.env,
+    PATH: `${spark.home}/bin:${process.env['PATH']}`,
+    HOME: clone,
+    AWS_ENDPOINT_URL: store.endpoint,
+    AWS_REGION: store.region,
+    AWS_ACCESS_KEY_ID: store.accessKey,
+    AWS_SECRET_ACCESS_KEY: store.secretKey,
+    AWS_EC2_METADATA_DISABLED: 'true',
+    COMMITBRIDGE_LISTEN: address,
+  });
+  onTestFinished(() => terminal.close());
+
+  let listedToken = '';
+  return async (step) => {
+    switch (step.do) {
+      case 'build':
+        expect(step.text).toBe('npm ci\nmvn -f java-shim package -DskipTests\n');
+        return linkBuild(clone);
+      case 'configure':
+        return appendFile(
+          join(spark.home, 'conf/spark-defaults.conf'),
+          step.text.replaceAll('/path/to/clone', clone).replace('127.0.0.1:7420', address),
+        );
+      case 'save':
+        return writeFile(join(clone, step.file), step.text);
+      case 'paste': {
+        // With piped input, Python does not run the start-up file in which `pyspark` creates the session.
+        await writeFile(join(clone, 'pasted.py'), `from pyspark.shell import spark\n${step.text}`);
+        const shown = Array.from(step.text.matchAll(/^print\(.* # (.*\n)/gm), ([, line]) => line);
+        expect(await terminal.run('pyspark < pasted.py')).toMatch(outputPattern(`…\n${shown.join('')}`));
+        return;
+      }
+      case 'run': {
+        const stdout = await terminal.run(step.text.replace(uuid, listedToken));
+        listedToken = uuid.exec(stdout)?.[0] ?? listedToken;
+        if (step.output !== '') expect(stdout, step.text).toMatch(outputPattern(step.output));
+      }
+    }
+  };
+}
+
+/** The test runner has built the daemon and the jar. Building them again would disturb the other suites. */
+async function linkBuild(clone: string): Promise<void> {
+  const jar = join(clone, 'java-shim/bundle/target', basename(bundleJar));
+  await mkdir(dirname(jar), { recursive: true });
+  await symlink(bundleJar, jar);
+  await symlink(join(repoRoot, 'dist'), join(clone, 'dist'));
+}
