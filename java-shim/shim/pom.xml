@@ -129,6 +129,12 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
+    <dependency>
+      <!-- gRPC uses it too, so keep it at gRPC's version. -->
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>2.14.0</version>
+    </dependency>
 
     <dependency>
       <groupId>org.apache.hadoop</groupId>

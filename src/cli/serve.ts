@@ -18,7 +18,7 @@ import { explain } from './check/findings.js';
 import { rootAccess } from './check/root-access.js';
 import type { Command, CommandDeps } from './command.js';
 import { CommandError, exitCodes } from './exit-codes.js';
-import { print } from './io.js';
+import { print, printJson } from './io.js';
 import { loadCommandConfig } from './load-config.js';
 import { beginMetrics } from './first-metrics.js';
 import { openLogger } from './open-logger.js';
@@ -106,6 +106,9 @@ async function serve(
     await refuseUnfitStagings(config, app, logger);
     server = await listen(config, app, logger, metrics);
     onServing(server);
+    // The Spark plugin takes its port from this line, whatever the log's level and format are.
+    if (deps.io.env['_COMMITBRIDGE_PRINT_ADDRESSES'] !== undefined)
+      printJson(deps.io, { message: 'listening', addresses: server.addresses });
     // Set the V8 flags only now: after a flag changes, V8 rejects the code cache of Node's own modules.
     growHeapSlowly(app.engine.partBuffers);
     disableParallelScavenge();

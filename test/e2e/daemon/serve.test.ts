@@ -60,6 +60,13 @@ describe('listening', () => {
     expect(daemon.logs.at(-1)).toMatchObject({ message: 'stopped' });
   });
 
+  it('the daemon prints its addresses to stdout if the Spark plugin asks for them', async () => {
+    sandbox.env = { _COMMITBRIDGE_PRINT_ADDRESSES: '1' };
+    const daemon = await sandbox.serve();
+    expect(await daemon.stop()).toBe(0);
+    expect(JSON.parse(daemon.stdout)).toEqual({ message: 'listening', addresses: [daemon.tcp] });
+  });
+
   it('replaces the stale socket file of a killed daemon', async () => {
     const listen = [`unix://${sandbox.path('cb.sock')}`];
     await (await sandbox.serve({ listen })).kill();

@@ -1,6 +1,6 @@
 package io.commitbridge;
 
-import io.commitbridge.internal.engine.SparkContextFinder;
+import io.commitbridge.internal.committer.QueryEngine;
 import io.commitbridge.internal.settings.DetachedConf;
 import io.commitbridge.internal.upload.AttemptWriter;
 import io.commitbridge.internal.upload.DestinationRoot;
@@ -38,7 +38,7 @@ public class BridgeFileSystem extends FileSystem {
 
   static {
     // This is the only class of the jar that is loaded in an application with a bare SparkContext.
-    SparkContextFinder.start();
+    QueryEngine.INSTALLED.ifPresent(QueryEngine::watchWrites);
   }
 
   private URI uri;

@@ -7,59 +7,88 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Imports between the packages below {@code internal} go one way. */
+/** References between the jar's parts, and between its internal packages, go one way. */
 class PackagesTest {
-  /** Each may import those before it, and no class outside but the two that users see too. */
+  /** Each may use those before it, and no class outside but the two that users see too. */
   private static final List<String> ORDER =
-      Arrays.asList("settings", "engine", "daemon", "application", "store", "rules", "upload",
-          "committer", "protocol");
+      Arrays.asList("settings", "engine", "daemon", "store", "upload", "committer", "rules",
+          "protocol", "application");
   private static final Path INTERNAL = Paths.get("src/main/java/io/commitbridge/internal");
-  private static final Pattern IMPORT =
-      Pattern.compile("^import (?:static )?io\\.commitbridge\\.(.+);$", Pattern.MULTILINE);
+  private static final Path CLASSES = Paths.get("target/classes");
+  /** Finds classes and descriptors, and also the strings with which reflection could hide a use. */
+  private static final Pattern REFERENCE = Pattern.compile(
+      "(io/commitbridge/|io\\.commitbridge\\.internal\\.|org/apache/spark/|scala/)"
+          + "([a-z0-9]+[./])*[A-Z]\\w*");
 
   @Test
-  void packagesImportOnlyThoseBelowThem() throws IOException {
-    List<String> wrong = new ArrayList<>();
-    for (Path file : sources()) {
-      int own = ORDER.indexOf(INTERNAL.relativize(file).getName(0).toString());
-      Matcher imports = IMPORT.matcher(
-          new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
-      while (imports.find()) {
-        String[] names = imports.group(1).split("\\.");
-        boolean allowed = names[0].equals("internal")
-            ? ORDER.indexOf(names[1]) >= 0 && ORDER.indexOf(names[1]) <= own
-            : names[0].equals("proto")
-                || Arrays.asList("ConfKeys", "CommitbridgeException").contains(names[0]);
-        if (!allowed) {
-          wrong.add(INTERNAL.relativize(file) + " imports " + imports.group(1));
-        }
-      }
-    }
-    assertEquals(Collections.emptyList(), wrong);
+  void partsUseOnlyThoseBelowThem() throws IOException {
+    assertEquals(Collections.emptySet(),
+        references((from, to) -> Part.of(to).compareTo(Part.of(from)) > 0));
+  }
+
+  @Test
+  void packagesUseOnlyThoseBelowThem() throws IOException {
+    assertEquals(Collections.emptySet(), references((from, to) -> from.contains(".internal.")
+        && to.startsWith("io.commitbridge.") && rank(to) > rank(from)));
+  }
+
+  @Test
+  void theSearchFindsKnownReferences() throws IOException {
+    assertEquals(1, references((from, to) ->
+        from.endsWith(".BridgePlugin") && to.endsWith(".ApplicationDaemon")).size());
+    assertEquals(1, references((from, to) ->
+        from.endsWith(".TableOptions") && to.endsWith(".SparkSession")).size());
   }
 
   @Test
   void everyPackageHasAPlaceInTheOrderAndAWordOnWhatItIsFor() throws IOException {
-    List<String> described = sources().stream().map(INTERNAL::relativize)
+    List<String> described = files(INTERNAL, ".java").stream().map(INTERNAL::relativize)
         .filter(file -> file.endsWith("package-info.java"))
         .map(file -> file.getName(0).toString()).sorted().collect(Collectors.toList());
     assertEquals(ORDER.stream().sorted().collect(Collectors.toList()), described);
-    assertEquals(ORDER.size(), sources().stream().map(Path::getParent).distinct().count());
+    assertEquals(ORDER.size(),
+        files(INTERNAL, ".java").stream().map(Path::getParent).distinct().count());
   }
 
-  private static List<Path> sources() throws IOException {
-    try (Stream<Path> files = Files.walk(INTERNAL)) {
-      return files.filter(file -> file.toString().endsWith(".java")).collect(Collectors.toList());
+  private static int rank(String name) {
+    if (name.contains(".internal.")) {
+      return ORDER.indexOf(name.split("\\.")[3]);
+    }
+    return Part.of(name) == Part.CLIENT ? -1 : ORDER.size();
+  }
+
+  /** Returns the matching references in the class files. A nested class counts as its outer one. */
+  private static Set<String> references(BiPredicate<String, String> filter) throws IOException {
+    Set<String> found = new TreeSet<>();
+    for (Path file : files(CLASSES, ".class")) {
+      String from = CLASSES.relativize(file).toString().split("[$.]")[0].replace('/', '.');
+      Matcher names =
+          REFERENCE.matcher(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1));
+      while (!from.contains(".proto.") && names.find()) {
+        String to = names.group().replace('/', '.');
+        if (filter.test(from, to)) {
+          found.add(from + " uses " + to);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static List<Path> files(Path directory, String suffix) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).collect(Collectors.toList());
     }
   }
 }

@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Test;
 class BundleIT {
   private static final String PREFIX = "io/commitbridge/";
   private static final int JAVA_8 = 52;
-  /** What Hadoop and Spark find without being told. */
+  /** What Hadoop, Spark and the committer find without being told. */
   private static final List<String> SERVICES = Arrays.asList("org.apache.hadoop.fs.FileSystem",
-      "org.apache.spark.sql.SparkSessionExtensionsProvider");
+      "org.apache.spark.sql.SparkSessionExtensionsProvider",
+      "io.commitbridge.internal.committer.QueryEngine");
 
   private static JarFile open() throws IOException {
     return new JarFile(System.getProperty("bundle.jar"));

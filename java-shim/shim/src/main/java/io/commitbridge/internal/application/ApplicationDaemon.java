@@ -3,16 +3,16 @@ package io.commitbridge.internal.application;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.HandedFiles;
 import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.internal.store.PrivateDaemon;
+import java.io.Closeable;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.hadoop.conf.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +22,11 @@ import org.slf4j.LoggerFactory;
  * Its process is replaced if it dies or if a bucket's settings change. The address and the secret
  * stay the same, so running tasks only retry their calls.
  */
-public final class ApplicationDaemon {
+public final class ApplicationDaemon implements PrivateDaemon {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationDaemon.class);
   private static final long RESTART_DELAY_MS = 1_000;
   /** After so many failed starts, only the next job tries again, and it reports the error. */
   private static final int RESTART_TRIES = 10;
-  private static final Map<String, ApplicationDaemon> BY_ENDPOINT = new ConcurrentHashMap<>();
 
   private final Configuration conf;
   private final String bindAddress;
@@ -37,16 +36,11 @@ public final class ApplicationDaemon {
   private final Map<String, String> settings = new LinkedHashMap<>();
   private final Map<String, String> files = new LinkedHashMap<>();
   private Map<String, String> variables;
-  /** The number of actions that rely on the current {@link #variables}. */
+  /** The number of callers that rely on the current {@link #variables}. */
   private int users;
   private DaemonProcess process;
   private int port;
   private boolean isStopped;
-
-  /** Calls to the daemon. */
-  public interface Action<T> {
-    T run() throws IOException;
-  }
 
   private ApplicationDaemon(Configuration conf, String bindAddress) throws IOException {
     this.conf = new Configuration(conf);
@@ -91,24 +85,6 @@ public final class ApplicationDaemon {
     return daemon;
   }
 
-  /**
-   * Runs an action. If the endpoints name a daemon of this JVM, that daemon has the given settings
-   * until the action ends. See {@link Roots#update} for them.
-   */
-  public static <T> T withSettings(List<String> endpoints, Map<String, Configuration> ofFileSystems,
-      Configuration ofOthers, Action<T> action) throws IOException {
-    ApplicationDaemon daemon = BY_ENDPOINT.get(String.join(",", endpoints));
-    if (daemon == null) {
-      return action.run();
-    }
-    daemon.acquire(ofFileSystems, ofOthers);
-    try {
-      return action.run();
-    } finally {
-      daemon.release();
-    }
-  }
-
   /** What each JVM of the application needs in its configuration. */
   public Map<String, String> settings() {
     return settings;
@@ -129,11 +105,12 @@ public final class ApplicationDaemon {
     }
   }
 
-  private synchronized void acquire(Map<String, Configuration> ofFileSystems,
-      Configuration ofOthers) throws IOException {
+  @Override
+  public synchronized Closeable hold(Map<String, Configuration> byBucket, Configuration ofOthers)
+      throws IOException {
     Map<String, String> wanted = variables;
     if (roots != null) {
-      roots.update(ofFileSystems, ofOthers);
+      roots.update(byBucket, ofOthers);
       wanted = roots.variables();
     }
     // Another thread may have checked the store and not yet set its job up. A change of the store
@@ -160,6 +137,7 @@ public final class ApplicationDaemon {
       throw e;
     }
     users++;
+    return this::release;
   }
 
   private synchronized void release() {

@@ -1,5 +1,7 @@
 package io.commitbridge.internal.application;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import java.io.BufferedReader;
@@ -16,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
 import org.slf4j.Logger;
@@ -32,9 +32,6 @@ final class DaemonProcess {
   /** It lets calls end, and cleans up after the last jobs. */
   private static final long TO_END_SECONDS = 60;
   private static final int LINES_SHOWN = 20;
-  private static final Pattern LISTENING =
-      Pattern.compile("\"message\":\"listening\",\"addresses\":\\[\"[^\"]*:(\\d+)\"");
-  private static final Pattern TROUBLE = Pattern.compile("\"level\":\"(?:warn|error)\"");
 
   /**
    * Ends the daemon in order when its standard input ends: when it's told to, or when the driver is
@@ -65,8 +62,24 @@ final class DaemonProcess {
 
   private final Process process;
   private final Path folder;
-  private final CompletableFuture<String> port = new CompletableFuture<>();
+  private final CompletableFuture<Integer> port = new CompletableFuture<>();
   private final CompletableFuture<Void> exit = new CompletableFuture<>();
+
+  /** One line of the daemon's output. A line that is not JSON has no fields. */
+  private static final class Event {
+    private static final Gson GSON = new Gson();
+    private String level;
+    private String message;
+    private String[] addresses;
+
+    static Event parse(String line) {
+      try {
+        return line.startsWith("{") ? GSON.fromJson(line, Event.class) : new Event();
+      } catch (JsonParseException e) {
+        return new Event();
+      }
+    }
+  }
 
   private DaemonProcess(Process process, Path folder) {
     this.folder = folder;
@@ -93,7 +106,8 @@ final class DaemonProcess {
             PREFIX + file.getKey(), write(folder.resolve(file.getKey()), file.getValue()));
       }
       environment.put(PREFIX + "DRAIN_NOTICE", "0s");
-      // The line that names the port has this level.
+      environment.put("_COMMITBRIDGE_PRINT_ADDRESSES", "1");
+      // Earlier releases ignore that variable, but they log the same event at this level.
       environment.put(PREFIX + "LOG_LEVEL", "info");
       environment.put(EXTRA_CAS, write(folder.resolve("authorities.pem"),
           TrustedAuthorities.pem(environment.getOrDefault(EXTRA_CAS, ""))));
@@ -123,7 +137,7 @@ final class DaemonProcess {
   }
 
   int port() {
-    return Integer.parseInt(port.join());
+    return port.join();
   }
 
   /** Completes when the process has ended, for whatever reason. */
@@ -165,19 +179,22 @@ final class DaemonProcess {
         "The application's own daemon " + what + ": " + String.join("\n", said));
   }
 
-  /** Its log goes into the driver's, warnings and errors as such. */
+  /** Takes the port from the daemon's output, and copies that output to the driver's log. */
   private void passOn(List<String> said) {
     try (BufferedReader lines = new BufferedReader(
         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        Matcher listening = LISTENING.matcher(line);
-        if (listening.find()) {
-          port.complete(listening.group(1));
+        Event event = Event.parse(line);
+        if ("listening".equals(event.message)) {
+          String address = event.addresses[0];
+          port.complete(Integer.valueOf(address.substring(address.lastIndexOf(':') + 1)));
         } else if (!port.isDone() && said.size() < LINES_SHOWN) {
           said.add(line);
         }
-        if (TROUBLE.matcher(line).find()) {
+        if ("warn".equals(event.level) || "error".equals(event.level)) {
           LOG.warn("The application's daemon: {}", line);
+        } else if (event.message == null) {
+          LOG.info("The application's daemon: {}", line);
         } else {
           LOG.debug("The application's daemon: {}", line);
         }

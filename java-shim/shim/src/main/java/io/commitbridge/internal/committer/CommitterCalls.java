@@ -2,7 +2,6 @@ package io.commitbridge.internal.committer;
 
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.HCatalogStaging;
-import io.commitbridge.internal.engine.TableOptions;
 import java.io.IOException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
@@ -66,7 +65,7 @@ public interface CommitterCalls {
   /** Chooses by the destination's scheme. Nothing is sent. */
   static <C extends JobContext> CommitterCalls create(
       Path path, C context, PassThroughFactory<C> passThrough) throws IOException {
-    TableOptions.ignore(context.getConfiguration());
+    QueryEngine.INSTALLED.ifPresent(it -> it.ignoreTableOptions(context.getConfiguration()));
     if (!StrayCommitterFactory.diverts(path, context.getConfiguration())
         && Destination.isBridged(path, context.getConfiguration())
         && !HCatalogStaging.contains(path, context.getConfiguration())) {

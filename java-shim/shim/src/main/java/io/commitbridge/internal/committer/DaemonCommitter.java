@@ -6,6 +6,7 @@ import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.upload.AttemptFiles;
 import io.commitbridge.internal.upload.AttemptRegistry;
@@ -25,6 +26,7 @@ import io.commitbridge.proto.v1.ExactWinners;
 import io.commitbridge.proto.v1.FileChanges;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.PendingFile;
+import io.commitbridge.proto.v1.SetupJobResponse;
 import io.commitbridge.proto.v1.SetupTaskResponse;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
@@ -51,9 +53,11 @@ public final class DaemonCommitter implements CommitterCalls {
   private final JobContext created;
   private final JobBinding binding;
   private final JobSetup setup;
-  private final Rerun rerun;
+  private Rerun rerun = Rerun.NO_HISTORY;
+  /** The earlier job that has committed this job's idempotency key, or null. */
+  private String committedBy;
   private boolean hasNoRows;
-  /** Null under Spark's commit protocol, which has {@link StrayFiles} instead. */
+  /** Null under Spark's commit protocol, which collects stray files itself. */
   private final HadoopWorkPaths hadoopWorkPaths;
   private final FailedCommit failedCommit = new FailedCommit();
   private boolean committed;
@@ -72,8 +76,7 @@ public final class DaemonCommitter implements CommitterCalls {
     destination = outputPath.toString();
     created = context;
     this.binding = binding;
-    rerun = new Rerun(outputPath);
-    setup = new JobSetup(outputPath, destination, binding, rerun);
+    setup = new JobSetup(outputPath, destination, binding);
     hadoopWorkPaths = binding.isToldOfCommits() ? null : new HadoopWorkPaths(outputPath);
     // A jar that was added to a running JVM comes too late for the services that Hadoop has read.
     conf.setIfUnset("fs." + WorkPath.SCHEME + ".impl", "io.commitbridge.BridgeFileSystem");
@@ -128,7 +131,10 @@ public final class DaemonCommitter implements CommitterCalls {
 
   @Override
   public void setupJob(JobContext context) throws IOException {
-    setup.run(context);
+    binding.check(outputPath, context.getConfiguration());
+    rerun = Rerun.of(outputPath, context.getConfiguration(), binding);
+    SetupJobResponse response = setup.run(context, rerun);
+    committedBy = response.getAlreadyCommitted() ? response.getCommittedBy() : null;
     TaskAttemptContext subtask = setup.shareWithTask(context, created);
     if (subtask != null) {
       // Flink never calls setupTask.
@@ -188,7 +194,7 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   private void answered(CommitJobWithPendingsetsResponse response) throws IOException {
-    rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
+    committedBy = response.getAlreadyCommitted() ? response.getCommittedBy() : null;
     logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
         response.hasChanges() ? describe(response.getChanges()) : "");
     response.getWarningsList().forEach(LOG::warn);
@@ -199,7 +205,7 @@ public final class DaemonCommitter implements CommitterCalls {
     publish(context, () -> {
       CommitJobResponse response =
           client(context).commitJob(request.setJob(jobOfDriver(context)).build(), rerun.read());
-      rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
+      committedBy = response.getAlreadyCommitted() ? response.getCommittedBy() : null;
       logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
           response.hasChanges() ? describe(response.getChanges()) : "");
       response.getWarningsList().forEach(LOG::warn);
@@ -212,20 +218,25 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   private void logCommit(long files, long bytes, long tasks, String changes) {
-    if (!rerun.isAlreadyCommitted()) {
+    if (committedBy == null) {
       LOG.info("Job committed: destination={} files={} bytes={} tasks={}{}", destination, files,
           bytes, tasks, changes);
     }
   }
 
   private void publish(JobContext context, Interrupts.Action commit) throws IOException {
-    if (rerun.isAlreadyCommitted()) {
+    if (committedBy != null) {
       // The key may have expired since SetupJob, and a commit would then publish the rows again.
       Interrupts.putOff(() -> discard(context));
     } else {
       sendCommit(context, commit);
     }
-    rerun.succeeded(context.getConfiguration());
+    rerun.succeeded();
+    if (committedBy != null) {
+      LOG.warn("The write published nothing, because its idempotency key is already committed:"
+          + " destination={} key={} committed_by={}", destination,
+          IdempotencyKey.of(context.getConfiguration()), committedBy);
+    }
   }
 
   private void discard(JobContext context) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * call finds. A user who then reruns an append gets every row twice. So the abort is sent from
  * within commitJob, while the result can still become a success.
  */
-final class FailedCommit {
+public final class FailedCommit {
   private static final Logger LOG = LoggerFactory.getLogger(FailedCommit.class);
 
   /** Sends AbortJob. */
@@ -108,7 +108,7 @@ final class FailedCommit {
   }
 
   /** Returns the daemon's reason for an error, also if a Hadoop exception wraps the error. */
-  static String reason(IOException error) {
+  public static String reason(IOException error) {
     Throwable own = error instanceof CommitbridgeException ? error : error.getCause();
     return own instanceof CommitbridgeException
         ? ((CommitbridgeException) own).getReason() : "UNKNOWN";

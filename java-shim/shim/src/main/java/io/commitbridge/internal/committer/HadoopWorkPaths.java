@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Other jobs may use the same {@code _temporary}, so only directories that are named after this
  * job's attempts are read or deleted.
  */
-final class HadoopWorkPaths {
+public final class HadoopWorkPaths {
   private static final Logger LOG = LoggerFactory.getLogger(HadoopWorkPaths.class);
   private static final String TEMPORARY = FileOutputCommitter.PENDING_DIR_NAME;
 
@@ -40,12 +40,12 @@ final class HadoopWorkPaths {
   private volatile long writesBeforeTask;
   private volatile boolean taskWasAborted;
 
-  HadoopWorkPaths(Path destination) {
+  public HadoopWorkPaths(Path destination) {
     this.destination = destination;
   }
 
   /** Returns the directory that FileOutputCommitter of the context's API gives to the attempt. */
-  Path of(TaskAttemptContext context) {
+  public Path of(TaskAttemptContext context) {
     String configured = context.getConfiguration().get(MRJobConfig.TASK_OUTPUT_DIR, "");
     boolean isOldApi = context instanceof org.apache.hadoop.mapred.TaskAttemptContext;
     return isOldApi && configured.startsWith(destination.toUri().getScheme() + ":")
@@ -70,7 +70,7 @@ final class HadoopWorkPaths {
   }
 
   /** As {@link #moveInto}, for a caller that has its own reason to expect files. */
-  void move(Path workPath, TaskAttemptContext context) throws IOException {
+  public void move(Path workPath, TaskAttemptContext context) throws IOException {
     FileSystem fs = destination.getFileSystem(context.getConfiguration());
     for (Path directory : directories(context)) {
       FileStatus[] children = list(fs, directory);
@@ -88,7 +88,7 @@ final class HadoopWorkPaths {
     }
   }
 
-  boolean areUsed(TaskAttemptContext context) throws IOException {
+  public boolean areUsed(TaskAttemptContext context) throws IOException {
     FileSystem fs = destination.getFileSystem(context.getConfiguration());
     for (Path directory : directories(context)) {
       FileStatus[] children = list(fs, directory);
@@ -131,7 +131,7 @@ final class HadoopWorkPaths {
     }
   }
 
-  void deleteAttempt(TaskAttemptContext context) {
+  public void deleteAttempt(TaskAttemptContext context) {
     delete(FileOutputCommitter.getTaskAttemptPath(context, destination), context);
   }
 
@@ -192,7 +192,7 @@ final class HadoopWorkPaths {
   }
 
   /** For a driver that does not know the names of its attempts. */
-  void deleteEmptyParents(Configuration conf) {
+  public void deleteEmptyParents(Configuration conf) {
     Path attempts =
         new Path(destination, TEMPORARY + "/" + Attempts.jobAttempt(conf) + "/" + TEMPORARY);
     try {

@@ -7,7 +7,6 @@ import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.AccessWarnings;
 import io.commitbridge.internal.engine.HiddenFiles;
-import io.commitbridge.internal.engine.LateSettings;
 import io.commitbridge.internal.engine.S3aSettings;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.settings.ObjectOptions;
@@ -23,6 +22,7 @@ import io.commitbridge.proto.v1.Protection;
 import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.proto.v1.SetupJobResponse;
 import io.commitbridge.proto.v1.TaskRecords;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,18 +51,16 @@ public final class JobSetup {
   private final Path outputPath;
   private final String destination;
   private final JobBinding binding;
-  private final Rerun rerun;
   /** One for each driver: a replay has the same, another driver has not. */
   private final String setupId = UUID.randomUUID().toString();
   private volatile String token;
   private volatile boolean mayHaveHappened;
   private volatile long maxMessageBytes = Long.MAX_VALUE;
 
-  JobSetup(Path outputPath, String destination, JobBinding binding, Rerun rerun) {
+  JobSetup(Path outputPath, String destination, JobBinding binding) {
     this.outputPath = outputPath;
     this.destination = destination;
     this.binding = binding;
-    this.rerun = rerun;
   }
 
   /** The token that this instance set up, or null. */
@@ -80,12 +78,9 @@ public final class JobSetup {
     return maxMessageBytes;
   }
 
-  void run(JobContext context) throws IOException {
+  SetupJobResponse run(JobContext context, Rerun rerun) throws IOException {
     Configuration conf = context.getConfiguration();
-    binding.check(outputPath, conf);
-    rerun.prepare(conf, binding);
     UnknownKeys.warn(conf);
-    LateSettings.warn(conf);
     S3aSettings.warn(outputPath, conf);
     AccessWarnings.warn(outputPath, conf);
     JobOptions options = options(conf);
@@ -95,7 +90,7 @@ public final class JobSetup {
     Protection protection = stores.protectionOf(outputPath);
     List<Path> directories = new ArrayList<>(Collections.singleton(outputPath));
     options.getConflictPathsList().forEach(path -> directories.add(new Path(path)));
-    stores.forWrite(directories, () -> {
+    try (Closeable held = stores.holdDaemon(directories, conf)) {
       DaemonClient client = new DaemonClient(settings, Progress.of(context));
       GetServerInfoResponse info = client.getServerInfo(destination);
       DaemonVersions.requireCommonGround(info, settings);
@@ -103,13 +98,12 @@ public final class JobSetup {
       for (Path directory : new LinkedHashSet<>(directories)) {
         stores.requireSame(directory);
       }
-      setUp(context, client, settings, all, info);
-      return null;
-    });
+      return setUp(context, client, settings, all, info, rerun);
+    }
   }
 
-  private void setUp(JobContext context, DaemonClient client, Settings settings, JobOptions options,
-      GetServerInfoResponse info) throws IOException {
+  private SetupJobResponse setUp(JobContext context, DaemonClient client, Settings settings,
+      JobOptions options, GetServerInfoResponse info, Rerun rerun) throws IOException {
     Configuration conf = context.getConfiguration();
     sayInlineLimit(info, settings, conf);
     if (info.getLimits().getMaxMessageBytes() > 0) {
@@ -119,14 +113,14 @@ public final class JobSetup {
         ? token : binding.nameForSetup(conf, context.getJobID(), destination);
     String sharedId = SetupRequests.sharedSetupId(conf, context.getJobID());
     SetupJobRequest.Builder request = SetupJobRequest.newBuilder()
-        .setSetupId(sharedId == null ? setupId : sharedId)
+        .setSetupId(sharedId == null ? setupId : sharedId).setWriteName(rerun.writeName())
         .setOptions(options.toBuilder().setPublishManifest(settings.publishManifest)
             .setEmptySuccessMarker(settings.emptySuccessMarker))
         .setDescription(description(context, settings.user))
         .setProtocolVersion(DaemonVersions.protocolVersion(options, info))
         .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"));
     try {
-      send(client, request.setJob(job(name, conf)).build());
+      return send(client, request.setJob(job(name, conf)).build(), rerun);
     } catch (CommitbridgeException e) {
       String further = JobTokens.forFurtherOutput(name, destination);
       if (!e.getReason().equals("JOB_EXISTS")
@@ -134,7 +128,7 @@ public final class JobSetup {
           || !SetupRequests.isForOtherDestination(client, request.getJob())) {
         throw SetupRequests.withAdvice(e, conf, context.getJobID());
       }
-      send(client, request.setJob(job(further, conf)).build());
+      return send(client, request.setJob(job(further, conf)).build(), rerun);
     }
   }
 
@@ -168,22 +162,22 @@ public final class JobSetup {
     return Attempts.job(Collections.singletonList(name), Attempts.jobAttempt(conf), destination);
   }
 
-  private void send(DaemonClient client, SetupJobRequest request) throws IOException {
+  private SetupJobResponse send(DaemonClient client, SetupJobRequest request, Rerun rerun)
+      throws IOException {
     String name = request.getJob().getTokens(0);
     try {
-      SetupJobResponse response = client.setupJob(
-          request.toBuilder().setWriteName(rerun.writeName()).build(), rerun.read());
+      SetupJobResponse response = client.setupJob(request, rerun.read());
       HiddenFiles.warnIfKept(request, response);
-      rerun.answered(response.getAlreadyCommitted(), response.getCommittedBy());
+      mayHaveHappened = true;
+      token = name;
+      LOG.info("Job set up: token={} destination={}", name, destination);
+      return response;
     } catch (CommitbridgeException e) {
       // After a refusal the name may be another driver's job, which abortJob must leave alone.
       mayHaveHappened = mayHaveHappened || isOutcomeUnknown(e);
       token = mayHaveHappened ? name : token;
       throw rerun.failed(e);
     }
-    mayHaveHappened = true;
-    token = name;
-    LOG.info("Job set up: token={} destination={}", name, destination);
   }
 
   private static boolean isOutcomeUnknown(CommitbridgeException e) {

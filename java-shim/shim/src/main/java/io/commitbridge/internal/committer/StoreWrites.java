@@ -12,7 +12,7 @@ import org.apache.hadoop.fs.Path;
  * Determines, without a store request, whether this JVM may have written through the destination's
  * own FileSystem. Most tasks have not, and they may have no credentials or no route to the store.
  */
-final class StoreWrites {
+public final class StoreWrites {
   /** These connectors count their writes as write operations in Hadoop's statistics. */
   private static final List<String> COUNTING_CONNECTORS = Arrays.asList(
       "org.apache.hadoop.fs.s3a.S3AFileSystem",
@@ -30,7 +30,7 @@ final class StoreWrites {
    * the connector was used for.
    */
   @SuppressWarnings("deprecation") // GlobalStorageStatistics holds only one connector per scheme.
-  static long count() {
+  public static long count() {
     long count = 0;
     for (FileSystem.Statistics statistics : FileSystem.getAllStatistics()) {
       if (!OTHER_SCHEMES.contains(statistics.getScheme())) {
@@ -45,7 +45,7 @@ final class StoreWrites {
    *
    * @param countBefore the value of {@link #count} at the start of the period in question
    */
-  static boolean arePossible(Path destination, Configuration conf, long countBefore) {
+  public static boolean arePossible(Path destination, Configuration conf, long countBefore) {
     String connector = DestinationFileSystem.connector(destination.toUri().getScheme(), conf);
     if (connector == null) {
       return false;

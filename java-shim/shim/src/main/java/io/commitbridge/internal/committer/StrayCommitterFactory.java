@@ -13,7 +13,7 @@ import org.apache.hadoop.mapreduce.lib.output.PathOutputCommitterFactory;
 
 /**
  * The committer factory within a task of Spark's commit protocol. Nothing calls the committer that
- * a format gets there, so its work path must be the one that {@link StrayFiles} checks.
+ * a format gets there, so its work path must be the one that the protocol checks.
  */
 public final class StrayCommitterFactory extends PathOutputCommitterFactory {
   private static final String DIRECTORY = "commitbridge.internal.task.output-directory";
@@ -24,7 +24,7 @@ public final class StrayCommitterFactory extends PathOutputCommitterFactory {
   /** Hadoop creates the factory by reflection. */
   public StrayCommitterFactory() {}
 
-  static void install(Configuration task) {
+  public static void install(Configuration task) {
     String directory = task.get(FileOutputFormat.OUTDIR);
     if (directory != null && task.get(DIRECTORY) == null) {
       task.set(DIRECTORY, directory);
@@ -34,7 +34,7 @@ public final class StrayCommitterFactory extends PathOutputCommitterFactory {
   }
 
   /** Returns null outside a task of the commit protocol. */
-  static Path outputDirectory(Configuration conf) {
+  public static Path outputDirectory(Configuration conf) {
     String directory = conf.get(DIRECTORY);
     return directory == null ? null : Destination.qualify(new Path(directory), conf);
   }
@@ -49,7 +49,7 @@ public final class StrayCommitterFactory extends PathOutputCommitterFactory {
     return isDiverted;
   }
 
-  static long pathsGiven() {
+  public static long pathsGiven() {
     return PATHS_GIVEN.get();
   }
 

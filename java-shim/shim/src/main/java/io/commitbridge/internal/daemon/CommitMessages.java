@@ -2,7 +2,6 @@ package io.commitbridge.internal.daemon;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
-import io.commitbridge.internal.engine.ReadHistory.Read;
 import io.commitbridge.proto.v1.ClosedFile;
 import io.commitbridge.proto.v1.ClosedFiles;
 import io.commitbridge.proto.v1.CommitJobHeader;
@@ -11,9 +10,11 @@ import io.commitbridge.proto.v1.CommitTaskHeader;
 import io.commitbridge.proto.v1.CommitTaskRequest;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.Pendingsets;
+import io.commitbridge.proto.v1.ReadAge;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** What the calls of several messages send: a header, then batches. */
 final class CommitMessages {
@@ -41,7 +42,7 @@ final class CommitMessages {
 
   /** A pendingset larger than a batch has a message of its own. Their bytes aren't copied. */
   static List<CommitJobWithPendingsetsRequest> ofJob(
-      CommitJobHeader base, List<byte[]> pendingsets, Read read) {
+      CommitJobHeader base, List<byte[]> pendingsets, Supplier<ReadAge> read) {
     List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
     all.add(headerOf(base, pendingsets.size(), false, read));
     Pendingsets.Builder batch = Pendingsets.newBuilder();
@@ -62,7 +63,7 @@ final class CommitMessages {
   }
 
   static List<CommitJobWithPendingsetsRequest> ofWinners(
-      CommitJobHeader base, List<TaskAttemptRef> winners, Read read) {
+      CommitJobHeader base, List<TaskAttemptRef> winners, Supplier<ReadAge> read) {
     List<CommitJobWithPendingsetsRequest> all = new ArrayList<>();
     all.add(headerOf(base, winners.size(), true, read));
     for (List<TaskAttemptRef> batch : Lists.partition(winners, WINNERS_PER_MESSAGE)) {
@@ -72,11 +73,11 @@ final class CommitMessages {
   }
 
   private static CommitJobWithPendingsetsRequest headerOf(
-      CommitJobHeader base, int count, boolean namesAttempts, Read read) {
+      CommitJobHeader base, int count, boolean namesAttempts, Supplier<ReadAge> read) {
     CommitJobHeader.Builder header = base.toBuilder()
         .setPendingsetCount(count).setNamesAttempts(namesAttempts);
     if (read != null) {
-      header.setReadAge(read.age());
+      header.setReadAge(read.get());
     }
     return CommitJobWithPendingsetsRequest.newBuilder().setHeader(header).build();
   }

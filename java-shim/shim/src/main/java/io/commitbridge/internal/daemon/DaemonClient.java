@@ -5,7 +5,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.commitbridge.internal.daemon.Rpc.Limits;
-import io.commitbridge.internal.engine.ReadHistory.Read;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.AbortFileRequest;
 import io.commitbridge.proto.v1.AbortJobRequest;
@@ -34,6 +33,7 @@ import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.Protection;
+import io.commitbridge.proto.v1.ReadAge;
 import io.commitbridge.proto.v1.RecoverTaskRequest;
 import io.commitbridge.proto.v1.RepairDestinationRequest;
 import io.commitbridge.proto.v1.SetupJobRequest;
@@ -124,11 +124,12 @@ public final class DaemonClient {
                 .setProtection(protection).build()));
   }
 
-  /** @param read what the application has read of the destination, or null; also in the commits */
-  public SetupJobResponse setupJob(SetupJobRequest request, Read read) throws IOException {
+  /** @param read gives each try the age of the application's reads, or is null; also in commits */
+  public SetupJobResponse setupJob(SetupJobRequest request, Supplier<ReadAge> read)
+      throws IOException {
     return watched("SetupJob", request.getJob(), usual(0).inSpiteOfInterrupts(),
         onJobService(stub -> stub.setupJob(
-            read == null ? request : request.toBuilder().setReadAge(read.age()).build())));
+            read == null ? request : request.toBuilder().setReadAge(read.get()).build())));
   }
 
   /** Whether the daemon is new enough for {@link #repairDestination}. */
@@ -178,21 +179,22 @@ public final class DaemonClient {
     }
   }
 
-  public CommitJobResponse commitJob(CommitJobRequest request, Read read) throws IOException {
+  public CommitJobResponse commitJob(CommitJobRequest request, Supplier<ReadAge> read)
+      throws IOException {
     return commit("CommitJob", request.getJob(), (channel, deadlineMs) -> JobServiceGrpc
         .newFutureStub(channel).withExecutor(AT_ONCE)
         .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)
-        .commitJob(read == null ? request : request.toBuilder().setReadAge(read.age()).build()));
+        .commitJob(read == null ? request : request.toBuilder().setReadAge(read.get()).build()));
   }
 
-  public CommitJobWithPendingsetsResponse commitJobWithPendingsets(
-      CommitJobHeader header, List<byte[]> pendingsets, Read read) throws IOException {
+  public CommitJobWithPendingsetsResponse commitJobWithPendingsets(CommitJobHeader header,
+      List<byte[]> pendingsets, Supplier<ReadAge> read) throws IOException {
     return commitInBatches(header.getJob(), () -> CommitMessages.ofJob(header, pendingsets, read));
   }
 
   /** As {@link #commitJob}, for more winners than fit in one message. */
-  public CommitJobWithPendingsetsResponse commitJobWithWinners(
-      CommitJobHeader header, List<TaskAttemptRef> winners, Read read) throws IOException {
+  public CommitJobWithPendingsetsResponse commitJobWithWinners(CommitJobHeader header,
+      List<TaskAttemptRef> winners, Supplier<ReadAge> read) throws IOException {
     return commitInBatches(header.getJob(), () -> CommitMessages.ofWinners(header, winners, read));
   }
 

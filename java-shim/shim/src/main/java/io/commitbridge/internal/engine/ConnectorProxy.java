@@ -48,7 +48,7 @@ public final class ConnectorProxy {
     return "http://" + host + ":" + port;
   }
 
-  /** Resolves the proxy's name anew. */
+  /** Looks up the proxy's host name on each call, because its IP address may change. */
   public InetSocketAddress address() {
     return new InetSocketAddress(host, port);
   }

@@ -19,7 +19,7 @@ public final class SparkApplication {
   }
 
   /** The value of a key at the start, or an empty text where it had none, and outside Spark. */
-  static String setting(String key, ClassLoader loader) {
+  public static String setting(String key, ClassLoader loader) {
     try {
       Class<?> type = Class.forName("org.apache.spark.SparkEnv", false, loader);
       Object env = type.getMethod("get").invoke(null);

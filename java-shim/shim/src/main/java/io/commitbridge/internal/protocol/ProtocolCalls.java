@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.internal.committer.JobSetup;
-import io.commitbridge.internal.committer.StrayFiles;
 import io.commitbridge.internal.committer.TaskSetups;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;

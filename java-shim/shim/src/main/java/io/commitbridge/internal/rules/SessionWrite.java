@@ -3,24 +3,31 @@ package io.commitbridge.internal.rules;
 import com.google.common.collect.MapMaker;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.engine.ReadHistory;
-import io.commitbridge.internal.engine.ReadHistory.Read;
+import io.commitbridge.internal.committer.FailedCommit;
+import io.commitbridge.internal.committer.Rerun;
 import io.commitbridge.internal.engine.RunningStatement;
+import io.commitbridge.internal.rules.ReadHistory.Read;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.proto.v1.ReadAge;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /** What a Spark session has done before one of its writes: its reads, and its use of the key. */
-public final class SessionWrite {
+final class SessionWrite implements Rerun {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionWrite.class);
   /** The destinations and keys that have succeeded, by the session or context that has the key. */
   private static final Map<Object, Set<String>> USED = new MapMaker().weakKeys().makeMap();
 
@@ -31,6 +38,7 @@ public final class SessionWrite {
   /** Null unless the key is a setting. A write option cannot reach a second write by accident. */
   private final Set<String> used;
   private final String use;
+  private Read read;
 
   private SessionWrite(SparkSession session, Path destination, Configuration conf) {
     this.session = session;
@@ -43,10 +51,22 @@ public final class SessionWrite {
     use = ReadHistory.placeOf(destination) + "\n" + key;
   }
 
-  /** Returns the write that this thread sets up, or null if the thread has no session. */
-  public static SessionWrite current(Path destination, Configuration conf) {
+  /** Checks and returns the write that this thread sets up. */
+  static Rerun current(Path destination, Configuration conf, boolean defersDeletions)
+      throws CommitbridgeException {
     Option<SparkSession> session = SparkSession.getActiveSession();
-    return session.isEmpty() ? null : new SessionWrite(session.get(), destination, conf);
+    if (session.isEmpty()) {
+      return NO_HISTORY;
+    }
+    SessionWrite write = new SessionWrite(session.get(), destination, conf);
+    try {
+      write.checkKey();
+      write.read = write.findRead(defersDeletions);
+    } catch (ReflectiveOperationException | LinkageError e) {
+      LOG.warn("The write to {} is not checked for stale reads, because Commitbridge does not know"
+          + " this version of Spark: {}", destination, e.toString());
+    }
+    return write;
   }
 
   private Object ownerOf(String key) {
@@ -58,7 +78,7 @@ public final class SessionWrite {
   }
 
   /** Fails if the key would make the daemon skip a write that is no rerun. */
-  public void checkKey() throws CommitbridgeException {
+  private void checkKey() throws CommitbridgeException {
     if (used != null && used.contains(use)) {
       throw reused();
     }
@@ -71,7 +91,8 @@ public final class SessionWrite {
    * Names a write whose key is a setting, and returns "" for any other. A restarted stream skips
    * the batch that used the key, so only the daemon can tell that the next one is no rerun.
    */
-  public String name() {
+  @Override
+  public String writeName() {
     if (used == null) {
       return "";
     }
@@ -96,6 +117,7 @@ public final class SessionWrite {
   }
 
   /** Two concurrent writes both pass {@link #checkKey}, so the later one fails here. */
+  @Override
   public void succeeded() throws CommitbridgeException {
     if (used != null && !used.add(use)) {
       throw reused();
@@ -112,7 +134,7 @@ public final class SessionWrite {
    *
    * @param defersDeletions false for the committer classes
    */
-  public Read read(boolean defersDeletions) throws ReflectiveOperationException {
+  private Read findRead(boolean defersDeletions) throws ReflectiveOperationException {
     if (!SparkRule.STALE_READS.applies(conf, "A write may build on rows that a repair removes")) {
       return null;
     }
@@ -123,10 +145,25 @@ public final class SessionWrite {
     return isDeleted ? null : StaleReads.of(session, destination, statement.plan());
   }
 
-  /** Call this after STALE_READ. Returns advice for the user. */
-  public String wasStale() {
-    StaleReads.refused(session, destination);
-    return StaleReads.advice(session);
+  @Override
+  public Supplier<ReadAge> read() {
+    return read == null ? null : read::age;
+  }
+
+  @Override
+  public IOException failed(IOException error) {
+    if (!FailedCommit.reason(error).equals("STALE_READ")) {
+      return error;
+    }
+    try {
+      StaleReads.refused(session, destination);
+      return new CommitbridgeException(
+          "STALE_READ", error.getMessage() + ". " + StaleReads.advice(session), error);
+    } catch (Exception e) {
+      // Spark could not refresh its caches, so the application's reads stay stale.
+      error.addSuppressed(e);
+      return error;
+    }
   }
 
   private boolean overwritesTable() {

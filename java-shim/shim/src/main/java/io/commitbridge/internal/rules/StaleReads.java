@@ -1,8 +1,7 @@
 package io.commitbridge.internal.rules;
 
 import com.google.common.collect.MapMaker;
-import io.commitbridge.internal.engine.ReadHistory;
-import io.commitbridge.internal.engine.ReadHistory.Read;
+import io.commitbridge.internal.rules.ReadHistory.Read;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;

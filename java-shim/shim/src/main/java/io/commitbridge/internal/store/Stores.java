@@ -2,7 +2,6 @@ package io.commitbridge.internal.store;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.application.ApplicationDaemon;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.ProtectionSettings;
@@ -12,6 +11,7 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.CheckStoreResponse;
 import io.commitbridge.proto.v1.Protection;
 import io.commitbridge.proto.v1.StoreVerdict;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,26 +40,25 @@ public final class Stores {
     client = new DaemonClient(settings, progress);
   }
 
-  /** Runs a job's setup. The plugin's daemon has the job's settings meanwhile. */
-  public <T> T forWrite(List<Path> directories, ApplicationDaemon.Action<T> setup)
-      throws IOException {
-    return ApplicationDaemon.withSettings(settings.endpoints, s3Buckets(directories), conf, setup);
+  /** If this JVM runs the daemon, calls {@link PrivateDaemon#hold} for the directories. */
+  public Closeable holdDaemon(List<Path> directories, Configuration ofOthers) throws IOException {
+    PrivateDaemon daemon = PrivateDaemon.BY_ENDPOINT.get(String.join(",", settings.endpoints));
+    return daemon == null ? () -> { } : daemon.hold(s3Buckets(directories), ofOthers);
   }
 
   /** Ends the dead jobs in a destination. It does nothing if the daemon predates that call. */
   public void repair(Path destination) throws IOException {
-    forWrite(Collections.singletonList(destination), () -> {
+    try (Closeable held = holdDaemon(Collections.singletonList(destination), conf)) {
       if (client.canRepair(destination.toString())) {
         requireSame(destination);
         client.repairDestination(destination.toString());
       }
-      return null;
-    });
+    }
   }
 
   /** Lists the directories that the daemon serves from the store that the application reads. */
   public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories) throws IOException {
-    return ApplicationDaemon.withSettings(settings.endpoints, s3Buckets(directories), null, () -> {
+    try (Closeable held = holdDaemon(directories, null)) {
       Map<Path, List<FileStatus>> listing = client.listCommittedFiles(directories);
       List<Path> served = new ArrayList<>(listing.keySet());
       // A directory with files can give evidence, which then also covers the empty ones.
@@ -74,7 +73,7 @@ public final class Stores {
         }
       }
       return listing;
-    });
+    }
   }
 
   /** Refuses a write to a directory that the daemon has on another store. */

@@ -9,15 +9,16 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
-import io.commitbridge.internal.engine.ReadHistory;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.AbortJobRequest;
 import io.commitbridge.proto.v1.CommitJobRequest;
 import io.commitbridge.proto.v1.JobRef;
+import io.commitbridge.proto.v1.ReadAge;
 import io.commitbridge.proto.v1.SetupJobRequest;
 import io.grpc.Status;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,9 +56,10 @@ class IdempotencyKeyTest extends ProtocolFixture {
   @Test
   void retriedCommitSendsGreaterReadAge() throws Exception {
     daemon.failNext("CommitJob", Status.Code.UNAVAILABLE, "STORE_UNAVAILABLE", 20);
+    AtomicLong age = new AtomicLong();
     new DaemonClient(new Settings(conf), Progress.NONE).commitJob(
         CommitJobRequest.newBuilder().setJob(JobRef.newBuilder().addTokens("a")).build(),
-        ReadHistory.PLAIN);
+        () -> ReadAge.newBuilder().setMillis(age.incrementAndGet()).build());
     List<CommitJobRequest> tries = daemon.calls(CommitJobRequest.class);
     assertTrue(tries.get(1).getReadAge().getMillis() > tries.get(0).getReadAge().getMillis());
   }

@@ -1,6 +1,10 @@
-package io.commitbridge.internal.committer;
+package io.commitbridge.internal.protocol;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.committer.DaemonCommitter;
+import io.commitbridge.internal.committer.HadoopWorkPaths;
+import io.commitbridge.internal.committer.StoreWrites;
+import io.commitbridge.internal.committer.StrayCommitterFactory;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.RunningStatement;
 import java.io.IOException;
@@ -19,7 +23,7 @@ import scala.Option;
  * The files that a task of Spark's commit protocol writes to Hadoop's work path, although the
  * protocol gave it another path. Spark's own protocol publishes them. See docs/decisions/0022.
  */
-public final class StrayFiles {
+final class StrayFiles {
   private static final String CUSTOM_FORMAT = "commitbridge.internal.custom-format";
   private static final Logger LOG = LoggerFactory.getLogger(StrayFiles.class);
 
@@ -29,7 +33,7 @@ public final class StrayFiles {
   private boolean lacksFile;
 
   /** Tells the tasks whether their format is one of Spark's own, which write no stray files. */
-  public static void setupJob(Configuration conf) {
+  static void setupJob(Configuration conf) {
     try {
       Option<SparkSession> session = SparkSession.getActiveSession();
       if (session.isDefined() && new RunningStatement(session.get()).hasCustomFormat()) {
@@ -41,7 +45,7 @@ public final class StrayFiles {
   }
 
   /** Removes the empty directories that tasks leave on a disk. */
-  public static void endJob(Configuration conf) {
+  static void endJob(Configuration conf) {
     if (conf.getBoolean(CUSTOM_FORMAT, false)) {
       Path output = Destination.qualify(new Path(conf.get(FileOutputFormat.OUTDIR)), conf);
       if ("file".equals(output.toUri().getScheme())) {
@@ -51,12 +55,12 @@ public final class StrayFiles {
   }
 
   /** Call this before the task's format runs. */
-  public void watch(TaskAttemptContext context) {
+  void watch(TaskAttemptContext context) {
     StrayCommitterFactory.install(context.getConfiguration());
   }
 
   /** Notes a file that the format should write, and returns its path in the form for Spark. */
-  public String expect(Path file) {
+  String expect(Path file) {
     expected.add(file);
     return file.toString();
   }
@@ -66,7 +70,7 @@ public final class StrayFiles {
    *
    * @param mayPublish false for a stream, whose log would not list them
    */
-  public void collect(DaemonCommitter committer, TaskAttemptContext context, boolean mayPublish)
+  void collect(DaemonCommitter committer, TaskAttemptContext context, boolean mayPublish)
       throws IOException {
     Configuration conf = context.getConfiguration();
     for (Path file : expected) {
@@ -90,7 +94,7 @@ public final class StrayFiles {
   }
 
   /** Deletes the stray files of an aborted attempt. */
-  public void discard(TaskAttemptContext context) {
+  void discard(TaskAttemptContext context) {
     Path output = suspectedDirectory(context.getConfiguration());
     if (output != null) {
       new HadoopWorkPaths(output).deleteAttempt(context);

@@ -1,4 +1,4 @@
-package io.commitbridge.internal.engine;
+package io.commitbridge.internal.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.commitbridge.internal.engine.ReadHistory.Read;
+import io.commitbridge.internal.rules.ReadHistory.Read;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

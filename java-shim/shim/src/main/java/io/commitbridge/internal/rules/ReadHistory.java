@@ -1,4 +1,4 @@
-package io.commitbridge.internal.engine;
+package io.commitbridge.internal.rules;
 
 import com.google.common.collect.MapMaker;
 import io.commitbridge.proto.v1.ReadAge;
@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.Path;
 
 /** Remembers which directories an application has read, and since when. */
-public final class ReadHistory {
+final class ReadHistory {
   /** Spark lists files before any rule runs, so a plain read may be as old as the JVM. */
-  public static final Read PLAIN = new Read(System.nanoTime()
+  static final Read PLAIN = new Read(System.nanoTime()
       - TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime()), false);
   static final int MAX_PLACES = 100_000;
   private static final String EVERYWHERE = "";
@@ -26,12 +26,12 @@ public final class ReadHistory {
   private final Map<String, Refusal> refusals = new HashMap<>();
 
   /** One or more reads. */
-  public static final class Read {
+  static final class Read {
     private final long sinceNanos;
     private final boolean isConsistent;
     private final int levelsAbove;
 
-    public Read(long sinceNanos, boolean isConsistent) {
+    Read(long sinceNanos, boolean isConsistent) {
       this(sinceNanos, isConsistent, 0);
     }
 
@@ -42,7 +42,7 @@ public final class ReadHistory {
     }
 
     /** Returns the age at this moment, so each try of a call must ask again. */
-    public ReadAge age() {
+    ReadAge age() {
       return ReadAge.newBuilder().setConsistent(isConsistent).setLevelsAbove(levelsAbove)
           .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos)).build();
     }
@@ -60,12 +60,12 @@ public final class ReadHistory {
   }
 
   /** Names a directory and all below it. Schemes such as s3 and s3a may mean the same store. */
-  public static String placeOf(Path directory) {
+  static String placeOf(Path directory) {
     return directory.toString().replaceFirst("^[^/]*:", "").replaceFirst("/?$", "/");
   }
 
   /** All files of a directory share one place, which does not include its subdirectories. */
-  public static String placeOfFile(Path file) {
+  static String placeOfFile(Path file) {
     return placeOf(file.getParent()) + "*";
   }
 
@@ -73,12 +73,12 @@ public final class ReadHistory {
     return place.startsWith(other) || other.startsWith(place);
   }
 
-  public synchronized void add(String place, Read read) {
+  synchronized void add(String place, Read read) {
     reads.merge(reads.size() < MAX_PLACES ? place : EVERYWHERE, read, Read::and);
   }
 
   /** Returns the reads that a write to the destination may depend on, or null if there is none. */
-  public synchronized Read of(Path destination) {
+  synchronized Read of(Path destination) {
     String table = placeOf(tableOf(destination));
     Read read = reads.entrySet().stream().filter(it -> overlap(it.getKey(), table))
         .map(Map.Entry::getValue).reduce(Read::and).orElse(null);
@@ -103,7 +103,7 @@ public final class ReadHistory {
    * Returns the highest directory above the destination that was read, or the destination. A read
    * of other partitions counts as a read of their table, because Spark expands a glob into them.
    */
-  public synchronized Path outermostRead(Path destination) {
+  synchronized Path outermostRead(Path destination) {
     Path table = tableOf(destination);
     String all = placeOf(table);
     String own = placeOf(destination);
@@ -121,16 +121,16 @@ public final class ReadHistory {
   }
 
   /** Records a STALE_READ. The age stays as it is until {@link #readAgain}. */
-  public synchronized void refused(Path destination) {
+  synchronized void refused(Path destination) {
     refusals.put(placeOf(outermostRead(destination)), new Refusal());
   }
 
-  public synchronized boolean hasRefusals() {
+  synchronized boolean hasRefusals() {
     return !refusals.isEmpty();
   }
 
   /** Runs the refresh of an index, if the index may have listed its places before a refusal. */
-  public void refreshIfStale(Object index, Set<String> places, Runnable refresh) {
+  void refreshIfStale(Object index, Set<String> places, Runnable refresh) {
     List<Refusal> missed = refusalsIn(places);
     missed.removeIf(refusal -> refusal.refreshed.contains(index));
     if (!missed.isEmpty()) {
@@ -139,12 +139,12 @@ public final class ReadHistory {
     }
   }
 
-  public boolean isRefreshed(Object index, Set<String> places) {
+  boolean isRefreshed(Object index, Set<String> places) {
     return refusalsIn(places).stream().allMatch(refusal -> refusal.refreshed.contains(index));
   }
 
   /** Records a scan whose files were listed after the refusals so far. */
-  public synchronized void readAgain(Set<String> places) {
+  synchronized void readAgain(Set<String> places) {
     for (Refusal refusal : refusalsIn(places)) {
       refusal.readAgain.addAll(
           refusal.readAgain.size() < MAX_PLACES ? places : Collections.singleton(EVERYWHERE));

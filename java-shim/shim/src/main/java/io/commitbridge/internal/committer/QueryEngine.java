@@ -1,0 +1,24 @@
+package io.commitbridge.internal.committer;
+
+import com.google.common.collect.Streams;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+
+/** What an engine with tables and sessions adds to the committer. See docs/decisions/0079. */
+public interface QueryEngine {
+  /** A service, because no code could register it if an application names only the committer. */
+  Optional<QueryEngine> INSTALLED = Streams.stream(
+      ServiceLoader.load(QueryEngine.class, QueryEngine.class.getClassLoader())).findFirst();
+
+  /** Starts to watch for writes that bypass the committer. It must not block. */
+  void watchWrites();
+
+  /** Removes the options that a write's configuration has inherited from its table. */
+  void ignoreTableOptions(Configuration conf);
+
+  /** Checks a write before SetupJob, on the thread of that write. */
+  Rerun prepare(Path destination, Configuration conf, JobBinding binding) throws IOException;
+}
