@@ -69,7 +69,7 @@ public interface CommitterCalls {
     if (!StrayCommitterFactory.diverts(path, context.getConfiguration())
         && Destination.isBridged(path, context.getConfiguration())
         && !HCatalogStaging.contains(path, context.getConfiguration())) {
-      return new DaemonCommitter(path, context);
+      return new DaemonCommitter(path, context, JobBinding.CONFIGURED);
     }
     return new PassThroughCommitter(path, passThrough.create(path, context));
   }

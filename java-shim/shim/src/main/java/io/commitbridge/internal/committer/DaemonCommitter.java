@@ -65,10 +65,6 @@ public final class DaemonCommitter implements CommitterCalls {
   /** What the last commitTask committed; null after the attempt began anew or was aborted. */
   private WorkPath committedTask;
 
-  DaemonCommitter(Path path, JobContext context) {
-    this(path, context, JobBinding.CONFIGURED);
-  }
-
   public DaemonCommitter(Path path, JobContext context, JobBinding binding) {
     Configuration conf = context.getConfiguration();
     outputPath = Destination.qualify(path, conf);

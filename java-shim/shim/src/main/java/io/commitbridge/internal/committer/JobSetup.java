@@ -25,6 +25,7 @@ import io.commitbridge.proto.v1.TaskRecords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,6 @@ public final class JobSetup {
   /** One for each driver: a replay has the same, another driver has not. */
   private final String setupId = UUID.randomUUID().toString();
   private volatile String token;
-  private volatile boolean mayHaveHappened;
   private volatile long maxMessageBytes = Long.MAX_VALUE;
 
   JobSetup(Path outputPath, String destination, JobBinding binding) {
@@ -70,7 +70,7 @@ public final class JobSetup {
 
   /** Whether this instance set the job up, or tried to and didn't learn how that ended. */
   boolean mayHaveHappened() {
-    return mayHaveHappened;
+    return token != null;
   }
 
   /** What the daemon takes in one message. */
@@ -168,14 +168,12 @@ public final class JobSetup {
     try {
       SetupJobResponse response = client.setupJob(request, rerun.read());
       HiddenFiles.warnIfKept(request, response);
-      mayHaveHappened = true;
       token = name;
       LOG.info("Job set up: token={} destination={}", name, destination);
       return response;
     } catch (CommitbridgeException e) {
       // After a refusal the name may be another driver's job, which abortJob must leave alone.
-      mayHaveHappened = mayHaveHappened || isOutcomeUnknown(e);
-      token = mayHaveHappened ? name : token;
+      token = mayHaveHappened() || isOutcomeUnknown(e) ? name : token;
       throw rerun.failed(e);
     }
   }
@@ -206,21 +204,8 @@ public final class JobSetup {
 
   private JobOptions options(Configuration conf) throws IOException {
     JobOptions.Builder options = JobOptions.newBuilder();
-    String mode = conf.getTrimmed(ConfKeys.CONFLICT_MODE, "append").toLowerCase(Locale.ROOT);
-    switch (mode) {
-      case "append":
-        options.setConflictMode(ConflictMode.CONFLICT_MODE_APPEND);
-        break;
-      case "fail":
-        options.setConflictMode(ConflictMode.CONFLICT_MODE_FAIL);
-        break;
-      case "replace":
-        options.setConflictMode(ConflictMode.CONFLICT_MODE_REPLACE);
-        break;
-      default:
-        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-            ConfKeys.CONFLICT_MODE + " is '" + mode + "': it must be append, fail or replace");
-    }
+    String mode = oneOf(conf, ConfKeys.CONFLICT_MODE, "append", "append", "fail", "replace");
+    options.setConflictMode(ConflictMode.valueOf("CONFLICT_MODE_" + mode.toUpperCase(Locale.ROOT)));
     options.setSkipSuccessMarker(!conf.getBoolean(
         FileOutputCommitter.SUCCESSFUL_JOB_OUTPUT_DIR_MARKER, true));
     options.setCreateDestination(options.getSkipSuccessMarker()
@@ -243,17 +228,20 @@ public final class JobSetup {
   }
 
   private static String taskRecords(Configuration conf) throws IOException {
-    String keeper = conf.getTrimmed(ConfKeys.TASK_RECORDS, ConfKeys.TASK_RECORDS_DEFAULT)
-        .toLowerCase(Locale.ROOT);
-    switch (keeper) {
-      case "grouped":
-      case "client":
-      case "driver":
-        return keeper;
-      default:
-        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-            ConfKeys.TASK_RECORDS + " is '" + keeper + "': it must be grouped, client or driver");
+    return oneOf(
+        conf, ConfKeys.TASK_RECORDS, ConfKeys.TASK_RECORDS_DEFAULT, "grouped", "client", "driver");
+  }
+
+  /** Unlike {@link Values#oneOf}, this refuses an empty value and throws a checked exception. */
+  private static String oneOf(Configuration conf, String key, String defaultValue, String... words)
+      throws CommitbridgeException {
+    String value = conf.getTrimmed(key, defaultValue).toLowerCase(Locale.ROOT);
+    if (!Arrays.asList(words).contains(value)) {
+      throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, key + " is '" + value
+          + "': it must be " + String.join(", ", Arrays.copyOf(words, words.length - 1))
+          + " or " + words[words.length - 1]);
     }
+    return value;
   }
 
   /** Only what somebody set is worth a word; the default is meant to give way. */

@@ -181,10 +181,8 @@ public final class DaemonClient {
 
   public CommitJobResponse commitJob(CommitJobRequest request, Supplier<ReadAge> read)
       throws IOException {
-    return commit("CommitJob", request.getJob(), (channel, deadlineMs) -> JobServiceGrpc
-        .newFutureStub(channel).withExecutor(AT_ONCE)
-        .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)
-        .commitJob(read == null ? request : request.toBuilder().setReadAge(read.get()).build()));
+    return watched("CommitJob", request.getJob(), wholeJob(), onJobService(stub -> stub
+        .commitJob(read == null ? request : request.toBuilder().setReadAge(read.get()).build())));
   }
 
   public CommitJobWithPendingsetsResponse commitJobWithPendingsets(CommitJobHeader header,
@@ -200,7 +198,7 @@ public final class DaemonClient {
 
   private CommitJobWithPendingsetsResponse commitInBatches(
       JobRef job, Supplier<List<CommitJobWithPendingsetsRequest>> messages) throws IOException {
-    return commit("CommitJobWithPendingsets", job, (channel, deadlineMs) ->
+    return watched("CommitJobWithPendingsets", job, wholeJob(), (channel, deadlineMs) ->
         new MessageStream<CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsResponse>(
             messages.get()).send(
                 stream -> streaming(channel, deadlineMs).commitJobWithPendingsets(stream)));
@@ -330,10 +328,6 @@ public final class DaemonClient {
     try (Channels.Lease lease = Channels.lease(settings)) {
       return Rpc.call(lease.channels(), name, limits, progress, call);
     }
-  }
-
-  private <T> T commit(String name, JobRef job, Rpc.Call<T> call) throws IOException {
-    return watched(name, job, wholeJob(), call);
   }
 
   private <T> T watched(String name, JobRef job, Limits limits, Rpc.Call<T> call) throws IOException {

@@ -162,7 +162,7 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public void setupTask(TaskAttemptContext context) {
     partitionFiles.clear();
-    calls = ProtocolCalls.ofTask(jobId, token, path, context);
+    calls = new ProtocolCalls(path, context, ProtocolBinding.ofTask(jobId, token));
     try {
       calls.setupTask(context);
     } catch (IOException e) {
@@ -267,13 +267,13 @@ public final class DaemonProtocol extends PortableProtocol {
   }
 
   private ProtocolCalls callsOfDriver(JobContext context) {
-    return isBatchOfStream ? ProtocolCalls.ofBatch(jobId, path, context)
-        : ProtocolCalls.ofDriver(jobId, path, dynamicPartitionOverwrite, replaced, context);
+    return new ProtocolCalls(path, context, isBatchOfStream ? new BatchBinding(jobId)
+        : ProtocolBinding.ofDriver(jobId, dynamicPartitionOverwrite, replaced));
   }
 
   private ProtocolCalls task(TaskAttemptContext context) {
     if (calls == null) {
-      calls = ProtocolCalls.ofTask(jobId, token, path, context);
+      calls = new ProtocolCalls(path, context, ProtocolBinding.ofTask(jobId, token));
     }
     return calls;
   }

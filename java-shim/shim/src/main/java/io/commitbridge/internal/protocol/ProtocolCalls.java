@@ -3,7 +3,9 @@ package io.commitbridge.internal.protocol;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.DaemonCommitter;
+import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.committer.JobSetup;
+import io.commitbridge.internal.committer.StrayCommitterFactory;
 import io.commitbridge.internal.committer.TaskSetups;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
@@ -34,54 +36,14 @@ public final class ProtocolCalls {
   /** What the attempt was set up by; null before. */
   private TaskSetups.Answer setUp;
 
-  private ProtocolCalls(DaemonCommitter committer) {
-    this.committer = committer;
-  }
-
-  /**
-   * The driver's.
-   *
-   * @param id the protocol's own id of the job
-   * @param path the destination
-   * @param dynamicOverwrite whether the commit replaces the partitions that are written
-   * @param replaced the directories that it replaces otherwise
-   * @param context the job's
-   */
-  public static ProtocolCalls ofDriver(String id, String path, boolean dynamicOverwrite,
-      List<Path> replaced, JobContext context) {
-    return new ProtocolCalls(new DaemonCommitter(new Path(path), context,
-        ProtocolBinding.ofDriver(id, dynamicOverwrite, replaced)));
-  }
-
-  /**
-   * The driver's of one batch of a streaming query.
-   *
-   * @param id the protocol's own id of the job, which is its token too
-   * @param path the destination
-   * @param context the job's
-   */
-  static ProtocolCalls ofBatch(String id, String path, JobContext context) {
-    return new ProtocolCalls(new DaemonCommitter(new Path(path), context, new BatchBinding(id)));
-  }
-
-  /**
-   * A task's.
-   *
-   * @param id the protocol's own id of the job
-   * @param token what the driver set the job up under
-   * @param path the destination
-   * @param context the attempt's
-   */
-  public static ProtocolCalls ofTask(
-      String id, String token, String path, TaskAttemptContext context) {
-    return new ProtocolCalls(
-        new DaemonCommitter(new Path(path), context, ProtocolBinding.ofTask(id, token)));
+  ProtocolCalls(String path, JobContext context, JobBinding binding) {
+    committer = new DaemonCommitter(new Path(path), context, binding);
   }
 
   /**
    * Sets the job up.
    *
-   * @return the token, for {@link #ofTask}
+   * @return the token, for {@link ProtocolBinding#ofTask}
    */
   public String setupJob(JobContext context) throws IOException {
     committer.setupJob(context);
@@ -140,7 +102,7 @@ public final class ProtocolCalls {
 
   public void setupTask(TaskAttemptContext context) throws IOException {
     setUp = committer.setupTaskLikeOthers(context);
-    strayFiles.watch(context);
+    StrayCommitterFactory.install(context.getConfiguration());
   }
 
   /** See {@link StrayFiles#collect}. */

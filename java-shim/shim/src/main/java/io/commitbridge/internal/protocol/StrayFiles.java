@@ -54,11 +54,6 @@ final class StrayFiles {
     }
   }
 
-  /** Call this before the task's format runs. */
-  void watch(TaskAttemptContext context) {
-    StrayCommitterFactory.install(context.getConfiguration());
-  }
-
   /** Notes a file that the format should write, and returns its path in the form for Spark. */
   String expect(Path file) {
     expected.add(file);
