@@ -96,6 +96,8 @@ export interface Upload {
   readonly file: FileRef;
   /** The size of every part but the last. It is the nearest to the requested size that the store allows. */
   readonly partBytes: number;
+  /** The parts pass through the memory of a daemon, which other clients share. */
+  readonly isThroughDaemon?: boolean;
   /** Returns the part's ETag. The part is protected by a checksum on its way to the store. */
   sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string>;
 }

@@ -105,7 +105,7 @@ export class FileContent {
     const sizeBytes = this.#buffered;
     const buffer = this.#takeBuffer();
     await new Promise<void>((admitted) => {
-      const part = session.buffers.whenAdmitted(sizeBytes, async () => {
+      const part = session.buffers.whenAdmitted(sizeBytes, upload, async () => {
         admitted();
         const body = buffer.subarray(0, sizeBytes);
         const etag = await session.call(() => upload.sendPart(partNumber, body, session.signal));

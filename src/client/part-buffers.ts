@@ -1,9 +1,9 @@
 import { MemoryBudget } from '../app/support/memory-budget.js';
+import type { Upload } from './connection.js';
 
 export const defaultPartBytes = 8 * 1024 * 1024;
-const bytesInFlight = 4 * defaultPartBytes;
-/** Small parts count as this much, which limits the number of requests in flight. */
-const leastWeight = bytesInFlight / 64;
+export const bytesInFlight = 8 * defaultPartBytes;
+export const partsInFlight = 128;
 
 /** The memory for the parts of all files of a job or task attempt. */
 export class PartBuffers {
@@ -20,11 +20,17 @@ export class PartBuffers {
   giveBack(buffer: Buffer): void {
     if (buffer.length < defaultPartBytes) return;
     this.#spare.push(buffer);
-    if (this.#spare.length * buffer.length > 2 * bytesInFlight) this.#spare.shift();
+    if (this.#spare.length * buffer.length > bytesInFlight) this.#spare.shift();
   }
 
   /** Runs `send` when few enough bytes are in flight. Two parts may always be, however large they are. */
-  whenAdmitted<T>(bytes: number, send: () => Promise<T>): Promise<T> {
-    return this.#budget.run(Math.min(Math.max(bytes, leastWeight), bytesInFlight / 2), send);
+  whenAdmitted<T>(
+    bytes: number,
+    { isThroughDaemon = false }: Pick<Upload, 'isThroughDaemon'>,
+    send: () => Promise<T>,
+  ): Promise<T> {
+    // A daemon's own budget is as large as this one, and other clients need a share of it.
+    const weight = Math.max(bytes, bytesInFlight / partsInFlight) * (isThroughDaemon ? 2 : 1);
+    return this.#budget.run(Math.min(weight, bytesInFlight / 2), send);
   }
 }

@@ -28,7 +28,8 @@ import {
   type UploadDescription,
 } from '../uploads/upload-description.js';
 import { hasCode } from './azure-errors.js';
-import { md5Of, putResult, type Blobs } from './blobs.js';
+import { hashPart } from '../system/hash-threads.js';
+import { putResult, type Blobs } from './blobs.js';
 
 /** The metadata key that records the ID of the upload that created a blob. */
 export const uploadIdName = 'commitbridge-upload';
@@ -80,13 +81,11 @@ export class BlockUploads {
     body: Uint8Array,
     call?: CallOptions,
   ): Promise<PartInfo> {
+    // A block that follows an abort is left behind, so the check comes after the wait for the hash.
+    const md5 = await hashPart('md5', body);
     await this.#requireOpen(upload, call);
-    const headers = md5Of(body);
-    const part = partOf(
-      number,
-      body.byteLength,
-      Buffer.from(headers['content-md5'], 'base64').toString('hex', 0, 6),
-    );
+    const headers = { 'content-md5': md5.toString('base64') };
+    const part = partOf(number, body.byteLength, md5.toString('hex', 0, 6));
     // Azure does not accept empty blocks. `complete` writes an empty file with Put Blob instead.
     if (part.sizeBytes === 0) return part;
     const query = { comp: 'block', blockid: blockIdOf(upload, part) };

@@ -39,6 +39,7 @@ import {
   checkPut,
 } from '../requests/check-request.js';
 import { checksumHeaders } from '../requests/checksum-headers.js';
+import { hashPart } from '../system/hash-threads.js';
 import { requireCapability } from '../requests/require-capability.js';
 import { completeXml } from './complete-xml.js';
 import { conditionHeaders, creationHeaders, type Dialect } from './dialect.js';
@@ -87,10 +88,8 @@ export abstract class RestObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<PartInfo> {
     checkPartNumber(this.capabilities, partNumber);
-    const answer = await this.send(
-      { headers: digestOf(body), body, ...partRequest(upload, partNumber) },
-      call,
-    );
+    const headers = checksumHeaders({ algorithm: 'md5', value: await hashPart('md5', body) });
+    const answer = await this.send({ headers, body, ...partRequest(upload, partNumber) }, call);
     return { partNumber, etag: header(answer, 'etag'), sizeBytes: body.byteLength };
   }
 

@@ -5,6 +5,7 @@ import { TemporaryCredentials } from '../credentials/temporary-credentials.js';
 import { FileCredentials } from '../credentials/watched-credentials.js';
 import type { HttpAnswer, HttpRequest } from '../http/lean-transport.js';
 import { encodeKey, encodeQuery } from '../http/url-encoding.js';
+import { hashPart } from '../system/hash-threads.js';
 import type { RestRequest, Signer } from '../rest/rest-connection.js';
 import { areKeysRefused, assumeRole, type S3Role } from './assume-role.js';
 import { BucketAddresses } from './bucket-addresses.js';
@@ -108,10 +109,9 @@ export class S3Signer implements Signer<AwsCredentials> {
     const { origin, host, basePath } = await place.addresses.of(bucket);
     const path = `${basePath}${encodeKey(key)}`;
     const signer = await signerOf(place);
-    // TLS protects the bytes of a part already; hashing them for the signature halves the throughput.
-    const isUnsigned = isPart === true && origin.startsWith('https:');
+    const payload = isPart === true && body !== undefined ? await payloadOfPart(origin, body) : undefined;
     const toSign = { method, path, query, headers: Object.assign({}, headers, { host }), body };
-    const signed = signer.sign(toSign, credentials, atMs, isUnsigned ? UNSIGNED : undefined);
+    const signed = signer.sign(toSign, credentials, atMs, payload);
     return { origin, method, path: `${path}${encodeQuery(query)}`, headers: signed, body };
   }
 
@@ -177,4 +177,9 @@ function providerOf(
 ): () => Promise<AwsCredentials> {
   const provider = file === undefined ? defaultChain(profile, clock, caBundles) : () => file.get();
   return Object.assign(provider, { memoized: true });
+}
+
+/** TLS protects the bytes of a part already, and hashing them for the signature would double the CPU time. */
+async function payloadOfPart(origin: string, body: Uint8Array): Promise<string> {
+  return origin.startsWith('https:') ? UNSIGNED : (await hashPart('sha256', body)).toString('hex');
 }

@@ -4,7 +4,7 @@ import { finished } from 'node:stream/promises';
 import { eachLimit } from '../../app/support/map-limit.js';
 import { MemoryBudget } from '../../app/support/memory-budget.js';
 import type { FileWriter } from '../../client/api.js';
-import { defaultPartBytes } from '../../client/part-buffers.js';
+import { bytesInFlight, defaultPartBytes, partsInFlight } from '../../client/part-buffers.js';
 import { quote } from '../../core/uri.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
 import {
@@ -16,9 +16,10 @@ import {
   type SourceFile,
 } from './source.js';
 
-const filesAtOnce = 64;
-/** Each open file holds up to one part in memory. */
-const bufferedBytes = 4 * defaultPartBytes;
+/** A large file fills one part while it sends another. */
+const maxBytesPerFile = 2 * defaultPartBytes;
+/** The buffers of a file's reads and TLS connections, which outweigh the bytes of a small file. */
+const overheadBytes = 384 * 1024;
 const readBytes = 1024 * 1024;
 
 export interface UploadListener {
@@ -34,9 +35,9 @@ export async function uploadSource(
   listener: UploadListener,
 ): Promise<void> {
   const uploaded = new Inventory();
-  const memory = new MemoryBudget(bufferedBytes);
-  await eachLimit(sourceFiles(source), filesAtOnce, async (file) => {
-    await memory.run(Math.min(file.size, defaultPartBytes), () =>
+  const memory = new MemoryBudget(bytesInFlight);
+  await eachLimit(sourceFiles(source), partsInFlight, async (file) => {
+    await memory.run(Math.min(file.size + overheadBytes, maxBytesPerFile), () =>
       uploadFile(writer, `${source.directory}/${file.path}`, file, listener),
     );
     uploaded.add(file);
@@ -71,6 +72,8 @@ async function uploadFile(
       left -= bytesRead;
       await write(output, buffer.subarray(0, bytesRead));
       listener.onBytes(bytesRead);
+      // A short read has reached the end of the file, which saves the read that would show it.
+      if (left === 0 && bytesRead < buffer.length) break;
     }
     if (versionOf(await read(input.stat({ bigint: true }))) !== file.version) throw changed(from);
   } catch (error) {

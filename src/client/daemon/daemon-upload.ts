@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { LeanTransport } from '../../adapters/http/lean-transport.js';
+import { hashPart } from '../../adapters/system/hash-threads.js';
 import { checksumOf, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { canonicalScheme, schemeOf } from '../../core/uri.js';
 import { decodeAlgorithm, encodeAlgorithm } from '../../rpc/checksums.js';
@@ -21,6 +22,7 @@ const triesOfSignatures = 3;
 /** An upload that a daemon has opened. Its parts go to signed URLs, or through the daemon. */
 export class DaemonUpload implements Upload {
   readonly partBytes: number;
+  readonly isThroughDaemon: boolean;
   readonly #tries = new Map<number, number>();
   /** OpenFile signs the first part, which saves a call for most files. */
   #first: SignedPart__Output | undefined;
@@ -34,6 +36,7 @@ export class DaemonUpload implements Upload {
     wholeBytes: number,
   ) {
     this.partBytes = Number(first.sizeBytes);
+    this.isThroughDaemon = file.streamed;
     // The checksum of the whole file is that of part 1 only if the file fits into that part.
     if (first.url !== '' && wholeBytes <= this.partBytes) this.#first = first;
   }
@@ -54,7 +57,7 @@ export class DaemonUpload implements Upload {
         ...request,
         partsToSign: 1,
         sendsChecksums: true,
-        firstPartChecksums: checksumsOf(algorithm, whole),
+        firstPartChecksums: await checksumsOf(algorithm, whole),
         dataPlanes: isS3 ? ['DATA_PLANE_DIRECT', 'DATA_PLANE_STREAM'] : ['DATA_PLANE_STREAM'],
       },
     ]);
@@ -69,7 +72,7 @@ export class DaemonUpload implements Upload {
   }
 
   async sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string> {
-    if (this.file.streamed) return this.#sendThroughDaemon(partNumber, body, signal);
+    if (this.isThroughDaemon) return this.#sendThroughDaemon(partNumber, body, signal);
     const tries = (this.#tries.get(partNumber) ?? 0) + 1;
     this.#tries.set(partNumber, tries);
     const what = `part ${partNumber} of ${this.file.uri}`;
@@ -89,7 +92,7 @@ export class DaemonUpload implements Upload {
       file: this.file,
       firstPartNumber: partNumber,
       count: 1,
-      checksums: checksumsOf(decodeAlgorithm(this.file.partChecksum), body),
+      checksums: await checksumsOf(decodeAlgorithm(this.file.partChecksum), body),
     };
     return required((await this.channels.call(uploadService.SignParts, [request])).signedParts[0]);
   }
@@ -112,9 +115,13 @@ export class DaemonUpload implements Upload {
   }
 }
 
-function checksumsOf(algorithm: ChecksumAlgorithm | undefined, body: Uint8Array | undefined): PartChecksum[] {
+async function checksumsOf(
+  algorithm: ChecksumAlgorithm | undefined,
+  body: Uint8Array | undefined,
+): Promise<PartChecksum[]> {
   if (algorithm === undefined || body === undefined) return [];
-  return [{ algorithm: encodeAlgorithm(algorithm), value: checksumOf(algorithm, body).value }];
+  const value = algorithm === 'md5' ? await hashPart('md5', body) : checksumOf(algorithm, body).value;
+  return [{ algorithm: encodeAlgorithm(algorithm), value }];
 }
 
 function* partMessages(header: UploadPartHeader, body: Uint8Array): Generator<UploadPartRequest> {

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { StallWatch } from '../../adapters/decorators/stall-watch.js';
 import { headerOf, type HttpAnswer, type LeanTransport } from '../../adapters/http/lean-transport.js';
+import { hashPart } from '../../adapters/system/hash-threads.js';
 import { SystemClock } from '../../adapters/system/clock.js';
 import type { SignedPart__Output } from '../../rpc/generated/commitbridge/v1/SignedPart.js';
 import { failure, messageOf } from '../errors.js';
@@ -33,7 +33,7 @@ export async function putPart(
 ): Promise<string> {
   // The URL class would normalize the path, which the signature covers.
   const [, origin = '', path = ''] = /^(https?:\/\/[^/]+)(.*)$/s.exec(url) ?? [];
-  const checksum = needsContentMd5 ? { 'content-md5': createHash('md5').update(body).digest('base64') } : {};
+  const checksum = needsContentMd5 ? { 'content-md5': (await hashPart('md5', body)).toString('base64') } : {};
   const request = { origin, path, method: 'PUT', headers: { ...headers, ...checksum }, body } as const;
   let answer: HttpAnswer;
   try {

@@ -1,0 +1,104 @@
+import { createHash, hash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { hashPart } from '../../../src/adapters/system/hash-threads.js';
+import { S3ObjectStore } from '../../../src/adapters/s3/s3-object-store.js';
+import { SystemClock } from '../../../src/adapters/system/clock.js';
+import { startScriptedServer } from './scripted-server.js';
+
+vi.mock('node:crypto', async (original) => {
+  const crypto = await original<{ hash: typeof hash }>();
+  return { ...crypto, hash: vi.fn(crypto.hash) };
+});
+
+const mebibyte = 1024 * 1024;
+const bytes = randomBytes(9 * mebibyte);
+const part = bytes.subarray(0, mebibyte);
+const upload = { bucket: 'bucket', key: 'k', uploadId: 'u' };
+const digestOf = (algorithm: string, body: Buffer) => createHash(algorithm).update(body).digest();
+const largeHashesOnMainThread = () =>
+  vi.mocked(hash).mock.calls.filter(([, body]) => Buffer.byteLength(body) >= mebibyte).length;
+
+beforeEach(() => {
+  vi.mocked(hash).mockClear();
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+it('more concurrent parts than threads each get their own digest', async () => {
+  const sizes = [0, ...[1, 4, 8].flatMap((count) => [-1, 0, 1].map((more) => count * mebibyte + more))];
+  const cases = sizes.map(
+    (size, index) => [index % 2 ? 'sha256' : 'md5', bytes.subarray(index, index + size)] as const,
+  );
+
+  const digests = await Promise.all(cases.map(([algorithm, body]) => hashPart(algorithm, body)));
+
+  expect(digests).toEqual(cases.map(([algorithm, body]) => digestOf(algorithm, body)));
+  expect(largeHashesOnMainThread()).toBe(0);
+});
+
+it('if threads die, the main thread hashes their parts, and later parts get new threads', async () => {
+  const broken = vi.spyOn(Worker.prototype, 'postMessage');
+  broken.mockImplementationOnce(function (this: Worker) {
+    this.postMessage({ algorithm: 'unknown', isFirst: true });
+  });
+
+  expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
+  expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
+  expect(largeHashesOnMainThread()).toBe(1);
+});
+
+it('an idle thread ends, and is not used again', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+  const posted = vi.spyOn(Worker.prototype, 'postMessage');
+  await hashPart('md5', part);
+  const exited = once(posted.mock.contexts[0] as Worker, 'exit');
+
+  vi.runAllTimers();
+  await exited;
+  vi.useRealTimers();
+
+  expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
+});
+
+it('over plain HTTP, a part carries its MD5 and its SHA-256', async () => {
+  const { store, seen } = await startStore();
+
+  await store.uploadPart(upload, 1, part);
+
+  expect(seen[0]?.headers).toMatchObject({
+    'content-md5': digestOf('md5', part).toString('base64'),
+    'x-amz-content-sha256': digestOf('sha256', part).toString('hex'),
+  });
+  expect(largeHashesOnMainThread()).toBe(0);
+});
+
+// The buffer may hold another part by then, and the checksum would match those bytes.
+it('a request that is cancelled while its part is hashed is not sent', async () => {
+  const { store, seen } = await startStore();
+  const cancel = new AbortController();
+
+  const sent = store.uploadPart(upload, 1, part, { signal: cancel.signal });
+  cancel.abort();
+
+  await expect(sent).rejects.toMatchObject({ kind: 'cancelled' });
+  await store.uploadPart(upload, 2, part);
+  expect(seen).toHaveLength(1);
+});
+
+async function startStore() {
+  const { endpoint, seen, stop } = await startScriptedServer([{ status: 200, headers: { etag: '"e"' } }]);
+  const credentials = { kind: 'static', accessKeyId: 'AKID', secretAccessKey: 'secret' } as const;
+  const store = new S3ObjectStore(
+    { region: 'eu-west-1', credentials, endpoint, pathStyle: true },
+    new SystemClock(),
+  );
+  onTestFinished(async () => {
+    await store.close();
+    await stop();
+  });
+  return { store, seen };
+}
