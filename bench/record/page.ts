@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { barChart } from './chart.js';
+import { markdownTable } from './markdown.js';
+import { sparkSummary } from './readme.js';
 import { entries, type Entry } from './set.js';
 
 export interface Recording {
@@ -21,23 +22,12 @@ export function resultFile(name: string): string {
 
 /** Returns the path and the up-to-date text of each file that shows stored results. */
 export function currentFiles(): (readonly [path: string, text: string])[] {
-  const recorded = Object.entries(entries)
+  const sections = Object.entries(entries)
     .filter(([name]) => existsSync(resultFile(name)))
-    .map(([name, entry]) => ({ entry, recording: recordingOf(name) }));
-  const headlines = recorded.flatMap(({ entry, recording }) => entry.headline?.(recording.result) ?? []);
+    .map(([name, entry]) => section(entry, recordingOf(name)));
   return [
-    filled(
-      'docs/reference/performance.md',
-      recorded.map(({ entry, recording }) => section(entry, recording)).join('\n'),
-    ),
-    ...headlines
-      .slice(0, 1)
-      .map(({ sentence, title, file }) =>
-        filled('README.md', `${sentence}\n\n![${title}](docs/reference/${file})\n`),
-      ),
-    ...headlines.map(
-      ({ file, title, bars }) => [inRepository(`docs/reference/${file}`), barChart(title, bars)] as const,
-    ),
+    filled('docs/reference/performance.md', sections.join('\n')),
+    filled('README.md', sparkSummary(recordingOf('spark').result)),
   ];
 }
 
@@ -56,14 +46,11 @@ function filled(path: string, text: string): readonly [string, string] {
   return [inRepository(path), page.replace(marked, () => `<!-- results -->\n\n${text}\n<!-- /results -->`)];
 }
 
-function section({ title, headline }: Entry, { command, machine, versions, result }: Recording): string {
-  const [head = [], ...rows] = result.table;
-  const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
-  const chart = headline?.(result);
-  const image = chart === undefined ? '' : `![${chart.title}](${chart.file})\n\n`;
+function section({ title }: Entry, { command, machine, versions, result }: Recording): string {
+  const rows = result.table.length - 1;
   const gap =
     result.missing_rows === undefined
       ? ''
-      : ` The recording stopped after ${rows.length} of ${rows.length + result.missing_rows} rows.`;
-  return `### ${title}\n\n${image}\`${command}\` at commit ${versions.commit}, on ${machine}, ${result.stolen_percent}% steal time.${gap}\n\n${table.join('\n')}\n`;
+      : ` The recording stopped after ${rows} of ${rows + result.missing_rows} rows.`;
+  return `### ${title}\n\n\`${command}\` at commit ${versions.commit}, on ${machine}, ${result.stolen_percent}% steal time.${gap}\n\n${markdownTable(result.table)}`;
 }

@@ -1,16 +1,16 @@
-import { sparkJobs, type Headline } from './headlines.js';
-
 export interface Entry {
   readonly title: string;
   readonly benchmark: string;
   readonly args: string;
-  /** Charts the result. The README shows the first chart. */
-  readonly headline?: (result: unknown) => Headline;
 }
 
 /** The benchmarks of docs/reference/performance.md, by the name of their result file. */
 export const entries: Readonly<Record<string, Entry>> = {
-  spark: { title: 'Spark jobs', benchmark: 'spark', args: '', headline: sparkJobs },
+  spark: {
+    title: 'Spark jobs',
+    benchmark: 'spark',
+    args: '--peers partitioned,magic,foc_v1 --latency-ms 100 --rounds 3',
+  },
   first: { title: 'The first job of a new process', benchmark: 'first', args: '' },
   'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },
   commit: {

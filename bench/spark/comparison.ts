@@ -67,5 +67,8 @@ export function tableOf(comparisons: readonly Comparison[], names: readonly stri
     ];
   });
   const times = names.map((name) => `${name}, s`);
-  return [['job', 'latency', 'ours ÷ best peer', ...times, 'requests, ours / best peer'], ...rows];
+  return [
+    ['job', 'latency', 'Commitbridge ÷ best peer', ...times, 'requests, Commitbridge / best peer'],
+    ...rows,
+  ];
 }
