@@ -51,8 +51,15 @@ export async function hashPart(algorithm: Algorithm, body: Uint8Array): Promise<
  */
 class HashThread {
   readonly #window = new Uint8Array(new SharedArrayBuffer(windowBytes));
-  // The thread must not inherit the program's options, such as preloaded modules.
-  readonly #worker = new Worker(program, { eval: true, workerData: this.#window, execArgv: [], env: {} });
+  readonly #worker = new Worker(program, {
+    eval: true,
+    workerData: this.#window,
+    // The thread must not inherit the program's options, such as preloaded modules.
+    execArgv: [],
+    env: {},
+    // V8 would reserve 512 MiB of addresses for code, and abort the process if `ulimit -v` forbids that.
+    resourceLimits: { codeRangeSizeMb: 8 },
+  });
   #idleTimer: NodeJS.Timeout | undefined;
 
   async hash(algorithm: Algorithm, body: Uint8Array): Promise<Buffer> {

@@ -64,6 +64,12 @@ it('an idle thread ends, and is not used again', async () => {
   expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
 });
 
+it('a thread reserves little address space, which a scheduler may limit', async () => {
+  const posted = vi.spyOn(Worker.prototype, 'postMessage');
+  await hashPart('md5', part);
+  expect((posted.mock.contexts[0] as Worker).resourceLimits?.codeRangeSizeMb).toBe(8);
+});
+
 it('over plain HTTP, a part carries its MD5 and its SHA-256', async () => {
   const { store, seen } = await startStore();
 
