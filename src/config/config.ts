@@ -194,6 +194,8 @@ export interface RootConfig {
   readonly staging: StoreUri;
   /** `staging` is only the default, until a search in the store has found a better one. */
   readonly searchesStaging?: boolean;
+  /** Set if a search has just reached the store. The engine need not look for these staging roots again. */
+  readonly absentStagings?: readonly StoreUri[];
   /** Staging roots on {@link store} whose jobs are still found and ended. New jobs do not use them. */
   readonly formerStagings?: readonly StoreUri[];
   /** Name of the store that holds the staging root, if that is not {@link store}. */

@@ -88,6 +88,10 @@ export const LIKE_S3 = {
   obstacles: 'none',
 } as const satisfies Partial<StoreCapabilities>;
 
+export function canHoldState({ overwrite, conditionalPut }: StoreCapabilities): boolean {
+  return overwrite && conditionalPut;
+}
+
 /** Whether a batch delete is as safe as a single one, because it expires and compares ETags. */
 export function deletesInBatches(capabilities: StoreCapabilities): boolean {
   return capabilities.presign && capabilities.conditionalDelete && capabilities.conditionalDeleteMany;

@@ -66,6 +66,7 @@ export class OtherStagings {
 
   async #exists(root: RootConfig, staging: StoreUri): Promise<boolean> {
     if (staging.scheme === 'file') return isDirectory(`/${staging.key}`);
+    if (root.absentStagings?.some((absent) => isWithin(absent, staging)) === true) return false;
     const store = this.stores.get(root.store);
     try {
       return store !== undefined && (await holdsObjects(store, staging));

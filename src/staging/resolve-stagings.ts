@@ -60,7 +60,8 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
         logger.warn('staging root needs attention', { why: splitWarning(found.directory) });
       for (const why of await unreachableCommits(search, found, startOf(root)))
         logger.warn('staging root needs attention', { why });
-      return withFound(root, found);
+      // An engine without a destination may run for long, so it must look for other staging roots itself.
+      return { ...withFound(root, found), absentStagings: destination === undefined ? [] : found.absent };
     } catch (error) {
       if (!isStoreError(error)) throw error;
       const isNeeded =
@@ -85,7 +86,8 @@ function overlaps(a: StoreUri, b: StoreUri): boolean {
  * Narrows the root to the staging root's directory. Otherwise a record that was written with rights on one prefix could
  * make a writer with wider rights delete files outside it.
  */
-function withFound(root: RootConfig, { directory, splitsQueue: _, ...stagings }: Found): RootConfig {
+function withFound(root: RootConfig, { directory, staging, formerStagings }: Found): RootConfig {
+  const stagings = { staging, ...(formerStagings && { formerStagings }) };
   if (isWithin(directory, root.location)) return { ...root, ...stagings };
   return { ...root, ...stagings, location: directory, uri: formatUri(directory) };
 }

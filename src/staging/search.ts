@@ -1,4 +1,5 @@
-import { probeKey } from '../adapters/probe/probe-key.js';
+import { probeIn } from '../adapters/probe/probe-key.js';
+import { allEnded, otherEtag } from '../adapters/probe/trial.js';
 import { isRefusal } from '../app/support/refusals.js';
 import type { RootConfig } from '../config/config.js';
 import { defaultStagingIn, isProbeKey, stagingMarkerName } from '../core/layout/staging-layout.js';
@@ -20,7 +21,13 @@ export type Found = Pick<RootConfig, 'staging' | 'formerStagings'> & {
   readonly directory: StoreUri;
   /** The search has created the staging root below the top of the bucket. */
   readonly splitsQueue?: boolean;
+  /** The staging roots that did not exist. */
+  readonly absent: readonly StoreUri[];
+  /** The directories with a staging root that the writer can list, but not use. */
+  readonly unusable: readonly StoreUri[];
 };
+
+type State = 'marked' | 'unmarked' | 'absent' | 'unusable' | 'unlisted';
 
 /**
  * Finds the staging root for a location in a bucket: the nearest usable one at or above it, or else a new one as high up
@@ -32,26 +39,22 @@ export type Found = Pick<RootConfig, 'staging' | 'formerStagings'> & {
 export async function searchStaging(search: Search, location: StoreUri): Promise<Found | undefined> {
   const directories = ancestorsOf(location);
   const states = await Promise.all(directories.map((directory) => inspect(search, directory)));
-  const usable = directories.filter((_, index) => states[index] === 'marked' || states[index] === 'unmarked');
+  const that = (...wanted: State[]): StoreUri[] =>
+    directories.filter((_, index) => wanted.some((state) => state === states[index]));
+  const others = { absent: that('absent').map(defaultStagingIn), unusable: that('unusable') };
+  const usable = that('marked', 'unmarked');
   // Azure's adapter looks for an upload in one staging root only, so it could not end the jobs of a former one.
   const [nearest, ...higher] = location.scheme === 'abfss' ? usable.slice(-1) : usable;
   if (nearest !== undefined) {
     // A daemon for the whole bucket looks only for the marker.
     if (states[directories.indexOf(nearest)] === 'unmarked') await mark(search, nearest);
-    return {
-      directory: nearest,
-      staging: defaultStagingIn(nearest),
-      formerStagings: higher.map(defaultStagingIn),
-    };
+    const formerStagings = higher.map(defaultStagingIn);
+    return { directory: nearest, staging: defaultStagingIn(nearest), formerStagings, ...others };
   }
-  const absent = directories.filter((_, index) => states[index] === 'absent').reverse();
-  const directory = await chooseNew(search, absent);
+  const directory = await chooseNew(search, that('absent').reverse());
   if (directory === undefined || !(await isAllowed(mark(search, directory)))) return undefined;
-  return {
-    directory,
-    staging: defaultStagingIn(directory),
-    splitsQueue: directory.key !== '' && !search.isReadOnly,
-  };
+  const splitsQueue = directory.key !== '' && !search.isReadOnly;
+  return { directory, staging: defaultStagingIn(directory), splitsQueue, ...others };
 }
 
 /** Returns the first directory in which the writer can also delete its state, or else the first that it can write to. */
@@ -91,18 +94,37 @@ export async function holdsObjects(
   return objects.some((object) => !isProbeKey(object.key)) || next !== undefined;
 }
 
-async function inspect(
-  search: Search,
-  directory: StoreUri,
-): Promise<'marked' | 'unmarked' | 'absent' | 'refused'> {
+async function inspect(search: Search, directory: StoreUri): Promise<State> {
   const { store, call } = search;
   const staging = defaultStagingIn(directory);
   const found =
     directory.key === ''
       ? holdsObjects(store, staging, call).then((exists) => (exists ? 'marked' : 'absent'))
       : recognizeStaging(store, directory, call);
-  if (!(await isAllowed(found))) return 'refused';
-  return (await found) === 'absent' || (await isAllowed(probe(search, staging))) ? found : 'refused';
+  // Most writers use the top of the bucket, so that test does not wait for the listing.
+  const early = directory.key === '' ? mayWrite(search, staging) : undefined;
+  const [isListed] = await allEnded([isAllowed(found), early]);
+  if (!isListed) return 'unlisted';
+  if ((await found) === 'absent' || (await (early ?? mayWrite(search, staging)))) return found;
+  return (await isAllowed(probe(search, staging))) ? found : 'unusable';
+}
+
+/**
+ * S3 checks permissions before conditions, so a PUT whose condition fails proves the right to write, and needs no cleanup.
+ *
+ * @returns false if that proof has failed for any reason.
+ */
+async function mayWrite({ store, random, isReadOnly, call }: Search, staging: StoreUri): Promise<boolean> {
+  if (isReadOnly || staging.scheme !== 's3') return false;
+  const object = probeIn(staging, random);
+  try {
+    await store.put(object, new Uint8Array(), { ifMatch: otherEtag }, { ...call, isExpected: () => true });
+    // The server has ignored the condition.
+    await store.delete(object, {}, call);
+    return true;
+  } catch (error) {
+    return isStoreError(error, 'precondition-failed');
+  }
 }
 
 /**
@@ -110,11 +132,8 @@ async function inspect(
  *
  * @returns false if the store accepts a write, but refuses to delete it.
  */
-async function probe(
-  { store, random, isReadOnly, call }: Search,
-  { bucket, key }: StoreUri,
-): Promise<boolean> {
-  const object = { bucket, key: probeKey(key, random) };
+async function probe({ store, random, isReadOnly, call }: Search, staging: StoreUri): Promise<boolean> {
+  const object = probeIn(staging, random);
   if (isReadOnly) {
     await store.head(object, call);
     return true;

@@ -20,6 +20,7 @@ import { ancestorsOf, type Found, type Search } from './search.js';
 export async function refuseSplitQueue(
   { store, staging, formerStagings = [] }: Root,
   destination: StoreUri,
+  absent: readonly StoreUri[] = [],
 ): Promise<void> {
   const holds = (directory: StoreUri, { bucket, key }: Root['staging']): boolean =>
     bucket === directory.bucket && key === defaultStagingIn(directory).key;
@@ -27,7 +28,7 @@ export async function refuseSplitQueue(
   const own = directories.findIndex((directory) => holds(directory, staging));
   const nearer = directories
     .slice(0, Math.max(0, own))
-    .filter((directory) => !formerStagings.some((former) => holds(directory, former)));
+    .filter((directory) => ![...formerStagings, ...absent].some((known) => holds(directory, known)));
   const [team] = await withTeamStaging(store, nearer).catch((error: unknown) => {
     throw toError(error, formatUri(destination));
   });
@@ -56,7 +57,6 @@ export async function unreachableCommits(
 ): Promise<string[]> {
   const area = [intentFor(destination, false)];
   const describe = async (staging: StoreUri): Promise<string[]> => {
-    if (found.formerStagings?.some((former) => isWithin(former, staging)) === true) return [];
     try {
       const { jobs } = await listQueue(
         { uri: destination, storeName: '', store, staging, principals: undefined },
@@ -73,7 +73,6 @@ export async function unreachableCommits(
       throw error;
     }
   };
-  return (
-    await Promise.all(ancestorsOf(found.directory).slice(1).map(defaultStagingIn).map(describe))
-  ).flat();
+  const higher = found.unusable.filter((directory) => isWithin(directory, found.directory));
+  return (await Promise.all(higher.map(defaultStagingIn).map(describe))).flat();
 }

@@ -1,7 +1,9 @@
+import { ignoreStoreError } from '../adapters/probe/trial.js';
 import type { Root } from '../app/records/roots.js';
 import type { RootConfig } from '../config/config.js';
-import { defaultStagingKey } from '../core/layout/staging-layout.js';
-import { formatUri, isWithin, type StoreUri } from '../core/uri.js';
+import { defaultStagingKey, stagingMarkerName } from '../core/layout/staging-layout.js';
+import { formatUri, isWithin, joinKey, type StoreUri } from '../core/uri.js';
+import { canHoldState } from '../ports/store-capabilities.js';
 import { writeStagingMarker } from './search.js';
 
 /**
@@ -21,7 +23,10 @@ export class StagingMarkers {
   async ensure({ uri, store }: Root): Promise<void> {
     const staging = this.#due.get(formatUri(uri));
     if (staging === undefined) return;
-    await writeStagingMarker(store, staging);
+    // Unlike a write, this read runs concurrently with the store's probe.
+    const key = joinKey(staging.key, stagingMarkerName);
+    const marker = await store.head({ ...staging, key }).catch(ignoreStoreError);
+    if (marker === undefined && canHoldState(store.capabilities)) await writeStagingMarker(store, staging);
     this.#due.delete(formatUri(uri));
   }
 }

@@ -1,14 +1,10 @@
 import { decorate } from '../adapters/decorators/decorate.js';
 import { MAX_REQUEST_MS } from '../adapters/decorators/timeout-store.js';
-import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
-import { KmsKeyProbe } from '../adapters/probe/kms-key-probe.js';
-import { OutputProbe } from '../adapters/probe/output-probe.js';
 import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js';
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
 import { SystemRandom } from '../adapters/system/random.js';
 import { CommitterApp, type AppDependencies } from '../app/app.js';
-import type { Root } from '../app/records/roots.js';
 import { collectGarbage } from '../app/gc/collect-garbage.js';
 import { maintain } from '../app/gc/maintenance.js';
 import type { ManualEnd } from '../app/operator/end-by-hand.js';
@@ -19,20 +15,17 @@ import type { App, BuildApp, CleanupAdmin, JobsAdmin, JobView } from '../cli/app
 import { listedRoots } from '../cli/lists/listed-roots.js';
 import type { Config, StoreConfig } from '../config/config.js';
 import { isCommitterError } from '../core/errors.js';
-import { formatUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
-import type { ObjectRef, ObjectStore } from '../ports/object-store.js';
+import type { ObjectStore } from '../ports/object-store.js';
 import type { Tracer } from '../ports/tracer.js';
 import { createServices } from '../rpc/services.js';
 import { countedStatusOf } from '../rpc/status.js';
 import { traced } from '../rpc/traced-service.js';
-import { OtherStagings } from '../staging/other-stagings.js';
-import { refuseSplitQueue } from '../staging/split-queues.js';
-import { StagingMarkers } from '../staging/staging-markers.js';
 import { buildRoots } from './build-roots.js';
 import { GcShares } from './gc-shares.js';
+import { setupChecks } from './setup-checks.js';
 import { buildAdapter } from './store-adapters.js';
 import { withSharedSettings } from './store-defaults.js';
 import { version } from './version.js';
@@ -69,38 +62,16 @@ export const buildApp: BuildApp = async ({
     settings.set(name, store);
     stores.set(name, await buildStore(store, config, { clock, random, logger, metrics, tracer }));
   }
-  const probeDeps = isReadOnly === true ? undefined : { clock, random, logger, memory: probeMemory };
-  const { roots, stagingProbes, allProbes } = buildRoots({ ...config, stores: settings }, stores, probeDeps);
-  const outputProbe = new OutputProbe(random, probeMemory?.outputs);
-  const attributeProbe = new AttributeProbe(random);
-  const keyProbe = new KmsKeyProbe(random);
-  const otherStagings = new OtherStagings(config.roots, stores);
-  const stagingMarkers = new StagingMarkers(config.roots);
+  const probeDeps = { clock, random, logger, memory: probeMemory, isPrivate: driverPid !== undefined };
+  const { roots, stagingProbes, allProbes } = buildRoots(
+    { ...config, stores: settings },
+    stores,
+    isReadOnly === true ? undefined : probeDeps,
+  );
   const dependencies: AppDependencies = {
     roots,
     readRoots: buildRoots(config, stores).roots,
-    refuseSplitQueue,
-    tryOutput: async (root, destination) => {
-      const { uri, store, staging } = root;
-      const trial = {
-        store,
-        root: uri,
-        destination,
-        staging: staging.scheme === undefined ? staging : undefined,
-      };
-      const [warnings, missing] = await Promise.all([
-        otherStagings.warningsForJob(destination),
-        outputProbe.run(formatUri(uri), trial),
-        stagingMarkers.ensure(root),
-      ]);
-      for (const why of warnings) logger.warn('staging root needs attention', { why });
-      return missing;
-    },
-    tryAttributes: (root, directory, attributes) => {
-      const place = { store: root.store, directory, scratch: scratchOf(root) };
-      return attributeProbe.run(formatUri(root.uri), place, attributes);
-    },
-    isOwnKey: (root, asked) => keyProbe.isOwnKey(formatUri(root.uri), root.store, scratchOf(root), asked),
+    ...setupChecks(config.roots, stores, stagingProbes, probeDeps),
     clock,
     random,
     logger,
@@ -222,9 +193,4 @@ function cleanupAdmin({ context }: CommitterApp, config: Config): CleanupAdmin {
     listUploads: (query) => listOpenUploads(context, query),
     abortUploads: (query, dryRun) => abortOpenUploads(context, query, dryRun),
   };
-}
-
-/** A directory for test objects, in the root's own bucket. */
-function scratchOf({ uri, staging }: Root): ObjectRef {
-  return staging.scheme === undefined && staging.bucket === uri.bucket ? staging : uri;
 }

@@ -1,4 +1,4 @@
-import { capabilityProbes } from '../adapters/probe/capability-probes.js';
+import { facts } from '../adapters/probe/facts.js';
 import type {
   AzureStoreConfig,
   CapabilityOverrides,
@@ -66,7 +66,7 @@ async function buildS3(store: S3StoreConfig, config: Config, clock: Clock): Prom
  * test them.
  */
 function unprobed(capabilities: CapabilityOverrides): CapabilityOverrides {
-  const entries = Object.entries(capabilities).filter(([name]) => !(name in capabilityProbes));
+  const entries = Object.entries(capabilities).filter(([name]) => !(name in facts));
   return Object.fromEntries(entries);
 }
 

@@ -15,7 +15,9 @@ const documentedByVendors = ['equalParts', 'listUploadsByPrefix'] as const;
 const documentedByOss = ['partsNeedMd5', 'listUploadsByPrefix'] as const;
 const documentedByGcs = ['partsNeedMd5', 'conditionalComplete'] as const;
 
-export type ProbeDeps = Pick<StoreProbeOptions, 'random' | 'logger' | 'memory'> & { readonly clock: Clock };
+export type ProbeDeps = Pick<StoreProbeOptions, 'random' | 'logger' | 'memory' | 'isPrivate'> & {
+  readonly clock: Clock;
+};
 
 /** Decides where a store is probed, and for what. All the roots have the same staging root. */
 export function buildProbe(
@@ -51,6 +53,7 @@ export function buildProbe(
     configured: capabilities,
     documented,
     testsStaging,
+    isReachable: roots.some((root) => root.absentStagings !== undefined),
     stored:
       isRemote && staging !== undefined
         ? new StoredFindings(store, clock, staging, settingsOf(config))

@@ -1,5 +1,6 @@
 import { describe, expect } from 'vitest';
-import { capabilityProbes } from '../../src/adapters/probe/capability-probes.js';
+import { factTests } from '../../src/adapters/probe/fact-tests.js';
+import { Trial } from '../../src/adapters/probe/trial.js';
 import { deletesInBatches, type KeyAndEtag, type ObjectRef } from '../../src/ports/object-store.js';
 import { bytes, expectKind } from './expectations.js';
 import type { SuiteContext } from './suite-context.js';
@@ -29,7 +30,7 @@ export function batchDeletes(t: SuiteContext): void {
     check(
       'sendDeleteMany: the capability probe detects whether the store checks ETags in a batch delete',
       async () => {
-        const probed = await capabilityProbes.conditionalDeleteMany(t.store, place()('a'));
+        const probed = await new Trial(t.store, place()('a')).run(factTests.conditionalDeleteMany);
         expect(probed.value, probed.seen).toBe(deletesInBatches(capabilities));
       },
     );

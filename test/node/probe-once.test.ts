@@ -23,10 +23,10 @@ async function write(path: string, accessKeyId: string = s3.accessKey): Promise<
 
 it('five jobs of one process share a short probe of a store that another writer has probed', async () => {
   expect(await write('t', 'other')).toBeGreaterThan(100);
-  expect(await write('t', 'other')).toBe(2);
+  expect(await write('t', 'other')).toBe(1);
   expect(await write('t')).toBeLessThanOrEqual(30);
-  // The search for the staging root writes and deletes one object.
-  for (let job = 1; job < 5; job++) expect(await write('t')).toBe(2);
+  // The search for the staging root tests the right to write.
+  for (let job = 1; job < 5; job++) expect(await write('t')).toBe(1);
 });
 
 it.each([

@@ -117,7 +117,7 @@ it('an append of an inline file with grouped records, as from Spark, waits for t
   `);
 });
 
-it('the output probe adds four rounds to a daemon’s first job', async () => {
+it('the output probe of a daemon’s first job takes four rounds', async () => {
   const { faults } = daemon;
   const place = {
     store: faults.store,

@@ -1,17 +1,9 @@
 import { canonicalJson } from '../../core/records/canonical-json.js';
 import type { KeyValue, ObjectAttributes } from '../../core/records/object-attributes.js';
-import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import type { Random } from '../../ports/clock.js';
-import {
-  isStoreError,
-  StoreError,
-  type ObjectRef,
-  type ObjectStore,
-  type PutOptions,
-  type UploadRef,
-} from '../../ports/object-store.js';
-import { withUpload } from './probe-basics.js';
-import { probeKey } from './probe-key.js';
+import { isStoreError, StoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
+import { probeIn } from './probe-key.js';
+import { Trial, withId } from './trial.js';
 
 export interface AttributePlace {
   readonly store: ObjectStore;
@@ -55,44 +47,25 @@ export class AttributeProbe {
   async #check(name: string, place: AttributePlace, attributes: ObjectAttributes): Promise<void> {
     const { store, directory, scratch } = place;
     // A real file also has an ID, which counts against the store's limit on metadata.
-    const options = { attributes, metadata: { [commitbridgeIdName]: '0'.repeat(32) } };
-    await withUpload(store, this.#keyIn(directory), undefined, () => Promise.resolve(), options);
+    const options = { attributes, ...withId };
+    await new Trial(store, probeIn(directory, this.random)).run((t) => t.open(options));
     const { tags } = attributes;
     if (tags === undefined || this.#keepsTags.has(name)) return;
     // A server may support tags for only one of the two ways to write a file.
-    for (const write of [putWhole, putInParts]) {
-      const object = this.#keyIn(scratch);
-      try {
-        await write(store, object, options);
-        await requireTags(store, object, tags);
-      } finally {
-        await store.delete(object, {}).catch(() => undefined);
-      }
-    }
+    await new Trial(store, probeIn(scratch, this.random)).run(async (inline) => {
+      await inline.putAsCommit(body, options);
+      await requireTags(inline, tags);
+      const file = inline.sibling('-parts');
+      const upload = await file.open(options);
+      await file.complete(upload, [await file.part(upload, body)], options);
+      await requireTags(file, tags);
+    });
     this.#keepsTags.add(name);
   }
-
-  #keyIn({ bucket, key }: ObjectRef): ObjectRef {
-    return { bucket, key: probeKey(key, this.random) };
-  }
-}
-
-/** Writes an object in the way that a commit writes an inline file. */
-async function putWhole(store: ObjectStore, object: ObjectRef, options: PutOptions): Promise<void> {
-  if (store.capabilities.presign)
-    await store.sendPut(await store.preparePut(object, { ...options, knownBody: body }, 60), body);
-  else await store.put(object, body, options);
-}
-
-function putInParts(store: ObjectStore, object: ObjectRef, options: PutOptions): Promise<void> {
-  const write = async (upload: UploadRef): Promise<void> => {
-    await store.complete(upload, [await store.uploadPart(upload, 1, body)], options);
-  };
-  return withUpload(store, object, undefined, write, options);
 }
 
 /** Some S3-compatible servers accept the tagging header and ignore it. */
-async function requireTags(store: ObjectStore, object: ObjectRef, tags: readonly KeyValue[]): Promise<void> {
+async function requireTags({ store, object }: Trial, tags: readonly KeyValue[]): Promise<void> {
   const found = await store.tagsOf?.(object).catch((error: unknown) => {
     // A job needs no permission to read tags, and a server that has such a permission supports tags.
     if (isStoreError(error, 'access-denied')) return undefined;

@@ -1,7 +1,8 @@
 import type { Encryption } from '../../core/job/protection.js';
 import type { Random } from '../../ports/clock.js';
 import { isStoreError, type ObjectRef, type ObjectStore } from '../../ports/object-store.js';
-import { probeKey } from './probe-key.js';
+import { probeIn } from './probe-key.js';
+import { Trial } from './trial.js';
 
 /**
  * Finds out whether a job names the store's own KMS key. A key has an ID, an ARN and aliases, but S3 always reports an
@@ -20,26 +21,21 @@ export class KmsKeyProbe {
   async isOwnKey(name: string, store: ObjectStore, scratch: ObjectRef, asked: Encryption): Promise<boolean> {
     const match = JSON.stringify([name, asked.kmsKeyId]);
     if (this.#matches.has(match)) return true;
-    const own = await this.#reportedKey(store, scratch, undefined);
-    if (own === undefined || own !== (await this.#reportedKey(store, scratch, asked))) return false;
+    const keyOf = (encryption?: Encryption): Promise<string | undefined> =>
+      new Trial(store, probeIn(scratch, this.random)).run((t) => reportedKey(t, encryption));
+    const own = await keyOf();
+    if (own === undefined || own !== (await keyOf(asked))) return false;
     this.#matches.add(match);
     return true;
   }
+}
 
-  async #reportedKey(
-    store: ObjectStore,
-    { bucket, key }: ObjectRef,
-    encryption: Encryption | undefined,
-  ): Promise<string | undefined> {
-    const object = { bucket, key: probeKey(key, this.random) };
-    try {
-      await store.put(object, new Uint8Array(), { attributes: { protection: { encryption } } });
-      return (await store.head(object))?.kmsKeyId;
-    } catch (error) {
-      if (isStoreError(error) && !error.isTransient) return undefined;
-      throw error;
-    } finally {
-      await store.delete(object, {}).catch(() => undefined);
-    }
+async function reportedKey(t: Trial, encryption: Encryption | undefined): Promise<string | undefined> {
+  try {
+    await t.put(new Uint8Array(), { attributes: { protection: { encryption } } });
+    return (await t.head())?.kmsKeyId;
+  } catch (error) {
+    if (isStoreError(error) && !error.isTransient) return undefined;
+    throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { isStoreError, type CallOptions } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from '../decorators/intercepted-store.js';
-import { cleanup } from './probe-basics.js';
+import { cleanup } from './trial.js';
 
 /** What happens to jobs without each of the permissions that they can do without. */
 const consequences = {

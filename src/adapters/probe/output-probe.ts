@@ -7,10 +7,9 @@ import {
   type ObjectRef,
   type ObjectStore,
 } from '../../ports/object-store.js';
-import { tryUpload, writeParts } from './capability-probes.js';
 import { MissingRights } from './missing-rights.js';
-import { likeOutput, putBySignedUrl, removingAfterwards, signedSeconds, text } from './probe-basics.js';
-import { probeKey } from './probe-key.js';
+import { probeIn } from './probe-key.js';
+import { allEnded, likeMarker, signedSeconds, text, Trial } from './trial.js';
 
 export interface OutputPlace {
   readonly store: ObjectStore;
@@ -20,6 +19,8 @@ export interface OutputPlace {
   readonly destination: ObjectRef;
   /** The staging root, which readers never list. It is `undefined` if the staging root is on another store. */
   readonly staging: ObjectRef | undefined;
+  /** Whether the store's probe has made the tests in the staging root unnecessary. */
+  readonly skipsStaging?: () => Promise<boolean>;
 }
 
 /**
@@ -47,25 +48,22 @@ export class OutputProbe {
     if (known !== undefined) return known.retry().then(() => known.warnings);
     const { root, destination, staging } = place;
     const store = new MissingRights(place.store);
-    const keyIn = ({ bucket, key }: ObjectRef): ObjectRef => ({ bucket, key: probeKey(key, this.random) });
+    const trialIn = (directory: ObjectRef): Trial => new Trial(store, probeIn(directory, this.random));
     const scratch = staging?.bucket === destination.bucket ? staging : undefined;
     const tryDestination = async (): Promise<void> => {
-      await tryUpload(store, keyIn(await placeOfTrial(store, root, destination)));
+      await trialIn(await placeOfTrial(store, root, destination)).run(tryUpload);
       if (scratch !== undefined || !store.capabilities.presign) return;
       // Readers could see a test file here. Stores check permissions before they look for the key, so an absent key will
       // do. The condition keeps a versioned bucket from creating a delete marker.
       const condition = store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {};
-      await deleteBySignedUrl(place.store, keyIn(destination), condition);
+      await trySignedDelete(new Trial(place.store, probeIn(destination, this.random)), condition);
+    };
+    const tryStaging = async (): Promise<void> => {
+      if (scratch === undefined || this.recent.has(name) || (await place.skipsStaging?.()) === true) return;
+      await allEnded([tryWholeFile, tryCommitPuts].map((test) => trialIn(scratch).run(test)));
     };
     const ofDestination = `${name} ${destination.key}`;
-    const tests = this.recent.has(ofDestination) ? [] : [tryDestination()];
-    if (scratch !== undefined && !this.recent.has(name)) {
-      tests.push(tryWholeFile(store, keyIn(scratch)));
-      if (store.capabilities.presign) tests.push(tryCommitPuts(store, keyIn(scratch), keyIn(scratch)));
-    }
-    // Every test must have cleaned up before the first failure in this order is reported.
-    await Promise.allSettled(tests);
-    await Promise.all(tests);
+    await allEnded([this.recent.has(ofDestination) || tryDestination(), tryStaging()]);
     this.recent.add(ofDestination);
     if (scratch !== undefined) this.recent.add(name);
     this.#passed.set(name, store);
@@ -73,9 +71,14 @@ export class OutputProbe {
   }
 }
 
-async function tryWholeFile(store: ObjectStore, file: ObjectRef): Promise<void> {
-  await writeParts(store, file, [Buffer.from('Written by commitbridge before its first job.\n')], {});
-  await deleteBySignedUrl(store, file, {});
+/** A plain file at the destination does not fail the upload, because a job may replace it. */
+async function tryUpload(t: Trial): Promise<void> {
+  await t.part(await t.open({ mayReplaceParent: true }));
+}
+
+async function tryWholeFile(t: Trial): Promise<void> {
+  await t.upload();
+  if (t.store.capabilities.presign) await trySignedDelete(t, {});
 }
 
 /**
@@ -95,14 +98,10 @@ async function placeOfTrial(store: ObjectStore, root: ObjectRef, destination: Ob
 }
 
 /** Sends the PUTs of an inline file and of a success marker. A commit would see them fail only after its decision. */
-async function tryCommitPuts(store: ObjectStore, file: ObjectRef, marker: ObjectRef): Promise<void> {
-  const results = await removingAfterwards(store, [file, marker], () =>
-    Promise.allSettled([
-      putBySignedUrl(store, file, text, { ...likeOutput(store), isOutput: true, ifNoneMatch: '*' }),
-      putBySignedUrl(store, marker, text, { contentType: 'application/json' }),
-    ]),
-  );
-  for (const result of results) {
+async function tryCommitPuts(t: Trial): Promise<void> {
+  if (!t.store.capabilities.presign) return;
+  const puts = [t.putInlineFile(), t.sibling('-marker').putAsCommit(text, likeMarker)];
+  for (const result of await Promise.allSettled(puts)) {
     // A retry is refused if the first try succeeded and its response was lost.
     if (result.status === 'fulfilled' || isStoreError(result.reason, 'precondition-failed', 'conflict'))
       continue;
@@ -111,27 +110,17 @@ async function tryCommitPuts(store: ObjectStore, file: ObjectRef, marker: Object
   }
 }
 
-/**
- * A commit sends its PUTs and DELETEs by signed URLs, after its decision. If the store rejects a signed DELETE and accepts
- * the same DELETE unsigned, the commit would fail halfway.
- */
-async function deleteBySignedUrl(store: ObjectStore, file: ObjectRef, options: DeleteOptions): Promise<void> {
+/** If the store rejects a signed DELETE and accepts the same DELETE unsigned, a commit would fail halfway. */
+async function trySignedDelete(t: Trial, options: DeleteOptions): Promise<void> {
   const isAllowed = (error: unknown): boolean => isStoreError(error, 'precondition-failed', 'not-found');
-  let failure: unknown;
-  let isSigned = false;
   try {
-    if (store.capabilities.presign) {
-      const prepared = await store.prepareDelete(file, options, signedSeconds);
-      isSigned = true;
-      await store.sendDelete(prepared);
-      return;
-    }
+    await t.deleteAsCommit(options);
   } catch (error) {
     if (isAllowed(error)) return;
-    failure = error;
+    if (await t.delete(options).then(() => true, isAllowed)) refuseUnsigned(error);
+    // A job may lack the right to delete, but not the right to sign.
+    else await t.store.prepareDelete(t.object, options, signedSeconds).catch(refuseUnsigned);
   }
-  const isAllowedUnsigned = await store.delete(file, options).then(() => true, isAllowed);
-  if (isAllowedUnsigned || !isSigned) refuseUnsigned(failure);
 }
 
 function refuseUnsigned(cause: unknown): void {

@@ -1,5 +1,7 @@
+import { probePrefix } from '../../core/layout/staging-layout.js';
 import { settings } from '../../core/text/advice.js';
 import {
+  isStoreError,
   StoreError,
   type CallOptions,
   type CompletedPart,
@@ -19,12 +21,12 @@ import {
   type UploadRef,
 } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from '../decorators/intercepted-store.js';
-import type { ProbedCapability } from './capability-probes.js';
+import type { ProbedCapability } from './facts.js';
 import type { StoreProbe } from './store-probe.js';
 
 /**
  * A store whose capabilities come from a probe instead of from its configured type. Every request waits for the probe,
- * and fails if the probe fails. After a caller has received any response, the capabilities no longer change.
+ * and fails if the probe fails. After a job has received any response, the capabilities that it uses no longer change.
  */
 export class ProbedStore extends InterceptedStore {
   constructor(
@@ -38,8 +40,17 @@ export class ProbedStore extends InterceptedStore {
     return this.probe.capabilities;
   }
 
-  protected around<T>(_request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
-    return this.probe.isDone ? send(call) : this.probe.run(call.signal).then(() => send(call));
+  protected around<T>({ kind, at }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
+    if (!this.probe.isDone) {
+      const isRead = kind === 'get' || kind === 'head' || kind === 'list';
+      return isRead ? this.readEarly(call, send) : this.ready(at, call).then(() => send(call));
+    }
+    const mayContradict = kind === 'put' || kind === 'complete' || kind === 'delete';
+    if (!mayContradict || !this.probe.reusesFindings) return send(call);
+    return send(call).catch(async (error: unknown) => {
+      if (isStoreError(error, 'unsupported', 'invalid-parts')) await this.probe.forget();
+      throw error;
+    });
   }
 
   override async put(
@@ -84,7 +95,7 @@ export class ProbedStore extends InterceptedStore {
     options: DeleteOptions,
     call?: CallOptions,
   ): Promise<'deleted' | 'absent'> {
-    await this.probe.run(call?.signal);
+    await this.ready(object, call);
     if (options.ifMatch !== undefined) this.require('conditionalDelete');
     return super.delete(object, options, call);
   }
@@ -115,7 +126,7 @@ export class ProbedStore extends InterceptedStore {
     page: UploadPageOptions,
     call?: CallOptions,
   ): Promise<UploadPage> {
-    await this.probe.run(call?.signal);
+    await this.probe.runForCleanup(call?.signal);
     this.require('listUploadsByPrefix');
     return super.listUploads(bucket, prefix, page, call);
   }
@@ -123,6 +134,22 @@ export class ProbedStore extends InterceptedStore {
   override async close(): Promise<void> {
     await this.probe.close();
     await super.close();
+  }
+
+  /** The trials of SetupJob touch no data, so they run concurrently with the probe once stored findings are known. */
+  private ready(at: ObjectRef | undefined, { signal }: CallOptions = {}): Promise<void> {
+    const isTrial = at?.key.startsWith(probePrefix, at.key.lastIndexOf('/') + 1) === true;
+    return isTrial ? this.probe.start(signal) : this.probe.run(signal);
+  }
+
+  /** A read relies on no capability, so only its response waits for the end of the probe. */
+  private async readEarly<T>(call: CallOptions, send: Send<T>): Promise<T> {
+    await this.probe.start(call.signal);
+    if (this.probe.isDone) return send(call);
+    const reading = send(call);
+    await Promise.all([this.probe.run(call.signal), reading.catch(() => undefined)]);
+    // A full probe can take so long that the jobs in an earlier listing of the queue would look dead.
+    return this.probe.isConfirmed ? reading : send(call);
   }
 
   private requireFor({ ifNoneMatch, ifMatch, oneShot }: PutOptions): void {

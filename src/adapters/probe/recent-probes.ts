@@ -1,5 +1,5 @@
 import type { Clock } from '../../ports/clock.js';
-import type { Findings } from './findings.js';
+import type { Findings } from './facts.js';
 
 /** What the probes of engines with the same settings and credentials have found. */
 export interface ProbeMemory {

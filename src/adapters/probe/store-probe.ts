@@ -9,12 +9,14 @@ import {
   type ObjectStore,
   type StoreCapabilities,
 } from '../../ports/object-store.js';
-import { capabilityProbes, type Probed, type ProbedCapability } from './capability-probes.js';
-import { isFitForStaging, type Findings } from './findings.js';
-import { probeKey } from './probe-key.js';
+import { factTests, stateSuffix } from './fact-tests.js';
+import { factNames, facts, isCapability, isFitForStaging, leastOf } from './facts.js';
+import type { FactName, Findings, ProbedCapability } from './facts.js';
+import { probeIn } from './probe-key.js';
 import type { ProbeMemory } from './recent-probes.js';
-import { stagingProbes, type StagingProperty } from './staging-probes.js';
+import { rehearse } from './rehearsal.js';
 import type { StoredFindings } from './stored-findings.js';
+import { allEnded, ignoreStoreError, Trial } from './trial.js';
 
 export interface StoreProbeOptions {
   /** Name of the store in the configuration. */
@@ -27,51 +29,35 @@ export interface StoreProbeOptions {
   readonly configured: Partial<Readonly<Record<ProbedCapability, boolean>>>;
   /** Capabilities that are not probed, because the store's vendor documents them. The adapter's values apply. */
   readonly documented: readonly ProbedCapability[];
-  /** Whether to test the places for each {@link StagingProperty}. Otherwise they are assumed to have them. */
+  /** Whether to test the places for atomic PUTs and current listings. Otherwise they are assumed to have them. */
   readonly testsStaging?: boolean;
   /** The findings of other processes. It may be set only if there is a single place. */
   readonly stored?: StoredFindings | undefined;
+  /** The engine belongs to one program, which waits for its first job. */
+  readonly isPrivate?: boolean | undefined;
+  /** The store has just responded to this process. */
+  readonly isReachable?: boolean;
   readonly memory?: ProbeMemory | undefined;
   readonly random: Pick<Random, 'bytes'>;
   readonly logger: Logger;
 }
 
-/**
- * Defaults for capabilities without a probe result. They are safe on any store, but may be slower or report less. The
- * conditional PUT is assumed, because there is no fallback for it. The conditional Complete is assumed, because a
- * Complete without the condition could overwrite another writer's object.
- */
-const safeDefaults: Readonly<Record<ProbedCapability, boolean>> = {
-  overwrite: true,
-  conditionalPut: true,
-  conditionalOverwrite: false,
-  conditionalComplete: true,
-  ranksUploadsByStart: true,
-  conditionalDelete: false,
-  conditionalDeleteMany: false,
-  equalParts: true,
-  // Clients send an MD5 anyway. Assuming that it is required would turn away older clients.
-  partsNeedMd5: false,
-  verifiesPartCrc32: false,
-  listUploadsByPrefix: true,
-  seekableListing: false,
-};
+const capabilityNames = factNames.filter(isCapability);
 
-const names = Object.keys(capabilityProbes) as ProbedCapability[];
-const stagingProperties = Object.keys(stagingProbes) as StagingProperty[];
-
-/**
- * The number of keys per staging test. They are tested concurrently, so the test adds only a few round trips to
- * startup.
- */
-const stagingKeys = 16;
-
-/** Probes the capabilities of a store once, and remembers the result. */
+/** Finds out the {@link facts} of a store once, and remembers them. docs/decisions/0075 explains the plan. */
 export class StoreProbe {
   capabilities: StoreCapabilities;
+  /** The probe has ended with a rehearsal, because that agreed with the stored findings. */
+  isConfirmed = false;
+  /** Some findings come from another process or engine. */
+  reusesFindings: boolean;
   #shown: Findings | undefined;
   #inFlight: Promise<void> | undefined;
+  #forCleanup: Promise<void> | undefined;
+  #onRecalled = (): void => undefined;
+  readonly #recalled = new Promise<void>((resolve) => (this.#onRecalled = resolve));
   readonly #stop = new AbortController();
+  readonly #call = { signal: this.#stop.signal };
 
   constructor(
     private readonly store: ObjectStore,
@@ -80,6 +66,7 @@ export class StoreProbe {
     // Every probe request listens to this signal, and many are in flight at once.
     setMaxListeners(0, this.#stop.signal);
     this.#shown = options.places.length === 0 ? {} : options.memory?.stores.get(options.name);
+    this.reusesFindings = this.#shown !== undefined;
     this.capabilities = this.#capabilitiesBy(this.#shown ?? {});
   }
 
@@ -98,118 +85,144 @@ export class StoreProbe {
     await unlessAborted(this.#inFlight, signal);
   }
 
-  /**
-   * Describes what the store does instead, as text that follows "the store". Returns `undefined` if it has the
-   * capability.
-   */
-  lacks(name: ProbedCapability | StagingProperty): string | undefined {
-    if (name === 'atomicPut' || name === 'currentListing') {
-      const probed = this.#shown?.[name];
-      return probed?.value === false ? probed.seen : undefined;
-    }
-    if (this.capabilities[name] === true) return undefined;
-    return this.#shown?.[name]?.seen ?? `could not be confirmed to have the capability ${name}`;
+  /** Like {@link run}, but a private engine waits only for stored findings. Its capabilities may then still change. */
+  start(signal: CallSignal | undefined): Promise<void> {
+    return Promise.race([this.run(signal), this.#recalled]);
+  }
+
+  /** Like {@link run}, and also runs the tests that a private engine has put off. */
+  async runForCleanup(signal: CallSignal | undefined): Promise<void> {
+    await this.run(signal);
+    if (this.options.isPrivate !== true) return;
+    const open = this.#untested(this.#shown).filter((name) => this.#isPutOff(name));
+    this.#forCleanup ??= allEnded(this.options.places.map((place) => this.#test(place, open))).then((found) =>
+      this.#adopt({ ...this.#shown, ...leastOf(found) }),
+    );
+    await unlessAborted(this.#forCleanup, signal);
+  }
+
+  /** Describes what the store does instead, as text that follows "the store", unless it has the feature. */
+  lacks(name: FactName): string | undefined {
+    const probed = this.#shown?.[name];
+    if ((isCapability(name) ? this.capabilities[name] : probed?.value) !== false) return undefined;
+    return probed?.seen ?? `could not be confirmed to have the capability ${name}`;
+  }
+
+  /** Makes the next engine test everything again. This one keeps its capabilities, because its jobs rely on them. */
+  async forget(): Promise<void> {
+    if (!this.reusesFindings) return;
+    this.reusesFindings = false;
+    this.options.memory?.stores.delete(this.options.name);
+    await this.options.stored?.forget();
   }
 
   /** Cancels a running probe, and waits until it has removed its test objects. */
   async close(): Promise<void> {
     this.#stop.abort();
-    await this.#inFlight?.catch(() => undefined);
+    await Promise.allSettled([this.#inFlight, this.#forCleanup]);
   }
 
   async #probe(): Promise<void> {
-    const { places, outputs } = this.options;
+    const { name: store, places, outputs, memory, logger } = this.options;
     const results = await Promise.allSettled(places.map((place) => this.#probePlace(place)));
-    const shown = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-    const failed = results.find((result) => result.status === 'rejected');
-    if (shown.length === 0 && failed !== undefined) throw failed.reason;
-    if (failed !== undefined) {
-      // One broken bucket must not block jobs that use the other buckets.
-      const { name: store, logger } = this.options;
+    const [failed, ...more] = results.filter((result) => result.status === 'rejected');
+    if (failed !== undefined && more.length + 1 === places.length) throw failed.reason;
+    // One broken bucket must not block jobs that use the other buckets.
+    if (failed !== undefined)
       logger.warn('could not probe a staging bucket', { store, error: failed.reason });
-    }
-    const ofOutputs = await Promise.all(outputs.map((output) => this.#probeEach(output, ['partsNeedMd5'])));
-    const { seekableListing, ...others } = leastOf([...shown, ...ofOutputs]);
-    // On Ozone the order of listings depends on the bucket, so the result says nothing about a bucket that was not listed.
-    const listed = shown.filter((place) => place.seekableListing !== undefined).length;
-    const isOrderKnown = seekableListing?.value === false || listed === places.length + outputs.length;
-    this.#shown = { ...others, ...(isOrderKnown && seekableListing !== undefined && { seekableListing }) };
-    this.capabilities = this.#capabilitiesBy(this.#shown);
-    this.#report(this.#shown);
-    this.#remember(this.#shown);
+    const ofOutput = this.#untested().filter((name) => name === 'partsNeedMd5');
+    const shown = leastOf([
+      ...results.map((result) => (result.status === 'fulfilled' ? result.value : {})),
+      ...(await allEnded(outputs.map((output) => this.#test(output, ofOutput)))),
+    ]);
+    this.#adopt(shown);
+    this.#report(shown);
+    // After an inconclusive test, the next engine of this process probes again.
+    if (this.#due(shown).length === 0 && isFitForStaging(shown)) memory?.stores.set(store, shown);
   }
 
-  /** After an inconclusive test, the next engine of this process probes again. */
-  #remember(shown: Findings): void {
-    const { name, documented, memory } = this.options;
-    const isComplete = names.every((each) => each in shown || documented.includes(each));
-    if (isComplete && isFitForStaging(shown)) memory?.stores.set(name, shown);
-  }
-
-  /**
-   * Probes the conditional PUT first, which shows that the store is reachable. Later failures then affect only one
-   * capability.
-   */
   async #probePlace(place: ObjectRef): Promise<Findings> {
-    const { stored, testsStaging = false } = this.options;
-    const call = { signal: this.#stop.signal };
-    const conditionalPut = await this.#probeOne('conditionalPut', place);
-    // Only findings with a working conditional PUT are stored. Without it, the bucket has changed since.
-    const known = conditionalPut.value ? await stored?.read(call) : undefined;
-    const others = names.filter((name) => name !== 'conditionalPut' && known?.[name] === undefined);
-    const capabilities = this.#probeEach(place, others);
-    const isTested =
-      conditionalPut.value && testsStaging && stagingProperties.some((name) => known?.[name] === undefined);
-    const staging = isTested ? this.#testStaging(place) : Promise.resolve({});
-    // If one of the two tests fails, still wait for the other to remove its objects.
-    await Promise.allSettled([capabilities, staging]);
-    const shown = { ...known, conditionalPut, ...(await capabilities), ...(await staging) };
-    // Storing reused findings again would keep them from ever expiring.
-    if (known === undefined) await stored?.write(shown, call);
-    return shown;
-  }
-
-  /** A failed request fails the whole probe, because no safe value can be assumed for these properties. */
-  async #testStaging({ bucket, key }: ObjectRef): Promise<Findings> {
-    const shown: Partial<Record<StagingProperty, Probed>> = {};
-    for (const name of stagingProperties) {
-      const object = { bucket, key: probeKey(key, this.options.random) };
-      shown[name] = await stagingProbes[name](this.store, object, stagingKeys, {
-        signal: this.#stop.signal,
-      });
+    const { stored, isPrivate = false } = this.options;
+    const confirmed = isPrivate && stored !== undefined ? await this.#confirm(place, stored) : undefined;
+    if (confirmed !== undefined && this.#due(confirmed).length === 0) {
+      this.isConfirmed = true;
+      this.reusesFindings = true;
+      return confirmed;
     }
+    // This test goes first and shows that the store is reachable. Later failures then affect only one fact.
+    const conditionalPut =
+      confirmed?.conditionalPut ?? (await this.#trial(place).run(factTests.conditionalPut));
+    // Only findings with a working conditional PUT are stored. Without it, the bucket has changed since.
+    const recalled = conditionalPut.value ? await stored?.read(this.#call) : undefined;
+    this.reusesFindings = recalled?.isRecent === true;
+    const known = { ...(this.reusesFindings && recalled?.findings), conditionalPut };
+    const due = this.#due(known).filter((name) => conditionalPut.value || isCapability(name));
+    const shown = { ...known, ...(await this.#test(place, due)) };
+    // Storing reused findings again would keep them from ever expiring.
+    if (!this.reusesFindings) await stored?.write(shown, this.#call);
     return shown;
   }
 
-  /** Probes the given capabilities. A capability whose probe fails is logged and left out of the result. */
-  async #probeEach(place: ObjectRef, wanted: readonly ProbedCapability[]): Promise<Findings> {
-    const { documented, logger, name: store } = this.options;
-    const entries = await Promise.all(
-      wanted
-        .filter((name) => !documented.includes(name))
-        .map(async (name) => {
-          try {
-            return [[name, await this.#probeOne(name, place)] as const];
-          } catch (error) {
-            if (!isStoreError(error) || error.kind === 'cancelled') throw error;
-            // SetupJob reports a missing permission once, however many tests have needed it.
-            const level = error.details.deniedByPolicy === undefined ? 'warn' : 'info';
-            logger[level]('could not probe a capability of the store', {
-              store,
-              bucket: place.bucket,
-              capability: name,
-              why: error.message,
-            });
-            return [];
-          }
-        }),
-    );
-    return Object.fromEntries(entries.flat());
+  /** Returns what a rehearsal shows, together with the stored findings if no response contradicts them. */
+  async #confirm(place: ObjectRef, stored: StoredFindings): Promise<Findings | undefined> {
+    const { isReachable = false, testsStaging = false } = this.options;
+    const reading = stored.read(this.#call);
+    // If the store is down, a failed Create would add a search for its upload, and a warning.
+    if (!isReachable && (await reading) === undefined) return undefined;
+    const expected = reading.then((recalled) => this.#capabilitiesBy(recalled?.findings ?? {}));
+    const rehearsal = this.#trial(place).run((t) => rehearse(t.sibling(stateSuffix), expected));
+    const recall = reading.then(async (recalled) => {
+      if (recalled === undefined) return undefined;
+      this.capabilities = await expected;
+      this.#onRecalled();
+      const isInDoubt = testsStaging && this.capabilities.conditionalDelete;
+      return !isInDoubt || (await stored.surviveWrongEtag(this.#call)) ? recalled.findings : undefined;
+    });
+    const [rehearsed, known] = await allEnded([rehearsal.catch(ignoreStoreError), recall]);
+    return rehearsed && { ...known, ...rehearsed };
   }
 
-  #probeOne(name: ProbedCapability, { bucket, key }: ObjectRef): Promise<Probed> {
-    const object = { bucket, key: probeKey(key, this.options.random) };
-    return capabilityProbes[name](this.store, object, { signal: this.#stop.signal });
+  #untested(known: Findings = {}): FactName[] {
+    const { documented, testsStaging = false } = this.options;
+    const wanted = factNames.filter((name) =>
+      isCapability(name) ? !documented.includes(name) : testsStaging,
+    );
+    return wanted.filter((name) => known[name] === undefined);
+  }
+
+  #due(known: Findings): FactName[] {
+    return this.#untested(known).filter((name) => !this.#isPutOff(name));
+  }
+
+  #isPutOff(name: FactName): boolean {
+    return this.options.isPrivate === true && facts[name].neededBy === 'cleanup';
+  }
+
+  /** Runs tests concurrently. An inconclusive one is logged and left out, if a value can be assumed for its fact. */
+  async #test(place: ObjectRef, names: readonly FactName[]): Promise<Findings> {
+    const { logger, name: store } = this.options;
+    const entries = names.map(async (name) => {
+      try {
+        return [[name, await this.#trial(place).run(factTests[name])] as const];
+      } catch (error) {
+        if (!isStoreError(error) || error.kind === 'cancelled' || !isCapability(name)) throw error;
+        // SetupJob reports a missing permission once, however many tests have needed it.
+        const level = error.details.deniedByPolicy === undefined ? 'warn' : 'info';
+        const fields = { store, bucket: place.bucket, capability: name, why: error.message };
+        logger[level]('could not probe a capability of the store', fields);
+        return [];
+      }
+    });
+    return Object.fromEntries((await allEnded(entries)).flat());
+  }
+
+  #trial(place: ObjectRef): Trial {
+    return new Trial(this.store, probeIn(place, this.options.random), this.#call);
+  }
+
+  #adopt(shown: Findings): void {
+    this.#shown = shown;
+    this.capabilities = this.#capabilitiesBy(shown);
   }
 
   #capabilitiesBy(shown: Findings): StoreCapabilities {
@@ -218,13 +231,13 @@ export class StoreProbe {
     const valueOf = (name: ProbedCapability): boolean =>
       shown[name]?.value ??
       configured[name] ??
-      (documented.includes(name) ? capabilities[name] === true : safeDefaults[name]);
-    return { ...capabilities, ...Object.fromEntries(names.map((name) => [name, valueOf(name)])) };
+      (documented.includes(name) ? capabilities[name] : facts[name].assumed) === true;
+    return { ...capabilities, ...Object.fromEntries(capabilityNames.map((name) => [name, valueOf(name)])) };
   }
 
   #report(shown: Findings): void {
     const { name: store, configured, logger } = this.options;
-    const values = names.map((name) => [name, this.capabilities[name]] as const);
+    const values = capabilityNames.map((name) => [name, this.capabilities[name]] as const);
     logger.info('store probed', { store, ...Object.fromEntries(values) });
     for (const [name, probed] of Object.entries(shown)) {
       const said = configured[name as ProbedCapability];
@@ -239,34 +252,13 @@ export class StoreProbe {
   }
 }
 
-/** Combines the results for several buckets. For each capability, the most restrictive result wins. */
-function leastOf(places: readonly Findings[]): Findings {
-  const least: Partial<Record<keyof Findings, Probed>> = {};
-  for (const name of [...names, ...stagingProperties]) {
-    const probed = places.flatMap((shown) => shown[name] ?? []);
-    const worse = name === 'equalParts' || name === 'ranksUploadsByStart' || name === 'partsNeedMd5';
-    const decisive = probed.find(({ value }) => value === worse) ?? probed[0];
-    if (decisive !== undefined) least[name] = decisive;
-  }
-  return least;
-}
-
 async function unlessAborted(work: Promise<void>, signal: CallSignal | undefined): Promise<void> {
   if (signal === undefined) return work;
-  let onAbort: () => void = () => undefined;
-  const aborted = new Promise<never>((_resolve, reject) => {
-    onAbort = () =>
-      reject(
-        new StoreError('cancelled', 'the request was cancelled while the store was being probed', {
-          cause: signal.reason,
-        }),
-      );
+  await new Promise<void>((resolve, reject) => {
+    const message = 'the request was cancelled while the store was being probed';
+    const onAbort = (): void => reject(new StoreError('cancelled', message, { cause: signal.reason }));
     if (signal.aborted) onAbort();
     else signal.addEventListener('abort', onAbort, { once: true });
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
   });
-  try {
-    await Promise.race([work, aborted]);
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-  }
 }

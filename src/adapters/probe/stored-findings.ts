@@ -1,36 +1,22 @@
+import { probeResultLifeMs, probeResultPrefix } from '../../core/layout/staging-layout.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
-import { isCommitterError } from '../../core/errors.js';
+import { ignoreUnreadable } from '../../core/records/codec.js';
 import { decodeProbeResult, encodeProbeResult, type ProbeResult } from '../../core/records/probe-result.js';
-import { probeLifeMs, probeResultPrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
 import type { Clock } from '../../ports/clock.js';
-import {
-  isStoreError,
-  type CallOptions,
-  type ObjectRef,
-  type ObjectStore,
-} from '../../ports/object-store.js';
-import { isFitForStaging, type Findings } from './findings.js';
-
-/**
- * The features that depend on the server's software. The others depend on a writer's permissions, or on a setting of
- * the bucket that can change at any time (versioning, retention, Object Lock), so each process tests them itself.
- */
-const ofServer: readonly (keyof Findings)[] = [
-  'atomicPut',
-  'currentListing',
-  'conditionalOverwrite',
-  'conditionalComplete',
-  'conditionalDelete',
-  'conditionalDeleteMany',
-  'ranksUploadsByStart',
-  'equalParts',
-  'verifiesPartCrc32',
-  'seekableListing',
-];
+import type { CallOptions, ObjectRef, ObjectStore } from '../../ports/object-store.js';
+import { factNames, facts, isFitForStaging, type Findings } from './facts.js';
+import { ignoreStoreError, otherEtag, probeCondition } from './trial.js';
 
 /** Writers that start together may be throttled on this one key. Probing is then quicker than waiting. */
 const withinMs = 2_000;
+const recentMs = 3_600_000;
+
+export interface Recalled {
+  readonly findings: Findings;
+  /** Findings that are not recent count only if the store confirms them. */
+  readonly isRecent: boolean;
+}
 
 /** Shares a probe's findings with other processes through the staging root. A failure only costs a full probe. */
 export class StoredFindings {
@@ -46,32 +32,45 @@ export class StoredFindings {
     this.#object = { bucket, key: joinKey(key, probeResultPrefix + sha256Hex(settings).slice(0, 24)) };
   }
 
-  async read(call: CallOptions): Promise<Findings | undefined> {
+  async read(call: CallOptions): Promise<Recalled | undefined> {
+    const found = await this.store.get(this.#object, { ...call, withinMs }).catch(ignoreStoreError);
+    if (found === undefined) return undefined;
     try {
-      const found = await this.store.get(this.#object, { ...call, withinMs });
-      if (found === undefined || Math.abs(this.clock.nowMs() - found.lastModifiedMs) >= probeLifeMs)
-        return undefined;
-      return shareable(decodeProbeResult(found.body, this.#object.key));
+      const { features, testedMs } = decodeProbeResult(found.body, this.#object.key);
+      // An object that is much younger than its content was copied, perhaps from a server that this one has replaced.
+      if (testedMs !== undefined && found.lastModifiedMs - testedMs >= recentMs) return undefined;
+      const ageMs = Math.abs(this.clock.nowMs() - found.lastModifiedMs);
+      if (ageMs >= (testedMs === undefined ? recentMs : probeResultLifeMs)) return undefined;
+      return { findings: shareable(features), isRecent: ageMs < recentMs };
     } catch (error) {
-      if (isStoreError(error) || isCommitterError(error, 'RECORD_UNREADABLE')) return undefined;
-      throw error;
+      ignoreUnreadable(error);
+      return undefined;
     }
   }
 
   async write(findings: Findings, call: CallOptions): Promise<void> {
     if (!isFitForStaging(findings)) return;
-    try {
-      await this.store.put(this.#object, encodeProbeResult(shareable(findings)), {}, { ...call, withinMs });
-    } catch (error) {
-      if (!isStoreError(error)) throw error;
-    }
+    const body = encodeProbeResult({ features: shareable(findings), testedMs: this.clock.nowMs() });
+    await this.store.put(this.#object, body, {}, { ...call, withinMs }).catch(ignoreStoreError);
+  }
+
+  /** No response to a job would reveal that a server has begun to ignore If-Match. Such a server deletes the findings here. */
+  async surviveWrongEtag(call: CallOptions): Promise<boolean> {
+    const deletion = probeCondition('If-Match on DELETE', () =>
+      this.store.delete(this.#object, { ifMatch: otherEtag }, { ...call, withinMs }),
+    );
+    return (await deletion.catch(ignoreStoreError))?.value === true;
+  }
+
+  async forget(): Promise<void> {
+    await this.store.delete(this.#object, {}, { withinMs }).catch(ignoreStoreError);
   }
 }
 
-function shareable(findings: Findings): ProbeResult {
+function shareable(findings: Findings): ProbeResult['features'] {
   return Object.fromEntries(
-    ofServer.flatMap((name) => {
-      const found = findings[name];
+    factNames.flatMap((name) => {
+      const found = facts[name].dependsOn === 'server' ? findings[name] : undefined;
       if (found === undefined || found.wasDenied === true) return [];
       return [[name, { value: found.value, seen: found.seen }]];
     }),

@@ -13,7 +13,7 @@ import {
   type UploadRef,
 } from '../../ports/object-store.js';
 import { InterceptedStore, type Send, type StoreRequest } from '../decorators/intercepted-store.js';
-import { discard, uploadCleanup } from './probe-basics.js';
+import { uploadCleanup } from './trial.js';
 
 /**
  * Handles the uploads that no ledger lists: those of probes, and those whose ID was lost with the response to a Create.
@@ -67,7 +67,9 @@ export class UploadTrackingStore extends InterceptedStore {
   override async close(): Promise<void> {
     this.#isClosing = true;
     await Promise.allSettled(this.#openingProbes);
-    await Promise.all(Array.from(this.#openProbes.values(), (upload) => discard(this, upload)));
+    await Promise.allSettled(
+      Array.from(this.#openProbes.values(), (each) => this.abort(each, uploadCleanup)),
+    );
     await super.close();
   }
 

@@ -4,7 +4,7 @@ import { isOpenCommit } from '../../core/job/job-state.js';
 import { ignoreUnreadable } from '../../core/records/codec.js';
 import { CommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
-import { probeLifeMs } from '../../core/layout/staging-layout.js';
+import { probeLifeMs, probeResultLifeMs, probeResultPrefix } from '../../core/layout/staging-layout.js';
 import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
@@ -201,7 +201,9 @@ export class StagingRun {
   async removeProbes(probes: readonly ListedObject[]): Promise<void> {
     if (this.options.dryRun) return;
     const { store, staging } = this.root;
-    const old = probes.filter(({ lastModifiedMs }) => lastModifiedMs <= this.nowMs - probeLifeMs);
+    const lifeOf = (key: string): number =>
+      key.includes(probeResultPrefix) ? probeResultLifeMs : probeLifeMs;
+    const old = probes.filter(({ key, lastModifiedMs }) => lastModifiedMs <= this.nowMs - lifeOf(key));
     await eachLimit(old, this.ctx.options.recordConcurrency, ({ key }) =>
       store.delete({ bucket: staging.bucket, key }, {}),
     );

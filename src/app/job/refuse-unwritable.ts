@@ -8,26 +8,33 @@ import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
 import type { JobContext } from './context.js';
 
-/** The results of the checks that leave nothing in the store, and so may run before a job is known to be new. */
+/** The results of the checks that change no table, and so may run before a job is known to be new. */
 interface EarlyChecks {
   readonly queue: () => Promise<void>;
+  readonly output: () => Promise<string[] | undefined>;
   readonly deletion: () => Promise<unknown>;
 }
 
-/** Sends the first requests of {@link refuseUnwritable}, which reports their failures. */
+/** Sends the requests of {@link refuseUnwritable}, which reports their failures. */
 export async function checkEarly(
   ctx: JobContext,
   root: Root,
   destination: StoreUri,
   conflictMode: JobOptions['conflictMode'],
 ): Promise<EarlyChecks> {
-  // The store may not have been probed yet, so a trial counts only if it had a condition that the store turns out to support.
+  if (ctx.startProbe !== undefined) await ctx.startProbe(root);
+  // The probe may still be running, so a trial counts only if it had a condition that the store turns out to support.
   const hasCondition = (): boolean => root.store.capabilities.conditionalDelete;
-  const [queue, tried] = await allDone(
+  const [queue, output, tried] = await allDone(
     deferFailure(conflictMode === 'append' ? undefined : ctx.refuseSplitQueue?.(root, destination)),
+    deferFailure(ctx.tryOutput?.(root, destination)),
     conflictMode === 'replace' && hasCondition() ? deferFailure(deleteNothing(root, destination)) : undefined,
   );
-  return { queue, deletion: () => (tried && hasCondition() ? tried() : deleteNothing(root, destination)) };
+  return {
+    queue,
+    output,
+    deletion: () => (tried && hasCondition() ? tried() : deleteNothing(root, destination)),
+  };
 }
 
 /**
@@ -43,7 +50,7 @@ export async function refuseUnwritable(
   conflictMode: JobOptions['conflictMode'],
   early?: EarlyChecks,
 ): Promise<string[]> {
-  const { queue, deletion } = early ?? (await checkEarly(ctx, root, destination, conflictMode));
+  const { queue, output, deletion } = early ?? (await checkEarly(ctx, root, destination, conflictMode));
   await queue();
   const uri = formatUri(destination);
   const store = `stores.${root.storeName}`;
@@ -51,7 +58,7 @@ export async function refuseUnwritable(
     ? `; check ${store}.credentials and the bucket's policy, which may also require ${store}.encryption, ${store}.acl or requesterPays`
     : '';
   const [warnings = []] = await allDone(
-    refusalOf(ctx.tryOutput?.(root, destination), ['access-denied', 'invalid'], (storeMessage, hasAdvice) =>
+    refusalOf(output(), ['access-denied', 'invalid'], (storeMessage, hasAdvice) =>
       denied(`the store refuses files at ${uri}: ${storeMessage}${hasAdvice ? '' : advice}`),
     ),
     // Without permission to delete, an overwrite would leave the old files next to the new ones.

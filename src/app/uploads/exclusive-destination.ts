@@ -23,19 +23,18 @@ export async function abortListedUploads(
   if (job === undefined) return;
   const root = ctx.roots.rootOf(job.destination);
   if (root?.listing !== 'exclusive') return;
-  if (!root.store.capabilities.listUploadsByPrefix) {
-    ctx.logger.warn('the store cannot list uploads by prefix: cleanup.listing has no effect', {
-      job: job.token,
-    });
-    return;
-  }
   const { bucket } = job.destination;
   const aborted = await mapLimit(
     exclusiveIn(ctx, job, listUploadsUnder(root, job.destination)),
     ctx.options.recordConcurrency,
     ({ key, uploadId }) => root.store.abort({ bucket, key, uploadId }),
   ).catch((error: unknown) => {
-    skipCleanup(ctx.logger, job.token, error, tolerance);
+    // The capability may be known only now, because a private engine tests it at its first listing.
+    if (root.store.capabilities.listUploadsByPrefix) skipCleanup(ctx.logger, job.token, error, tolerance);
+    else
+      ctx.logger.warn('the store cannot list uploads by prefix: cleanup.listing has no effect', {
+        job: job.token,
+      });
     return [];
   });
   if (aborted.length > 0)

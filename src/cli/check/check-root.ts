@@ -1,11 +1,8 @@
-import {
-  capabilityProbes,
-  type Probed,
-  type ProbedCapability,
-} from '../../adapters/probe/capability-probes.js';
-import { sendSignedPart } from '../../adapters/probe/part-probes.js';
-import { probeKey } from '../../adapters/probe/probe-key.js';
-import { stagingProbes, type StagingProperty } from '../../adapters/probe/staging-probes.js';
+import { factTests } from '../../adapters/probe/fact-tests.js';
+import type { FactName, ProbedCapability } from '../../adapters/probe/facts.js';
+import { needsMd5 } from '../../adapters/probe/part-tests.js';
+import { probeIn } from '../../adapters/probe/probe-key.js';
+import { Trial, type Probed } from '../../adapters/probe/trial.js';
 import type { CapabilityOverrides, RootConfig } from '../../config/config.js';
 import { formatUri } from '../../core/uri.js';
 import type { Clock, Random } from '../../ports/clock.js';
@@ -17,8 +14,8 @@ import { checkLeftovers } from './leftovers.js';
 import { checkAbortRules, checkArchiveRules, checkExpirationRules, onMinio } from './lifecycle-rules.js';
 import { checkOldVersions } from './old-versions.js';
 import { conditionRaces } from './simultaneous-conditions.js';
-import { placeOfStaging, unfitStaging } from './staging-roots.js';
-import { checkUpload, withUploadIn } from './trial-upload.js';
+import { placeOfStaging, unfitStaging, type StagingNeed } from './staging-roots.js';
+import { checkUpload } from './trial-upload.js';
 
 export interface CheckDeps {
   readonly clock: Clock;
@@ -103,8 +100,8 @@ class RootProbe {
         true,
         () => (holdsState ? this.staging('conditionalPut') : this.capability('conditionalPut')),
       ],
-      ['simultaneous puts', holdsState && isUndocumented, () => this.stagingProperty('atomicPut')],
-      ['listing after put', holdsState && isUndocumented, () => this.stagingProperty('currentListing')],
+      ['simultaneous puts', holdsState && isUndocumented, () => this.staging('atomicPut')],
+      ['listing after put', holdsState && isUndocumented, () => this.staging('currentListing')],
       ['conditional overwrite', true, () => this.capability('conditionalOverwrite')],
       ['clock', true, () => this.clockSkew()],
       ['conditional delete', true, () => this.capability('conditionalDelete')],
@@ -113,8 +110,8 @@ class RootProbe {
         holdsFiles && root.location.scheme === 's3',
         () => this.trait('conditionalDeleteMany'),
       ],
-      ['upload', holdsFiles, () => checkUpload(root, store, this.deps.random)],
-      ['file of a job', holdsFiles, () => checkJobOutput(root, store, this.deps.random)],
+      ['upload', holdsFiles, () => this.trialIn(root.location).run(checkUpload)],
+      ['file of a job', holdsFiles, () => this.trialIn(root.location).run((t) => checkJobOutput(root, t))],
       ['presigned part', holdsFiles, () => this.presignedPart()],
       [
         'checksum of parts',
@@ -151,16 +148,9 @@ class RootProbe {
     return ok('the store responds and accepts the credentials');
   }
 
-  private async stagingProperty(name: StagingProperty): Promise<Outcome> {
+  private async staging(name: StagingNeed): Promise<Outcome> {
     if (name === 'atomicPut' && !this.putsConditionally)
       return { status: 'skipped', message: 'this check needs a store with conditional PUT.' };
-    const { value, seen } = await stagingProbes[name](this.store, this.newObject(), stagingKeys);
-    return value
-      ? ok(`the store ${seen}`)
-      : { status: 'unmet', message: unfitStaging(this.root, name, seen) };
-  }
-
-  private async staging(name: 'overwrite' | 'conditionalPut'): Promise<Outcome> {
     const { value, seen } = await this.probe(name);
     if (!value) return { status: 'unmet', message: unfitStaging(this.root, name, seen) };
     this.putsConditionally ||= name === 'conditionalPut';
@@ -176,7 +166,7 @@ class RootProbe {
     const isRaced = name === 'conditionalOverwrite' || name === 'conditionalComplete';
     const raced =
       value && isRaced && this.root.location.scheme === 's3'
-        ? await conditionRaces[name](this.store, this.newObject())
+        ? await this.trialIn(this.root.staging).run(conditionRaces[name])
         : undefined;
     const worst = raced?.value === false ? raced : { value, seen };
     const outcome: Outcome = worst.value
@@ -191,17 +181,16 @@ class RootProbe {
     return this.compareWithConfig(name, ok(`the store ${seen}`), value);
   }
 
-  private probe(name: ProbedCapability): Promise<Probed> {
-    return capabilityProbes[name](this.store, this.newObject());
+  private probe(name: FactName): Promise<Probed> {
+    return this.trialIn(this.root.staging).run((t) => factTests[name](t, stagingKeys));
   }
 
-  private newObject(): ObjectRef {
-    const { bucket, key } = this.root.staging;
-    return { bucket, key: probeKey(key, this.deps.random) };
+  private trialIn(directory: ObjectRef): Trial {
+    return new Trial(this.store, probeIn(directory, this.deps.random));
   }
 
-  private compareWithConfig(name: ProbedCapability, outcome: Outcome, value: boolean): Outcome {
-    const set: Partial<Record<ProbedCapability, boolean>> = this.deps.configured;
+  private compareWithConfig(name: FactName, outcome: Outcome, value: boolean): Outcome {
+    const set: Partial<Record<FactName, boolean>> = this.deps.configured;
     const configured = set[name];
     if (configured === undefined || configured === value) return outcome;
     const key = `${this.capabilitiesKey}.${name}`;
@@ -225,12 +214,13 @@ class RootProbe {
         message: `${this.capabilitiesKey}.presign is false: parts go through the daemon.`,
       };
     }
-    return withUploadIn(this.root, this.store, this.deps.random, async (upload) => {
+    return this.trialIn(this.root.location).run(async (t) => {
+      const upload = await t.open();
       const { url } = await this.store.presignPart(upload, 1, 60);
       if (!url.startsWith('http'))
         return { status: 'skipped', message: 'the store has no URL that other processes can use.' };
       try {
-        const { value, seen } = await sendSignedPart(this.store, upload);
+        const { value, seen } = await needsMd5(t, upload);
         const text = `the store ${seen}`;
         const outcome = ok(
           value ? `${text}, as in a bucket with Object Lock, so executors compute the MD5` : text,
@@ -269,10 +259,8 @@ class RootProbe {
     });
   }
 
-  private async withStagingObject(
-    use: (object: { bucket: string; key: string }) => Promise<Outcome>,
-  ): Promise<Outcome> {
-    const object = this.newObject();
+  private async withStagingObject(use: (object: ObjectRef) => Promise<Outcome>): Promise<Outcome> {
+    const object = probeIn(this.root.staging, this.deps.random);
     try {
       return await use(object);
     } finally {

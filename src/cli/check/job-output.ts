@@ -1,33 +1,25 @@
-import { writeParts } from '../../adapters/probe/capability-probes.js';
-import { probeKey } from '../../adapters/probe/probe-key.js';
+import type { Trial } from '../../adapters/probe/trial.js';
 import type { RootConfig } from '../../config/config.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
-import type { Random } from '../../ports/clock.js';
-import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError } from '../../ports/object-store.js';
 import { ok, messageWithStoreName, type Outcome } from './findings.js';
 
 const last = Buffer.from('Written by commitbridge check.\n');
 
 /** Writes a multipart file as a job would, overwrites it, reads it and deletes it. */
-export async function checkJobOutput(
-  root: RootConfig,
-  store: ObjectStore,
-  random: Pick<Random, 'bytes'>,
-): Promise<Outcome> {
-  const { location, store: name } = root;
-  const object = { bucket: location.bucket, key: probeKey(location.key, random) };
+export async function checkJobOutput(root: RootConfig, t: Trial): Promise<Outcome> {
+  const { store, object } = t;
+  const name = root.store;
   const { minPartBytes, conditionalComplete } = store.capabilities;
   try {
     const parts = [Buffer.alloc(minPartBytes), last];
-    await writeParts(store, object, parts, conditionalComplete ? { ifNoneMatch: '*' } : {}).catch(
-      (error: unknown) => {
-        // A separate check reports missing support for conditional requests, so retry without the condition.
-        if (!isStoreError(error, 'unsupported')) throw error;
-        return writeParts(store, object, parts, {});
-      },
-    );
+    await t.upload(parts, conditionalComplete ? { ifNoneMatch: '*' } : {}).catch((error: unknown) => {
+      // A separate check reports missing support for conditional requests, so retry without the condition.
+      if (!isStoreError(error, 'unsupported')) throw error;
+      return t.upload(parts);
+    });
     try {
-      await writeParts(store, object, [last], {});
+      await t.upload([last]);
     } catch (error) {
       if (!isStoreError(error, 'immutable')) throw error;
       if (error.details.code === 'FileAlreadyExists')
@@ -40,9 +32,9 @@ export async function checkJobOutput(
           'use a bucket without a retention policy.',
       };
     }
-    const { metadata = {} } = (await store.head(object)) ?? {};
+    const { metadata = {} } = (await t.head()) ?? {};
     await store.get(object);
-    await store.delete(object, {});
+    await t.delete();
     if (!store.capabilities.metadataInStaging && !(commitbridgeIdName in metadata)) {
       return {
         status: 'warn',
@@ -66,7 +58,5 @@ export async function checkJobOutput(
       status: 'unmet',
       message: `the store rejected a test file (${cause}): check ${where}the settings of bucket ${object.bucket}.`,
     };
-  } finally {
-    await store.delete(object, {}).catch(() => 'absent');
   }
 }

@@ -1,6 +1,5 @@
-import type { Probed } from '../../adapters/probe/capability-probes.js';
-import { race } from '../../adapters/probe/staging-probes.js';
-import type { ObjectRef, ObjectStore, UploadRef } from '../../ports/object-store.js';
+import { race } from '../../adapters/probe/staging-tests.js';
+import type { Probed, Trial } from '../../adapters/probe/trial.js';
 
 const keys = 8;
 
@@ -10,27 +9,20 @@ const keys = 8;
  * none.
  */
 export const conditionRaces = {
-  conditionalOverwrite: (store: ObjectStore, object: ObjectRef): Promise<Probed> =>
-    race(store, object, keys, 'PUTs with If-Match', async (contested) => {
-      const { etag } = await store.put(contested, Buffer.from('first'), {});
-      return (body) => store.put(contested, body, { ifMatch: etag });
+  conditionalOverwrite: (t: Trial): Promise<Probed> =>
+    race(t, keys, 'PUTs with If-Match', async (contested) => {
+      const { etag } = await contested.put();
+      return (body) => contested.put(body, { ifMatch: etag });
     }),
 
-  async conditionalComplete(store: ObjectStore, object: ObjectRef): Promise<Probed> {
-    const opened: UploadRef[] = [];
-    try {
-      return await race(store, object, keys, 'Completes with If-None-Match', async (contested) => {
-        const prepare = async (text: string): Promise<() => Promise<unknown>> => {
-          const upload = { ...contested, uploadId: await store.initiate(contested, {}) };
-          opened.push(upload);
-          const part = await store.uploadPart(upload, 1, Buffer.from(text));
-          return () => store.complete(upload, [part], { ifNoneMatch: '*' });
-        };
-        const completes = [await prepare('first upload'), await prepare('second upload')] as const;
-        return (_body, contender) => completes[contender]();
-      });
-    } finally {
-      await Promise.allSettled(opened.map((upload) => store.abort(upload)));
-    }
-  },
+  conditionalComplete: (t: Trial): Promise<Probed> =>
+    race(t, keys, 'Completes with If-None-Match', async (contested) => {
+      const prepare = async (text: string): Promise<() => Promise<unknown>> => {
+        const upload = await contested.open();
+        const part = await contested.part(upload, Buffer.from(text));
+        return () => contested.complete(upload, [part], { ifNoneMatch: '*' });
+      };
+      const completes = [await prepare('first upload'), await prepare('second upload')] as const;
+      return (_body, contender) => completes[contender]();
+    }),
 };

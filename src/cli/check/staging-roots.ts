@@ -1,5 +1,4 @@
-import type { ProbedCapability } from '../../adapters/probe/capability-probes.js';
-import type { StagingProperty } from '../../adapters/probe/staging-probes.js';
+import type { FactName } from '../../adapters/probe/facts.js';
 import type { StoreProbe } from '../../adapters/probe/store-probe.js';
 import type { RootConfig } from '../../config/config.js';
 import { stagingIdOf, stagingSideOf } from '../../config/staging.js';
@@ -27,7 +26,9 @@ const needs = {
     risk: 'a commit could miss a task or another commit',
     instead: 'a bucket whose listings are consistent',
   },
-} as const satisfies Partial<Record<ProbedCapability | StagingProperty, unknown>>;
+} as const satisfies Partial<Record<FactName, unknown>>;
+
+export type StagingNeed = keyof typeof needs;
 
 /**
  * Waits for the probe of a staging root, and returns the error message if a required feature is missing.
@@ -39,9 +40,11 @@ export async function probeStaging(
   probe: StoreProbe | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  await probe?.run(signal);
-  for (const need of Object.keys(needs) as (keyof typeof needs)[]) {
-    const seen = probe?.lacks(need);
+  await probe?.start(signal);
+  // Stored findings say that the store was fit. SetupJob refuses it if the rest of the probe disagrees.
+  if (probe?.isDone !== true) return undefined;
+  for (const need of Object.keys(needs) as StagingNeed[]) {
+    const seen = probe.lacks(need);
     if (seen !== undefined) return unfitStaging(root, need, seen);
   }
   return undefined;
@@ -53,7 +56,7 @@ export async function probeStaging(
  */
 export function unfitStaging(
   { index, staging, store }: RootConfig,
-  lacking: keyof typeof needs,
+  lacking: StagingNeed,
   seen: string,
 ): string {
   return (

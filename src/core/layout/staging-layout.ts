@@ -40,6 +40,7 @@ export const probeLifeMs = 3_600_000;
 
 /** The stored results of store probes. They are named like probes, so that `gc` removes them once they have expired. */
 export const probeResultPrefix = `${probePrefix}result-`;
+export const probeResultLifeMs = 7 * 24 * 3_600_000;
 
 /** The probes that test a store's features. The test jobs of `check` keep their state in a directory with such a name. */
 export const checkPrefix = `${probePrefix}check-`;

@@ -37,6 +37,7 @@ export type Faults = (call: StoreCall) => Fault | undefined;
 const ops: readonly StoreOp[] = [
   'initiate',
   'uploadPart',
+  'sendPart',
   'complete',
   'abort',
   'listUploads',

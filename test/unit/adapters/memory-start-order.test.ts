@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { capabilityProbes } from '../../../src/adapters/probe/capability-probes.js';
+import { factTests } from '../../../src/adapters/probe/fact-tests.js';
+import { Trial } from '../../../src/adapters/probe/trial.js';
 import type { CompleteOptions } from '../../../src/ports/object-store.js';
 
 const object = { bucket: 'lake', key: 't/part-0' };
@@ -22,7 +23,7 @@ it.each([
   'the probe of a store with start order %s reports %s, and leaves nothing',
   async (startOrder, value) => {
     const store = new MemoryObjectStore({ buckets: ['lake'], startOrder });
-    expect(await capabilityProbes.ranksUploadsByStart(store, object)).toMatchObject({ value });
+    expect(await new Trial(store, object).run(factTests.ranksUploadsByStart)).toMatchObject({ value });
     expect([store.objects(), store.uploads()]).toEqual([[], []]);
   },
 );

@@ -308,8 +308,18 @@ const formats: Readonly<Record<string, Format>> = {
   ),
   'probe-result.json': format(
     {
-      conditionalDelete: { value: false, seen: 'ignores If-Match on DELETE' },
-      seekableListing: { value: true, seen: 'lists keys in byte order' },
+      features: {
+        conditionalDelete: { value: false, seen: 'ignores If-Match on DELETE' },
+        seekableListing: { value: true, seen: 'lists keys in byte order' },
+      },
+    },
+    encodeProbeResult,
+    decodeProbeResult as never,
+  ),
+  'probe-result-dated.json': format(
+    {
+      features: { seekableListing: { value: true, seen: 'lists keys in byte order' } },
+      testedMs: 1_798_761_600_000,
     },
     encodeProbeResult,
     decodeProbeResult as never,

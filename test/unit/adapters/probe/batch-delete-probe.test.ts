@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { capabilityProbes } from '../../../../src/adapters/probe/capability-probes.js';
+import { factTests } from '../../../../src/adapters/probe/fact-tests.js';
+import { Trial } from '../../../../src/adapters/probe/trial.js';
 import { S3ObjectStore } from '../../../../src/adapters/s3/s3-object-store.js';
 import { SystemClock } from '../../../../src/adapters/system/clock.js';
 import { S3Double } from '../../../support/s3-double/index.js';
@@ -10,7 +11,9 @@ it('the capability probe detects a store that ignores ETags in a batch delete, a
   const credentials = { kind: 'static', accessKeyId, secretAccessKey } as const;
   const store = new S3ObjectStore({ endpoint, region, pathStyle: true, credentials }, new SystemClock());
   onTestFinished(() => store.close().then(() => server.stop()));
-  const probed = await capabilityProbes.conditionalDeleteMany(store, { bucket: 'data', key: 'probe' });
+  const probed = await new Trial(store, { bucket: 'data', key: 'probe' }).run(
+    factTests.conditionalDeleteMany,
+  );
   expect(probed).toEqual({ value: false, seen: 'ignores ETags in DeleteObjects' });
   expect(server.memory.objects('data')).toEqual([]);
 });

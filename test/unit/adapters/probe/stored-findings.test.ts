@@ -1,5 +1,6 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { MemoryObjectStore } from '../../../../src/adapters/memory/memory-object-store.js';
+import { ProbedStore } from '../../../../src/adapters/probe/probed-store.js';
 import { RecentProbes } from '../../../../src/adapters/probe/recent-probes.js';
 import { StoreProbe, type StoreProbeOptions } from '../../../../src/adapters/probe/store-probe.js';
 import { StoredFindings } from '../../../../src/adapters/probe/stored-findings.js';
@@ -122,4 +123,78 @@ it('a process remembers a conclusive probe for five minutes', async () => {
   expect(await requests()).toBe(0);
   aheadMs = 5 * minute;
   expect(await requests()).toBeGreaterThan(0);
+});
+
+describe('a private engine', () => {
+  const day = 24 * 60 * minute;
+  const own = { isPrivate: true, isReachable: true };
+  const short = 8;
+
+  beforeEach(async () => {
+    await probe(own);
+    aheadMs = day;
+  });
+
+  it('uses confirmed findings for a week', async () => {
+    aheadMs = 6 * day;
+    expect(await requestsOfProbe(own)).toBe(short);
+    aheadMs = 8 * day;
+    expect(await requestsOfProbe(own)).toBeGreaterThan(100);
+  });
+
+  it('uses the findings of an earlier release for an hour', async () => {
+    const { key, body } = memory.objects('a')[0]!;
+    const undated = Buffer.from(body)
+      .toString()
+      .replace(/,"testedMs":\d+/, '');
+    await memory.put({ bucket: 'a', key }, Buffer.from(undated), {});
+    aheadMs = 0;
+    expect(await requestsOfProbe(own)).toBe(short);
+    aheadMs = 70 * minute;
+    expect(await requestsOfProbe(own)).toBeGreaterThan(100);
+  });
+
+  it.each(['before', 'after'] as const)(
+    'finds the same capabilities and cleans up if any request fails %s its effect',
+    async (fail) => {
+      const { capabilities } = await probe(own);
+      for (let nth = 1; nth <= short; nth++) {
+        faults.watch(({ index }) => (index === nth ? { fail } : undefined));
+        expect((await probe(own)).capabilities).toEqual(capabilities);
+        expect(memory.objects('a')).toHaveLength(1);
+      }
+      // `UploadTrackingStore` aborts the upload of a lost Create.
+      expect(memory.uploads()).toHaveLength(fail === 'after' ? 1 : 0);
+    },
+  );
+
+  it('notices a new rule against overwrites', async () => {
+    const immutable = new StoreError('immutable', 'exists');
+    const put = memory.put.bind(memory);
+    vi.spyOn(memory, 'complete').mockRejectedValue(immutable);
+    vi.spyOn(memory, 'put').mockImplementation((object, body, options) =>
+      memory.peek(object) && !options.ifNoneMatch ? Promise.reject(immutable) : put(object, body, options),
+    );
+    expect((await probe(own)).lacks('overwrite')).toContain('does not allow');
+  });
+
+  it('tests the listing of uploads before its first use', async () => {
+    const list = vi.spyOn(memory, 'listUploads').mockResolvedValue({ uploads: [] });
+    const store = new ProbedStore(memory, await probe(own));
+    expect(list).not.toHaveBeenCalled();
+    await expect(store.listUploads('a', 't/', {})).rejects.toThrow('by exact key only');
+  });
+
+  it.each([
+    ['unsupported', 0],
+    ['invalid-parts', 0],
+    ['access-denied', 1],
+  ] as const)('leaves, after a Complete that fails as %s, %d stored findings', async (kind, left) => {
+    const store = new ProbedStore(faults.store, await probe(own));
+    faults.watch(({ op }) => (op === 'complete' ? { fail: 'before', kind } : undefined));
+    await expect(store.complete({ bucket: 'a', key: 't/a', uploadId: 'u' }, [], {})).rejects.toMatchObject({
+      kind,
+    });
+    expect(memory.objects('a')).toHaveLength(left);
+  });
 });

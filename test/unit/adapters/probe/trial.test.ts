@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { MemoryObjectStore } from '../../../../src/adapters/memory/memory-object-store.js';
-import { writeParts } from '../../../../src/adapters/probe/capability-probes.js';
-import { text, withUpload } from '../../../../src/adapters/probe/probe-basics.js';
+import { Trial } from '../../../../src/adapters/probe/trial.js';
 
 it('a probe aborts its upload on a store that needs ten seconds per abort', async () => {
   const store = new MemoryObjectStore({ buckets: ['b'] });
@@ -9,12 +8,11 @@ it('a probe aborts its upload on a store that needs ten seconds per abort', asyn
   vi.spyOn(store, 'abort').mockImplementation((upload, call) =>
     (call?.withinMs ?? Infinity) < 10_000 ? Promise.reject(new Error('timeout')) : abort(upload),
   );
-  await withUpload(store, { bucket: 'b', key: 'k' }, undefined, (upload) =>
-    store.uploadPart(upload, 1, text),
-  );
+  const trial = (): Trial => new Trial(store, { bucket: 'b', key: 'k' });
+  await trial().run(async (t) => t.part(await t.open()));
   expect(store.uploads()).toEqual([]);
 
   vi.spyOn(store, 'uploadPart').mockRejectedValue(new Error('refused'));
-  await expect(writeParts(store, { bucket: 'b', key: 'k' }, [text], {})).rejects.toThrow('refused');
+  await expect(trial().run((t) => t.upload())).rejects.toThrow('refused');
   expect(store.uploads()).toEqual([]);
 });
