@@ -83,8 +83,12 @@ func (f *File) open() (err error) {
 	if f.upload, err = openUpload(f.ctx, f.attempt.client, f.uri, f.options, checksums); err != nil {
 		return err
 	}
-	if first := f.upload.known(1); first != nil && first.GetSizeBytes() < int64(len(f.buffer)) {
-		first.Url = "" // Its checksum covers more than this part.
+	if first := f.upload.known(1); first != nil {
+		if first.GetSizeBytes() < int64(len(f.buffer)) {
+			first.Url = "" // Its checksum covers more than this part.
+		} else if f.closed {
+			return nil // The buffer is the only part, so it need not grow to a part's full size.
+		}
 	}
 	written := f.buffer
 	f.buffer = nil

@@ -15,9 +15,11 @@ import (
 const (
 	// bytesAtOnce limits the total size of the parts in flight, across all files of the process.
 	bytesAtOnce = 128 << 20
-	// leastBytes is the minimum weight of a part, which limits the number of small parts in flight.
-	leastBytes   = 8 << 20
-	signedAtOnce = 8
+	// leastBytes is the minimum weight of a part, so that small parts use at most 64 connections.
+	leastBytes = bytesAtOnce / 64
+	// leastStreamedBytes is higher, because the daemon has one short queue for the parts of all its clients.
+	leastStreamedBytes = bytesAtOnce / 16
+	signedAtOnce       = 8
 	// A URL that expires within expiryMargin is not used, because the part might arrive too late.
 	expiryMargin = 10 * time.Second
 	// signatureTries limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
@@ -25,6 +27,15 @@ const (
 )
 
 var sending = semaphore.NewWeighted(bytesAtOnce)
+
+// weightOf returns a part's share of bytesAtOnce. A part that exceeds the limit is sent alone.
+func weightOf(bytes int, isStreamed bool) int64 {
+	least := leastBytes
+	if isStreamed {
+		least = leastStreamedBytes
+	}
+	return int64(min(max(bytes, least), bytesAtOnce))
+}
 
 // upload is the multipart upload of one file.
 type upload struct {
@@ -67,7 +78,7 @@ func (u *upload) nextPartBytes() (int64, error) {
 
 // send waits until the next part fits into bytesAtOnce, and then uploads it in the background.
 func (u *upload) send(body []byte) error {
-	weight := min(max(int64(len(body)), leastBytes), bytesAtOnce)
+	weight := weightOf(len(body), u.pending.GetStreamed())
 	if err := sending.Acquire(u.ctx, weight); err != nil {
 		return u.orFirst(err)
 	}

@@ -1,10 +1,63 @@
-"""The reuse of part buffers."""
+"""How many parts are in flight, and the reuse of their buffers."""
 
 from __future__ import annotations
 
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import commitbridge
+from commitbridge._client import AttemptClient
 from commitbridge._transfers import BYTES_AT_ONCE, Transfers
 
 PART = BYTES_AT_ONCE // 8
+
+
+class Waves:
+    """Holds each part until `size` parts are in flight, and records the most that were."""
+
+    def __init__(self, size: int) -> None:
+        self.most = 0
+        self._barrier = threading.Barrier(size, timeout=240)
+        self._lock = threading.Lock()
+        self._in_flight = 0
+
+    def send(self, work: Callable[[], str] = str) -> str:
+        self._count(1)
+        self._barrier.wait()
+        result = work()
+        self._count(-1)
+        return result
+
+    def _count(self, change: int) -> None:
+        with self._lock:
+            self._in_flight += change
+            self.most = max(self.most, self._in_flight)
+
+
+@pytest.mark.parametrize(("size", "count"), [(100_000, 64), (8 << 20, 16), (200 << 20, 1)])
+def test_the_size_of_parts_decides_how_many_are_in_flight(size: int, count: int) -> None:
+    transfers, waves = Transfers(), Waves(count)
+    for sent in [transfers.submit(size, waves.send) for _ in range(3 * count)]:
+        sent.result()
+    assert waves.most == count
+
+
+def test_eight_parts_at_once_pass_through_the_daemon(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waves, upload_part = Waves(8), AttemptClient.upload_part
+
+    def counted(*arguments: Any) -> str:
+        return waves.send(lambda: upload_part(*arguments))
+
+    monkeypatch.setattr(AttemptClient, "upload_part", counted)
+    with commitbridge.job(tmp_path) as job:
+        job.filesystem.pipe({str(number): bytes(100_000) for number in range(24)})
+    assert waves.most == 8
 
 
 def with_spares(count: int) -> Transfers:

@@ -20,6 +20,7 @@
 mod attempt;
 mod attributes;
 mod backoff;
+mod capacity;
 mod channel;
 mod checksum;
 mod connection;

@@ -7,7 +7,7 @@ use std::{
 use bytes::Bytes;
 use tokio::{
     io::{AsyncRead, AsyncReadExt},
-    sync::{Mutex, Semaphore},
+    sync::Mutex,
     task::{JoinError, JoinSet},
 };
 
@@ -15,14 +15,12 @@ use crate::{
     Error, FileOptions,
     attempt::AttemptClient,
     backoff::{Backoff, PATIENCE},
+    capacity::reserve,
     checksum::{checksum_to_sign, crc32},
     put::put,
     v1::{ChecksumAlgorithm, ClosedFile, InlineFile, PartChecksum, PendingFile, SignedPart, UploadedPart},
 };
 
-/// Limits the MiB of parts in flight, across all files of the process. A part weighs at least 8, which limits the
-/// number of small parts in flight.
-static SENDING: Semaphore = Semaphore::const_new(128);
 const SIGNED_AT_ONCE: i32 = 8;
 /// A URL that expires within this time is not used, because the part might arrive too late.
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
@@ -50,7 +48,8 @@ pub(crate) async fn receive(
         let inline = InlineFile { uri, crc32: crc32(&start), content: start, content_type: options.content_type };
         return Ok(ClosedFile { inline: Some(inline), ..Default::default() });
     }
-    let whole = (start.len() as u64 <= held).then_some(start.as_slice());
+    let has_ended = start.len() as u64 <= held;
+    let whole = has_ended.then_some(start.as_slice());
     let upload = Arc::new(Upload::open(client, &uri, options, whole).await?);
     let mut sending = JoinSet::new();
     let mut parts = Vec::new();
@@ -58,15 +57,15 @@ pub(crate) async fn receive(
         let size = upload.size_of(number).await?;
         let mut part = std::mem::take(&mut start);
         start = part.split_off(size.min(part.len()));
-        let missing = size - part.len();
+        let missing = if has_ended { 0 } else { size - part.len() };
         part.reserve_exact(missing);
         (&mut bytes).take(missing as u64).read_to_end(&mut part).await.map_err(broken)?;
         let is_last = part.len() < size;
         if !part.is_empty() || number == 1 {
-            let room = SENDING.acquire_many((part.len() >> 20).clamp(8, 128) as u32).await;
+            let permit = reserve(part.len(), upload.pending.streamed).await;
             let upload = upload.clone();
             sending.spawn(async move {
-                let _room = room;
+                let _permit = permit;
                 upload.store(number, part.into()).await
             });
         }

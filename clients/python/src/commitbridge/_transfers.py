@@ -12,9 +12,12 @@ import urllib3
 
 from commitbridge._trust import store_context
 
-PARTS_AT_ONCE = 8
 BYTES_AT_ONCE = 128 * 1024 * 1024
 """The memory limit for queued parts, parts in flight and spare buffers, across all files."""
+PARTS_AT_ONCE = 64
+"""Only parts below 2 MiB reach this limit. Each needs a thread and a connection."""
+STREAMED_AT_ONCE = 8
+"""The limit for parts that pass through the daemon, which has one short queue for all clients."""
 _LARGEST_SPARE_BYTES = 16 * 1024 * 1024
 
 _Result = TypeVar("_Result")
@@ -28,6 +31,7 @@ class Transfers:
         self._capacity = threading.Condition()
         self._bytes = 0
         self._spares: list[bytearray] = []
+        self.streaming = threading.Semaphore(STREAMED_AT_ONCE)
         self.http = urllib3.PoolManager(
             maxsize=PARTS_AT_ONCE,
             retries=False,

@@ -104,7 +104,11 @@ class Upload:
         pending = self._open()
         while not self._stopped.is_set():
             if pending.streamed:
-                return self._client.upload_part(pending, number, body)
+                with transfers().streaming:
+                    # The file may have been discarded while this part waited for its turn.
+                    if self._stopped.is_set():
+                        break
+                    return self._client.upload_part(pending, number, body)
             # Get a new signature for every retry. A store that rejects a signature may close the
             # connection early, so the client sees a network error instead of the 403.
             part = self._part(pending, number, body, is_retry=backoff.failures > 0)
