@@ -8,7 +8,6 @@ import type { JobWatch } from '../app/operator/job-watch.js';
 import type { JobSearch } from '../app/operator/newest-jobs.js';
 import type { SkippedStaging } from '../app/records/staging-roots.js';
 import type { AbortedUploads, OpenUpload, UploadsQuery } from '../app/uploads/open-uploads.js';
-import type { CommitterError } from '../core/errors.js';
 import type { Config } from '../config/config.js';
 import type { StoreUri } from '../core/uri.js';
 import type { Clock, Random } from '../ports/clock.js';
@@ -16,13 +15,9 @@ import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { ObjectStore } from '../ports/object-store.js';
 import type { Tracer } from '../ports/tracer.js';
-import type { RefusalStatus } from '../rpc/server/interceptor.js';
-import type { GrpcService } from '../rpc/server/server.js';
 
 /** The components that the commands use. `src/wiring` builds them from the configuration. */
 export interface App {
-  readonly services: readonly GrpcService[];
-  /** Used by `check`, which runs test jobs without a gRPC server. */
   readonly engine: AppContext;
   readonly jobs: JobsAdmin;
   readonly cleanup: CleanupAdmin;
@@ -35,7 +30,6 @@ export interface App {
   readonly probes: ReadonlyMap<number, StoreProbe>;
   readonly clock: Clock;
   readonly random: Random;
-  readonly statusOf: (error: CommitterError) => RefusalStatus;
   /** Stops background work, flushes the upload ledgers and closes the stores. No RPC may be in flight. */
   close(): Promise<void>;
 }

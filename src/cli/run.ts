@@ -11,7 +11,7 @@ import { jobsCommand } from './jobs.js';
 import { lsCommand } from './ls/ls.js';
 import { parseCommand } from './options.js';
 import { publishCommand } from './publish/publish.js';
-import { serveCommand } from './serve.js';
+import { serveCommand } from './serve-command.js';
 import { uploadsCommand } from './uploads.js';
 import { versionCommand } from './version.js';
 

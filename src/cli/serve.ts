@@ -9,22 +9,26 @@ import { startTracing, type Tracing } from '../observability/tracing.js';
 import type { PageServer } from '../page/page-server.js';
 import type { Logger } from '../ports/logger.js';
 import { bindError } from '../rpc/server/bind.js';
-import { type RunningServer, startServer } from '../rpc/server/server.js';
+import { type GrpcService, type RunningServer, startServer } from '../rpc/server/server.js';
 import { StartError } from '../rpc/server/start-error.js';
 import { tryToStart } from '../rpc/server/try-to-start.js';
+import { createServices } from '../rpc/services.js';
+import { countedStatusOf } from '../rpc/status.js';
+import { traced } from '../rpc/traced-service.js';
 import { resolveStagings } from '../staging/resolve-stagings.js';
 import type { App } from './app.js';
 import { explain } from './check/findings.js';
 import { rootAccess } from './check/root-access.js';
-import type { Command, CommandDeps } from './command.js';
-import { CommandError, exitCodes } from './exit-codes.js';
+import type { CommandDeps } from './command.js';
+import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
 import { print, printJson } from './io.js';
 import { loadCommandConfig } from './load-config.js';
 import { beginMetrics } from './first-metrics.js';
 import { openLogger } from './open-logger.js';
+import type { ParsedCommand } from './options.js';
 import { distinctStagings, placeOfStaging, probeStaging } from './check/staging-roots.js';
 import { reload } from './reload.js';
-import { endpointOption, withRootArgument } from './root-argument.js';
+import { withRootArgument } from './root-argument.js';
 import { startPage, type StartPageDeps } from './start-page.js';
 import { StopSignals } from './stop-signals.js';
 import { StoreWatch } from './store-watch.js';
@@ -33,49 +37,35 @@ import { growHeapSlowly, disableParallelScavenge } from './heap.js';
 /** If a store's probe has no result after this time, the daemon starts without waiting for it. */
 const probeDeadlineMs = 5_000;
 
-export const serveCommand: Command = {
-  name: 'serve',
-  usage: '[ROOT]',
-  summary:
-    'Run the daemon until SIGTERM or SIGINT. A second signal stops it without waiting for running calls.',
-  options: {
-    'print-config': {
-      type: 'boolean',
-      doc: 'Print the effective configuration with the source of each value, and exit. Secrets are masked.',
-    },
-    ...endpointOption,
-  },
-  takesConfig: true,
-  async run(given, deps) {
-    const parsed = withRootArgument('serve', given, given.positionals, deps.io, { isExact: true });
-    // Handle SIGHUP from the start, so that closing the terminal does not kill the daemon while it loads.
-    let hangUp = (): void => undefined;
-    const isPrinting = parsed.values['print-config'] === true;
-    if (!isPrinting) deps.onHangUp(() => hangUp());
-    const { config, effective } = loadCommandConfig(parsed, deps);
-    if (isPrinting) {
-      print(deps.io, renderEffective(effective));
-      return exitCodes.ok;
-    }
-    const log = openLogger(config, deps.io);
-    const errors = config.page === undefined ? undefined : new RecentErrors(log, () => Date.now());
-    const logger = errors ?? log;
-    const onServing = (server: RunningServer): void => {
-      hangUp = () => {
-        logger.info('signal', { signal: 'SIGHUP' });
-        reload(server, config, () => loadCommandConfig(parsed, deps).config, logger);
-      };
+export async function runServe(given: ParsedCommand, deps: CommandDeps): Promise<ExitCode> {
+  const parsed = withRootArgument('serve', given, given.positionals, deps.io, { isExact: true });
+  // Handle SIGHUP from the start, so that closing the terminal does not kill the daemon while it loads.
+  let hangUp = (): void => undefined;
+  const isPrinting = parsed.values['print-config'] === true;
+  if (!isPrinting) deps.onHangUp(() => hangUp());
+  const { config, effective } = loadCommandConfig(parsed, deps);
+  if (isPrinting) {
+    print(deps.io, renderEffective(effective));
+    return exitCodes.ok;
+  }
+  const log = openLogger(config, deps.io);
+  const errors = config.page === undefined ? undefined : new RecentErrors(log, () => Date.now());
+  const logger = errors ?? log;
+  const onServing = (server: RunningServer): void => {
+    hangUp = () => {
+      logger.info('signal', { signal: 'SIGHUP' });
+      reload(server, config, () => loadCommandConfig(parsed, deps).config, logger);
     };
-    try {
-      await serve(config, logger, deps, onServing, { configFile: parsed.configFile, errors });
-      logger.info('stopped');
-      return exitCodes.ok;
-    } finally {
-      hangUp = () => undefined;
-      await log.close();
-    }
-  },
-};
+  };
+  try {
+    await serve(config, logger, deps, onServing, { configFile: parsed.configFile, errors });
+    logger.info('stopped');
+    return exitCodes.ok;
+  } finally {
+    hangUp = () => undefined;
+    await log.close();
+  }
+}
 
 async function serve(
   loaded: Config,
@@ -94,7 +84,8 @@ async function serve(
   // Python and the Spark plugin set this for their private daemons. Earlier releases reject unknown COMMITBRIDGE_ names.
   const driverPid = Number(deps.io.env['_COMMITBRIDGE_DRIVER_PID']) || undefined;
   const app = await deps.buildApp({ config, logger, metrics, tracer, driverPid });
-  if (config.admin.listen !== undefined) beginMetrics(metrics, config.stores.keys(), app.services);
+  const services = createServices(app.engine).map((each) => (tracer ? traced(each, tracer) : each));
+  if (config.admin.listen !== undefined) beginMetrics(metrics, config.stores.keys(), services);
   let server: RunningServer | undefined;
   let admin: AdminServer | undefined;
   let page: PageServer | undefined;
@@ -104,7 +95,7 @@ async function serve(
   try {
     reportRoots(config, logger);
     await refuseUnfitStagings(config, app, logger);
-    server = await listen(config, app, logger, metrics);
+    server = await listen(config, app, services, logger, metrics);
     onServing(server);
     // The Spark plugin takes its port from this line, whatever the log's level and format are.
     if (deps.io.env['_COMMITBRIDGE_PRINT_ADDRESSES'] !== undefined)
@@ -168,6 +159,7 @@ async function closeApp(
 async function listen(
   config: Config,
   app: App,
+  services: readonly GrpcService[],
   logger: Logger,
   metrics: PrometheusMetrics,
 ): Promise<RunningServer> {
@@ -177,8 +169,8 @@ async function listen(
       config,
       logger,
       metrics,
-      services: app.services,
-      statusOf: app.statusOf,
+      services,
+      statusOf: (error) => countedStatusOf(metrics, error),
       clock: app.clock,
       random: app.random,
     }),

@@ -20,9 +20,6 @@ import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { ObjectStore } from '../ports/object-store.js';
 import type { Tracer } from '../ports/tracer.js';
-import { createServices } from '../rpc/services.js';
-import { countedStatusOf } from '../rpc/status.js';
-import { traced } from '../rpc/traced-service.js';
 import { buildRoots } from './build-roots.js';
 import { GcShares } from './gc-shares.js';
 import { setupChecks } from './setup-checks.js';
@@ -107,9 +104,7 @@ export const buildApp: BuildApp = async ({
   // An engine that one program has started for itself may not live until its first periodic `gc`.
   const shares = driverPid === undefined ? undefined : new GcShares(dependencies, schedule);
   const committer = new CommitterApp({ ...dependencies, onSetUp: shares?.start });
-  const services = createServices(committer.context);
   return {
-    services: tracer === undefined ? services : services.map((service) => traced(service, tracer)),
     engine: committer.context,
     jobs: jobsAdmin(committer),
     cleanup: cleanupAdmin(committer, config),
@@ -119,7 +114,6 @@ export const buildApp: BuildApp = async ({
     probes: stagingProbes,
     clock,
     random,
-    statusOf: (error) => countedStatusOf(metrics, error),
     async close() {
       await Promise.all([committer.close(), shares?.close()]);
       await Promise.all(allProbes.map((probe) => probe.close()));

@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadConfig } from '../../src/config/load.js';
+import { createServices } from '../../src/rpc/services.js';
 import { buildApp } from '../../src/wiring/build-app.js';
 import { directChannel } from '../support/memory-daemon/direct-channel.js';
 import { DaemonClient, type wire } from '../support/memory-daemon/index.js';
@@ -41,7 +42,7 @@ async function startWithoutTimers(store: StackStore) {
   const { ledgerIntervalMs } = app.engine.options;
   app.clock.after = (ms, run) => (ms < ledgerIntervalMs ? after(ms, run) : () => undefined);
   app.clock.monotonicMs = () => 0;
-  return { stack, app, client: new DaemonClient('', { channel: directChannel(app.services) }) };
+  return { stack, app, client: new DaemonClient('', { channel: directChannel(createServices(app.engine)) }) };
 }
 
 describe('request counts of the same job on S3 (s3proxy) and on the fake OSS server', () => {

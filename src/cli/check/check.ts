@@ -1,10 +1,9 @@
 import type { Config, RootConfig } from '../../config/config.js';
 import { stagingSideOf } from '../../config/staging.js';
-import { PrometheusMetrics } from '../../observability/prometheus-metrics.js';
+import { noMetrics } from '../../ports/metrics.js';
 import { problemsOfFiles } from '../../rpc/server/identity-files.js';
 import { OtherStagings } from '../../staging/other-stagings.js';
 import { resolveStagings } from '../../staging/resolve-stagings.js';
-import { checkDaemon } from './check-daemon.js';
 import { checkJobs } from './check-jobs.js';
 import { checkRoot, type Side } from './check-root.js';
 import { subjectOf, type Finding, type Outcome } from './findings.js';
@@ -46,7 +45,9 @@ export const checkCommand: Command = {
       );
     }
     const findings =
-      typeof endpoint === 'string' ? [await checkDaemon(endpoint)] : await checkAll(parsed, deps);
+      typeof endpoint === 'string'
+        ? [await (await import('./check-daemon.js')).checkDaemon(endpoint)]
+        : await checkAll(parsed, deps);
     for (const finding of findings) printFinding(deps.io, finding, isJson);
     return exitCodeOf(findings);
   },
@@ -81,7 +82,7 @@ async function checkRoots(
 ): Promise<Finding[]> {
   const logger = openQuietLogger(config, deps.io);
   const retry = { ...config.retry, attempts: Math.min(config.retry.attempts, attempts) };
-  const parts = { config: { ...config, retry }, logger, metrics: new PrometheusMetrics(logger) };
+  const parts = { config: { ...config, retry }, logger, metrics: noMetrics };
   // A read-only app skips the daemon's own probes. `check` runs the probes itself so that it can report each result.
   const app = await deps.buildApp({ ...parts, isReadOnly: true });
   const { stop, forgetSignals } = stopOnSignal(deps, 'The check is incomplete.', () =>

@@ -1,4 +1,3 @@
-import { readThroughDaemon } from '../../client/daemon/read-through-daemon.js';
 import { CommitbridgeError, engineFailure } from '../../client/errors.js';
 import { ConfigError } from '../../config/config.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
@@ -31,7 +30,11 @@ export async function runLs(parsed: ParsedCommand, deps: CommandDeps): Promise<E
     const uri = spellDestination(location, written);
     const files = await (daemon === undefined
       ? read(location, parsed, deps)
-      : readThroughDaemon(daemon, uri, warnOn(io)));
+      : (await import('../../client/daemon/read-through-daemon.js')).readThroughDaemon(
+          daemon,
+          uri,
+          warnOn(io),
+        ));
     await printFiles(io, uri, files, parsed.values['json'] === true);
     return exitCodes.ok;
   } catch (error) {

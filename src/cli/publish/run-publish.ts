@@ -1,6 +1,5 @@
 import type { FileChanges, Published } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
-import { connectToDaemon } from '../../client/daemon/daemon-connection.js';
 import { connectToEngine } from '../../client/engine-connection.js';
 import { CommitbridgeError, engineFailure } from '../../client/errors.js';
 import { setupOf } from '../../client/job-options.js';
@@ -126,7 +125,10 @@ async function withConnection(
 ): Promise<void> {
   const useAndClose = (connection: Connection): Promise<void> =>
     use(connection).finally(() => connection.close());
-  if (daemon !== undefined) return useAndClose(connectToDaemon(daemon, deps.io.env, withConfiguration));
+  if (daemon !== undefined) {
+    const { connectToDaemon } = await import('../../client/daemon/daemon-connection.js');
+    return useAndClose(connectToDaemon(daemon, deps.io.env, withConfiguration));
+  }
   const isReadOnly = parsed.values['dry-run'] === true;
   const {
     config: loaded,

@@ -1,5 +1,7 @@
 import { loadConfig } from '../../../src/config/load.js';
 import { startServer } from '../../../src/rpc/server/server.js';
+import { createServices } from '../../../src/rpc/services.js';
+import { countedStatusOf } from '../../../src/rpc/status.js';
 import { resolveStagings } from '../../../src/staging/resolve-stagings.js';
 import { buildApp } from '../../../src/wiring/build-app.js';
 import { silent, unmeasured } from '../silent.js';
@@ -15,7 +17,12 @@ export async function startServed(
   const config = await resolveStagings(loaded.config, { buildApp, logger: silent, mustStart: true });
   const deps = { config, logger: silent, metrics: unmeasured };
   const app = await buildApp(deps);
-  const server = await startServer({ ...deps, ...app });
+  const server = await startServer({
+    ...deps,
+    ...app,
+    services: createServices(app.engine),
+    statusOf: (error) => countedStatusOf(unmeasured, error),
+  });
   return {
     address: server.addresses[0]!,
     async stop() {
