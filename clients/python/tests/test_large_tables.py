@@ -1,4 +1,4 @@
-"""The cost of a job that replaces many partitions."""
+"""The cost of a job that writes or replaces many partitions."""
 
 from __future__ import annotations
 
@@ -36,14 +36,18 @@ class Listings:
 
 
 def replace_days(job: commitbridge.Job, days: int) -> None:
+    write_days(job, range(days), "delete_matching")
+
+
+def write_days(job: commitbridge.Job, days: range, behavior: str = "error") -> None:
     ds.write_dataset(
-        pa.table({"day": range(days), "value": range(days)}),
+        pa.table({"day": days, "value": days}),
         ".",
         filesystem=job.filesystem,
         format="csv",
         partitioning=["day"],
         partitioning_flavor="hive",
-        existing_data_behavior="delete_matching",
+        existing_data_behavior=behavior,
     )
 
 
@@ -62,6 +66,29 @@ def test_delete_matching_lists_the_partitions_concurrently(
     assert (len(while_writing.paths), while_writing.overlap) == (days, True)
     # The client and the daemon list each partition, and the daemon looks for existing names once.
     assert (len(at_commit.paths), at_commit.overlap) == (2 * days + 1, True)
+
+
+def test_pyarrow_does_not_look_for_each_new_file(lake: Lake, destination: str) -> None:
+    lake.write(destination, {"day=0/old": b""})
+    listings = Listings(together=1)
+    with commitbridge.job(destination) as job:
+        lake.faults.answer = listings.answer
+        write_days(job, range(10))
+        assert listings.paths == []
+
+
+@pytest.mark.parametrize("max_files", [1, 1_000])
+def test_pyarrow_does_not_replace_a_file_that_appeared_since_its_last_write(
+    lake: Lake, destination: str, monkeypatch: pytest.MonkeyPatch, max_files: int
+) -> None:
+    monkeypatch.setattr("commitbridge._recent_listing.MAX_FILES", max_files)
+    with commitbridge.job(destination) as job:
+        write_days(job, range(1))
+        job.filesystem.rm("day=0", recursive=True)
+        lake.write(destination, {"a": b"", "day=1/part-0.csv": b"old"})
+        with pytest.raises(pa.ArrowInvalid, match="has a file of that name"):
+            write_days(job, range(1, 2))
+    assert lake.read(destination)["day=1/part-0.csv"] == b"old"
 
 
 def test_a_failed_listing_fails_both_pyarrow_and_the_commit(lake: Lake, destination: str) -> None:

@@ -120,6 +120,8 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         return self._lookup(path) is not None
 
     def isdir(self, path: Any) -> bool:
+        if is_checking_for_existing_data(self):  # A write must see all that was there at its start.
+            self._view.recent_listing.expire()
         return (entry := self._lookup(path)) is not None and entry.is_directory
 
     def isfile(self, path: Any) -> bool:

@@ -11,6 +11,7 @@ from typing import BinaryIO, NamedTuple
 from commitbridge._existing import ExistingFiles, parents
 from commitbridge._file import OutputFile
 from commitbridge._overwrite import is_data
+from commitbridge._recent_listing import RecentListing
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 
@@ -28,6 +29,7 @@ class View:
     """
 
     def __init__(self, existing: ExistingFiles) -> None:
+        self.recent_listing = RecentListing(existing.list_all)
         self._existing = existing
         self._files: dict[str, OutputFile] = {}
         self._directories: dict[str, set[str]] = {"": set()}
@@ -74,7 +76,11 @@ class View:
     def has_kept_file(self, path: str) -> bool:
         """Whether a write to `path` would replace a file that the job's conflict mode keeps."""
         is_replaced = self._existing.deletions.replaces_partitions or self.is_repeated_run
-        return not is_replaced and self._lookup_existing(path) is not None
+        if is_replaced or path in self._existing.deletions:
+            return False
+        # A disk may know a file under names that no listing shows, such as in another case.
+        may_exist = self._existing.is_on_disk or self.recent_listing.may_have(path)
+        return may_exist and self._lookup_existing(path) is not None
 
     def require(self, path: str) -> Entry:
         entry = self.lookup(path)
