@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-import zlib
 from collections.abc import Mapping
 
 from fastcrc import crc32, crc64
@@ -25,7 +24,7 @@ def checksums_to_sign(algorithm: ChecksumAlgorithm, body: memoryview | None) -> 
     if body is None:
         return []
     if algorithm == CHECKSUM_ALGORITHM_CRC32:
-        return [PartChecksum(algorithm=algorithm, value=zlib.crc32(body).to_bytes(4, "big"))]
+        return [PartChecksum(algorithm=algorithm, value=crc32.iso_hdlc(body).to_bytes(4, "big"))]
     if algorithm == CHECKSUM_ALGORITHM_MD5:
         digest = hashlib.md5(body, usedforsecurity=False).digest()
         return [PartChecksum(algorithm=algorithm, value=digest)]

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import logging
-import zlib
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 import grpc
+from fastcrc import crc32
 from google.protobuf.message import Message
 
 from commitbridge._checksum import checksums_to_sign
@@ -265,7 +265,7 @@ class AttemptClient:
                 file=file,
                 part_number=number,
                 size_bytes=len(body),
-                crc32=zlib.crc32(body),
+                crc32=crc32.iso_hdlc(body),
             )
             yield UploadPartRequest(header=header)
             for start in range(0, len(body), _DATA_BYTES):
