@@ -40,7 +40,7 @@ for job in jobs:
         file.write(b"x" * 100_000)
     job.commit()
 children = psutil.Process().children(recursive=True)
-print(sum(child.cmdline()[2:3] == ["serve"] for child in children), jobs[0].token)
+print(len(children), jobs[0].token)
 print(endpoint.removeprefix("unix://"))
 """
 
@@ -57,6 +57,43 @@ def test_one_daemon_serves_all_jobs_and_ends_with_the_process(
     assert files_in(tmp_path) == {"1/file": b"x" * 100_000, "2/file": b"x" * 100_000}
     records = lake.read(f"s3://lake/.commitbridge/jobs/{token}")
     assert [path for path in records if "/tasks/" in path or "/opened/" in path] == []
+
+
+COUNTED = """
+import sys
+import commitbridge
+
+started = []
+sys.addaudithook(lambda event, details: event == "subprocess.Popen" and started.append(details[1]))
+for table in "ab":
+    with commitbridge.job(f"{sys.argv[1]}/{table}") as job, job.open("file") as file:
+        file.write(b"x")
+# Without /proc, a shell reads the umask.
+print(sum(command[-1] != "umask" for command in started))
+"""
+
+
+@pytest.mark.usefixtures("aws")
+@pytest.mark.parametrize("is_local", [False, True])
+def test_a_program_starts_one_process_for_jobs_in_several_tables(
+    destination: str, tmp_path: Path, is_local: bool
+) -> None:
+    assert run(COUNTED, tmp_path if is_local else destination) == "1\n"
+
+
+def test_a_killed_daemon_is_replaced_for_the_next_job(tmp_path: Path) -> None:
+    program = """
+import sys, psutil, commitbridge
+
+for name in "ab":
+    with commitbridge.job(sys.argv[1]) as job:
+        job.open(name).close()
+    (daemon,) = psutil.Process().children()
+    daemon.kill()
+    daemon.wait()
+"""
+    run(program, tmp_path)
+    assert files_in(tmp_path) == {"a": b"", "b": b""}
 
 
 def test_jobs_with_different_settings_for_one_bucket_do_not_share_a_daemon(

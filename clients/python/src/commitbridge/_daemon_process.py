@@ -10,8 +10,10 @@ import socket
 import subprocess
 import tempfile
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from pathlib import Path
+from typing import IO, Any, cast
 
 from commitbridge._daemon import ENDPOINTS
 from commitbridge._errors import DaemonUnreachableError
@@ -19,66 +21,120 @@ from commitbridge._errors import DaemonUnreachableError
 _BUNDLE = Path(__file__).with_name("bundle")
 _START_TIMEOUT_SECONDS = 60.0
 _SETTINGS = {"drain": {"notice": "0s", "grace": "30s"}, "log": {"level": "warn"}}
-# The shell sends SIGTERM when it reads a line, or when the pipe breaks because this process died.
-_SUPERVISOR_SCRIPT = """
-directory=$1; shift
-exec 3<&0
-_COMMITBRIDGE_DRIVER_PID=$PPID _COMMITBRIDGE_TEMPORARY_CONFIG=1 "$@" </dev/null 3<&- &
-program=$!
-(read -r _ <&3; kill -TERM $program) &
-wait $program
-rm -r "$directory"
-"""
+
+Notify = Callable[[Any], None]
+"""Receives each notice that comes before an answer."""
+
+
+class NoReplyError(DaemonUnreachableError):
+    """The process has ended or failed instead of replying."""
 
 
 class DaemonProcess:
-    """A daemon on a Unix socket, in a directory that exists only while the daemon runs."""
+    """A process that answers questions about destinations, and that can become a daemon.
 
-    def __init__(
-        self, path: Path, configuration: Mapping[str, object], environment: Mapping[str, str]
-    ) -> None:
-        command = [*daemon_command(), "serve"]
-        path.parent.mkdir(mode=0o700)
-        config = path.with_name("config.json")  # JSON is valid YAML.
-        if os.name == "nt":
-            raise ValueError(
-                "the private daemon does not run on Windows: run the program in WSL, or set"
-                f" {ENDPOINTS} to the address of a running daemon"
-            )
-        config.write_text(json.dumps({"listen": [f"unix://{path}"], **_SETTINGS, **configuration}))
+    It ends when this process dies. Its side of the exchange is in src/wiring/python-process.ts.
+    """
+
+    def __init__(self, environment: Mapping[str, str], *, is_detached: bool = True) -> None:
+        """A detached process survives Ctrl-C, so the program can still abort its job."""
+        command = [*daemon_command(), "internal-python"]
+        self._directory: Path | None = None
         self._log = tempfile.TemporaryFile()  # noqa: SIM115  # `stop` closes it
         self._process = subprocess.Popen(
-            ["/bin/sh", "-c", _SUPERVISOR_SCRIPT, "sh", path.parent, *command, "--config", config],
+            command,
             stdin=subprocess.PIPE,
-            stdout=self._log,
+            stdout=subprocess.PIPE,
             stderr=self._log,
             env=environment,
-            start_new_session=True,  # Survives Ctrl-C, so the program can still abort its job.
+            start_new_session=is_detached,
         )
+        self._requests = cast(IO[bytes], self._process.stdin)
+        self._replies = cast(IO[bytes], self._process.stdout)
+
+    @property
+    def is_running(self) -> bool:
+        return self._process.poll() is None
+
+    @property
+    def is_daemon(self) -> bool:
+        return self._directory is not None
+
+    def ask(self, request: str, notify: Notify = lambda _: None) -> Any:
+        """If this raises, it stops the process, unless that is the daemon of other jobs."""
         try:
+            self._send(request)
+            while (reply := self._receive()) is not None:
+                if "notice" not in reply:
+                    return reply
+                notify(reply)
+            raise NoReplyError(self._explain_failure())
+        except BaseException:
+            if not self.is_daemon:
+                self.stop()
+            raise
+
+    def serve(self, path: Path, configuration: Mapping[str, object]) -> None:
+        """Listens on a Unix socket, in a directory that exists only while the daemon runs."""
+        config = path.with_name("config.json")  # JSON is valid YAML.
+        request = {"kind": "serve", "configFile": str(config), "driverPid": os.getpid()}
+        try:
+            if os.name == "nt":
+                raise ValueError(
+                    "the private daemon does not run on Windows: run the program in WSL, or set"
+                    f" {ENDPOINTS} to the address of a running daemon"
+                )
+            path.parent.mkdir(mode=0o700)
+            self._directory = path.parent
+            settings = {"listen": [f"unix://{path}"], **_SETTINGS, **configuration}
+            config.write_text(json.dumps(settings))
+            self.ask(json.dumps(request))
             self._wait(path)
             config.unlink()  # It may contain secrets.
         except BaseException:
             self.stop()
             raise
 
-    @property
-    def is_running(self) -> bool:
-        return self._process.poll() is None
-
     def stop(self) -> None:
-        """Waits until the daemon has finished its calls and its cleanup."""
-        self._process.communicate(b"\n")
-        self._log.close()
+        """Waits until a daemon has finished its calls and its cleanup."""
+        if self.is_daemon:
+            self._send(json.dumps({"kind": "stop"}))
+        else:
+            self._process.kill()
+        self._process.wait()
+        for file in (self._requests, self._replies, self._log):
+            with suppress(BrokenPipeError):
+                file.close()
+        if self._directory is not None:  # A killed daemon leaves it behind.
+            shutil.rmtree(self._directory, ignore_errors=True)
+
+    # One thread may restart the daemon while another asks it a question. `stop` then closes the
+    # files that the next three methods use, which makes them raise ValueError.
+
+    def _send(self, request: str) -> None:
+        with suppress(BrokenPipeError, ValueError):
+            self._requests.write(f"{request}\n".encode())
+            self._requests.flush()
+
+    def _receive(self) -> Any:
+        """Returns None if there is no reply."""
+        with suppress(ValueError):
+            return json.loads(self._replies.readline())
+        return None
+
+    def _explain_failure(self) -> str:
+        said = b""
+        with suppress(ValueError):
+            self._log.seek(0)
+            said = self._log.read()
+        return f"the private daemon did not start: {said.decode(errors='replace').strip()}"
 
     def _wait(self, path: Path) -> None:
         give_up = time.monotonic() + _START_TIMEOUT_SECONDS
         while not _accepts_connections(path):
             if not self.is_running or time.monotonic() > give_up:
-                self._log.seek(0)
-                said = self._log.read().decode(errors="replace").strip()
-                raise DaemonUnreachableError(f"the private daemon did not start: {said}")
-            time.sleep(0.02)
+                raise DaemonUnreachableError(self._explain_failure())
+            time.sleep(0.005)
 
 
 def daemon_command() -> list[str]:

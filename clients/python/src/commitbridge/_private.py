@@ -18,6 +18,7 @@ from pathlib import Path
 
 from commitbridge._daemon import PrivateAddress
 from commitbridge._daemon_process import DaemonProcess, daemon_environment
+from commitbridge._processes import processes
 from commitbridge._root import Root, configuration
 
 _STORE_VARIABLES = (
@@ -83,7 +84,8 @@ class _PrivateDaemon:
 
     def _start(self, roots: dict[str, Root], environment: Mapping[str, str]) -> None:
         self.stop()
-        self._process = DaemonProcess(self.socket, configuration([*roots.values()]), environment)
+        settings = configuration([*roots.values()])
+        self._process = processes().start_daemon(self.socket, settings, environment)
         self._roots, self._environment = roots, environment
 
 

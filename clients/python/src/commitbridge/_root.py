@@ -6,18 +6,18 @@ import json
 import logging
 import os
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any
 
 from commitbridge._advice import reword
 from commitbridge._backoff import Backoff
 from commitbridge._daemon import Daemon
-from commitbridge._daemon_process import daemon_environment
+from commitbridge._daemon_process import DaemonProcess, Notify, daemon_environment
 from commitbridge._errors import AccessDeniedError, CommitbridgeError, DaemonUnreachableError
 from commitbridge._paths import StrPath, split_uri
-from commitbridge._resolver import ask_kept_process, ask_new_process
+from commitbridge._processes import processes
 from commitbridge._rpc import PATIENCE_SECONDS
 from commitbridge._stores import Options, StoreSettings, merged, store_settings
 
@@ -90,7 +90,14 @@ def list_without_daemon(
 ) -> list[str]:
     """Starts no private daemon, because a daemon writes to its store when it probes it."""
     chosen = None if staging is None else os.path.expanduser(staging)
-    answer = _ask(*_question(text, chosen, store_settings(text, storage_options, store), list=True))
+    settings = store_settings(text, storage_options, store)
+    question, variables = _question(text, chosen, settings, list=True)
+    # A long list would keep the daemon of running jobs busy, and would enlarge its heap.
+    process = DaemonProcess(variables, is_detached=False)
+    try:
+        answer = _retry(partial(process.ask, question))
+    finally:
+        process.stop()
     _log_warnings(answer)
     return [file["uri"] for file in answer["files"]]
 
@@ -131,7 +138,8 @@ def _question(
 ) -> tuple[str, dict[str, str]]:
     """Returns the question, and the environment of the process that answers it."""
     question = {"destination": destination, "staging": staging, "store": settings.keys, **more}
-    return json.dumps(question), {**daemon_environment(), **settings.variables, **settings.account}
+    request = {"kind": "question", "variables": settings.account, **question}
+    return json.dumps(request), {**daemon_environment(), **settings.variables}
 
 
 def _log_warnings(answer: Any) -> None:
@@ -145,7 +153,10 @@ def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: fl
 
 
 def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False) -> Any:
-    ask = ask_kept_process if is_local else ask_new_process
+    return _retry(partial(processes().ask, question, variables, is_local=is_local))
+
+
+def _retry(ask: Callable[[Notify], Any]) -> Any:
     backoff = Backoff(PATIENCE_SECONDS)
 
     def notify(reply: Any) -> None:
@@ -153,7 +164,7 @@ def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False)
             _log.warning("%s", reword(reply["notice"], reply["advice"], is_private=True))
 
     while True:
-        answer = ask(question, variables, notify)
+        answer = ask(notify)
         if "reason" not in answer:
             return answer
         message = reword(answer["message"], answer.get("advice", ()), is_private=True)

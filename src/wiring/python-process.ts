@@ -1,0 +1,97 @@
+import { Console } from 'node:console';
+import { rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import { inspect } from 'node:util';
+import { SystemClock } from '../adapters/system/clock.js';
+import type { CommandDeps } from '../cli/command.js';
+import { type ExitCode, exitCodes } from '../cli/exit-codes.js';
+import { runCli } from '../cli/run.js';
+import type { Environment } from '../config/credentials.js';
+import { describeRoot } from '../staging/describe-root.js';
+
+/** How long a process that is no daemon waits for another question before it frees its memory. */
+const idleMs = 120_000;
+
+interface Question {
+  readonly kind: 'question';
+  /** These are added to the environment for this question only. */
+  readonly variables: Environment;
+}
+
+interface Serve {
+  readonly kind: 'serve';
+  /** Its directory also holds the socket, and is removed when the daemon ends. */
+  readonly configFile: string;
+  readonly driverPid: number;
+}
+
+/** Closing stdin cannot replace `stop`, because the program's forked children keep the pipe open. */
+type Request = Question | Serve | { readonly kind: 'stop' };
+
+/**
+ * Runs the child process of the Python package. It answers questions about destinations, and becomes the private daemon
+ * on request. Requests and replies are lines of JSON. The process also ends if the program dies, which closes stdin.
+ */
+export async function runForPython(deps: CommandDeps): Promise<ExitCode> {
+  // Python reads stdout only while it waits for a reply, so a library's log could fill the pipe and block the daemon.
+  globalThis.console = new Console(process.stderr);
+  const lines = createInterface(process.stdin);
+  const stopped = new Promise<void>((resolve) => lines.once('close', resolve));
+  let daemon: Promise<ExitCode> | undefined;
+  let cancelIdleTimer: (() => void) | undefined;
+  const handle = async (request: Request): Promise<void> => {
+    cancelIdleTimer?.();
+    switch (request.kind) {
+      case 'question':
+        reply(await answer(request, deps));
+        if (daemon === undefined) cancelIdleTimer = new SystemClock().after(idleMs, () => lines.close());
+        break;
+      case 'serve':
+        reply({});
+        daemon = serve(request, deps, stopped).finally(() => lines.close());
+        break;
+      case 'stop':
+        lines.close();
+    }
+  };
+  // A question may wait minutes for its store, and must not delay a stop.
+  lines.on('line', (line) => void handle(JSON.parse(line) as Request));
+  await stopped;
+  return daemon ?? exitCodes.ok;
+}
+
+/** Returns `null` after an unexpected error, which must not end the daemon of other jobs. */
+async function answer(question: Question, { io, buildApp }: CommandDeps): Promise<object | null> {
+  try {
+    return await describeRoot(question, { ...io.env, ...question.variables }, buildApp, reply);
+  } catch (error) {
+    io.stderr.write(`${inspect(error)}\n`);
+    return null;
+  }
+}
+
+function serve(
+  { configFile, driverPid }: Serve,
+  deps: CommandDeps,
+  stopped: Promise<void>,
+): Promise<ExitCode> {
+  process.once('exit', () => rmSync(dirname(configFile), { recursive: true, force: true }));
+  const env = {
+    ...deps.io.env,
+    _COMMITBRIDGE_DRIVER_PID: String(driverPid),
+    _COMMITBRIDGE_TEMPORARY_CONFIG: '1',
+  };
+  return runCli(['serve', '--config', configFile], {
+    ...deps,
+    io: { ...deps.io, env },
+    onStopSignal(callback) {
+      void stopped.then(() => callback('SIGTERM'));
+      return deps.onStopSignal(callback);
+    },
+  });
+}
+
+function reply(message: object | null): void {
+  process.stdout.write(`${JSON.stringify(message)}\n`);
+}
