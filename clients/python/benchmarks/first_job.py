@@ -23,6 +23,8 @@ def write_dataset(table: pyarrow.Table, directory: str, filesystem: object) -> N
         format="parquet",
         partitioning=["day"],
         partitioning_flavor="hive",
+        # delta-rs writes row groups of this size. PyArrow's default ones have 32,768 rows.
+        min_rows_per_group=1024 * 1024,
         # S3 needs no directories, and PyArrow would create a marker for each, one at a time.
         create_dir=False,
     )
@@ -57,7 +59,7 @@ WRITERS = {"Commitbridge": with_commitbridge, "delta-rs": with_delta, "PyArrow":
 
 
 def main(writer: str, uri: str, rows: str, partitions: str) -> None:
-    days = numpy.arange(int(rows)) * int(partitions) // int(rows)
+    days = pyarrow.array(numpy.arange(int(rows)) * int(partitions) // int(rows))
     table = pyarrow.table({"day": days, "value": numpy.random.default_rng(1).random(int(rows))})
     started = time.perf_counter()
     WRITERS[writer](table, uri)
