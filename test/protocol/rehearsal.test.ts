@@ -6,12 +6,14 @@ import { fakeClouds, fakeS3 } from '../support/fake-clouds.js';
 import { silent, unmeasured } from '../support/silent.js';
 
 // A failed rehearsal only makes jobs slower, so no other test would notice it.
-it.each([...fakeClouds, fakeS3(['object-lock', 'ignores-if-match-on-delete'])])(
+it.each([...fakeClouds, fakeS3(['elsewhere', 'object-lock', 'ignores-if-match-on-delete'])])(
   'on $name, the rehearsal of a later process confirms the stored findings and leaves nothing',
   async ({ start }) => {
     const cloud = await start();
     onTestFinished(cloud.stop);
-    const { config } = loadConfig({ env: cloud.settings });
+    const loaded = loadConfig({ env: cloud.settings }).config;
+    // After a search, the rehearsal sends the engine's first requests.
+    const config = { ...loaded, roots: loaded.roots.map((root) => ({ ...root, absentStagings: [] })) };
     const isConfirmed = async (): Promise<boolean> => {
       const app = await buildApp({ config, logger: silent, metrics: unmeasured, driverPid: process.pid });
       await app.probes.get(0)!.run(undefined);

@@ -13,7 +13,11 @@ export async function rehearse(
   t: Trial,
   expected: Promise<StoreCapabilities>,
 ): Promise<Findings | undefined> {
-  const [, upload, capabilities] = await allEnded([t.putAsCommit(text, likeMarker), t.open(), expected]);
+  const opening = t.open();
+  const putMarker = (): Promise<unknown> => t.putAsCommit(text, likeMarker);
+  // A URL that is signed before the store's first response may name the wrong region.
+  const marker = putMarker().catch(() => opening.then(putMarker));
+  const [upload, capabilities] = await allEnded([opening, expected, marker]);
   const algorithm = partChecksumOf(capabilities);
   const [conditionalPut, { etag }] = await allEnded([
     probeCondition('If-None-Match on PUT', () => t.putInlineFile()),
