@@ -26,6 +26,8 @@ const appModules = [
   'publication',
   'damage',
   'reruns',
+  'turns',
+  'fence',
   'queue',
   'task',
   'cleanup',
@@ -37,6 +39,17 @@ const appModules = [
   'context',
   'support',
 ];
+
+/** The files of src/app that may import `unfenced`, each with the reason why a late request of theirs loses no data. */
+export const unfencedFiles = [
+  'fence/fence.ts', // is the fence
+  'records/record-store.ts', // writes the records in a staging root
+  'publication/manifests.ts', // creates a manifest before the decision, only if there is none
+  'directories/remove-directories.ts', // deletes real directories, which a store does only if they are empty
+  'job/setup-job.ts', // deletes the old success marker, only if it is unchanged
+  'job/refuse-unwritable.ts', // deletes a key that does not exist
+  'reads/check-store.ts', // writes and deletes an empty object of its own
+].map((file) => `src/app/${file}`);
 
 /** Within src, only the listed paths may import these packages. */
 const confinedPackages = [

@@ -1,6 +1,6 @@
 // The project's own lint rules. .oxlintrc.json says which files each rule applies to.
 import { dirname, join, relative } from 'node:path';
-import { importProblem } from './layers.mjs';
+import { importProblem, unfencedFiles } from './layers.mjs';
 import { root } from './setup.mjs';
 
 /**
@@ -25,6 +25,14 @@ const imports = {
       const file = relative(root, context.filename);
       const message = importProblem(file, name.startsWith('.') ? join(dirname(file), name) : name);
       if (message !== undefined) context.report({ node: source, message });
+    },
+    "ImportSpecifier[imported.name='unfenced']"(node) {
+      const file = relative(root, context.filename);
+      if (file.startsWith('src/app/') && !unfencedFiles.includes(file))
+        context.report({
+          node,
+          message: 'Change a destination through a Fence, and a staging root through a RecordStore.',
+        });
     },
   }),
 };

@@ -3,6 +3,7 @@ import type { Root } from '../app/records/roots.js';
 import type { RootConfig } from '../config/config.js';
 import { defaultStagingKey, stagingMarkerName } from '../core/layout/staging-layout.js';
 import { formatUri, isWithin, joinKey, type StoreUri } from '../core/uri.js';
+import { unfenced } from '../ports/signed-writes.js';
 import { canHoldState } from '../ports/store-capabilities.js';
 import { writeStagingMarker } from './search.js';
 
@@ -26,7 +27,8 @@ export class StagingMarkers {
     // Unlike a write, this read runs concurrently with the store's probe.
     const key = joinKey(staging.key, stagingMarkerName);
     const marker = await store.head({ ...staging, key }).catch(ignoreStoreError);
-    if (marker === undefined && canHoldState(store.capabilities)) await writeStagingMarker(store, staging);
+    if (marker === undefined && canHoldState(store.capabilities))
+      await writeStagingMarker(unfenced(store), staging);
     this.#due.delete(formatUri(uri));
   }
 }

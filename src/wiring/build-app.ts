@@ -1,5 +1,4 @@
 import { decorate } from '../adapters/decorators/decorate.js';
-import { MAX_REQUEST_MS } from '../adapters/decorators/timeout-store.js';
 import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js';
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
@@ -19,6 +18,7 @@ import type { Clock, Random } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { ObjectStore } from '../ports/object-store.js';
+import { MAX_REQUEST_MS } from '../ports/signed-writes.js';
 import type { Tracer } from '../ports/tracer.js';
 import { buildRoots } from './build-roots.js';
 import { GcShares } from './gc-shares.js';

@@ -8,6 +8,7 @@ import type { OnSetUp } from '../app/job/context.js';
 import { stagedName, stagingName, type Root } from '../app/records/roots.js';
 import { repairCommand } from '../app/support/repair-command.js';
 import type { Logger } from '../ports/logger.js';
+import { unfenced } from '../ports/signed-writes.js';
 
 /** Counted from the end of the program's own work. */
 const windDownAfterMs = 2_000;
@@ -71,7 +72,7 @@ export class GcShares {
   }
 
   #cancellable(root: Root): Root {
-    return { ...root, store: new CancellableStore(root.store, this.#cancel.signal) };
+    return { ...root, store: new CancellableStore(unfenced(root.store), this.#cancel.signal) };
   }
 
   /** Only the end of a commit matters to the readers of a table. */

@@ -7,6 +7,7 @@ import type { Probes } from '../app/requests/context.js';
 import type { RootConfig } from '../config/config.js';
 import { formatUri } from '../core/uri.js';
 import type { ObjectRef, ObjectStore } from '../ports/object-store.js';
+import { unfenced } from '../ports/signed-writes.js';
 import { canHoldState } from '../ports/store-capabilities.js';
 import { OtherStagings } from '../staging/other-stagings.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
@@ -35,7 +36,8 @@ export function setupChecks(
     startProbe: async ({ uri }) => probeByUri.get(formatUri(uri))?.start(undefined),
     refuseSplitQueue: (root, destination) => refuseSplitQueue(root, destination, absent),
     async tryOutput(root, destination) {
-      const { uri, store } = root;
+      const { uri } = root;
+      const store = unfenced(root.store);
       const probe = probeByUri.get(formatUri(uri));
       // SetupJob refuses such a store, which may not let a trial remove its objects.
       const isUnfit = (): boolean => probe?.isDone === true && !canHoldState(store.capabilities);
@@ -54,10 +56,11 @@ export function setupChecks(
       return missing;
     },
     tryAttributes(root, directory, attributes) {
-      const place = { store: root.store, directory, scratch: scratchOf(root) };
+      const place = { store: unfenced(root.store), directory, scratch: scratchOf(root) };
       return attributeProbe.run(formatUri(root.uri), place, attributes);
     },
-    isOwnKey: (root, asked) => keyProbe.isOwnKey(formatUri(root.uri), root.store, scratchOf(root), asked),
+    isOwnKey: (root, asked) =>
+      keyProbe.isOwnKey(formatUri(root.uri), unfenced(root.store), scratchOf(root), asked),
   };
 }
 

@@ -4,6 +4,7 @@ import { headerOf, LeanTransport } from '../../src/adapters/http/lean-transport.
 import { loadConfig } from '../../src/config/load.js';
 import { uploadsDirectory } from '../../src/core/layout/staging-layout.js';
 import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../../src/core/uri.js';
+import { unfenced } from '../../src/ports/signed-writes.js';
 import { transportOf } from '../../src/wiring/store-access.js';
 import { buildApp } from '../../src/wiring/build-app.js';
 import type { RunningTarget } from '../conformance/conformance-target.js';
@@ -43,7 +44,7 @@ export async function openOwnStore(uri: string, env: NodeJS.ProcessEnv): Promise
   });
   // The file adapter requires its root directory to exist.
   if (directory.scheme === 'file') await mkdir(`/${directory.key}`);
-  const store = new ScratchStore(app.engine.roots.storeOf(directory), directory);
+  const store = new ScratchStore(unfenced(app.engine.roots.storeOf(directory)), directory);
   // Signed URLs go through the store's proxy and trust its certificate authority.
   const transport = new LeanTransport(transportOf(storeConfig, config), app.clock);
   return {

@@ -15,6 +15,7 @@ import {
   type PutResult,
   type UploadRef,
 } from '../../ports/object-store.js';
+import { signatureSeconds } from '../../ports/signed-writes.js';
 import type { HttpAnswer } from '../http/lean-transport.js';
 import { children, optionalText, textOf, xmlOf } from '../rest/rest-answers.js';
 import type { Headers, RestRequest } from '../rest/rest-connection.js';
@@ -34,11 +35,6 @@ import { putResult, type Blobs } from './blobs.js';
 /** The metadata key that records the ID of the upload that created a blob. */
 export const uploadIdName = 'commitbridge-upload';
 
-/**
- * How long a signed Put Block List stays valid. This time plus Azure's processing time is shorter than a rollback
- * waits.
- */
-const fenceSeconds = 30;
 /** Azure requires all block IDs of a blob to have the same length, which is at most 64 bytes. */
 const blockIdBytes = 63;
 const uploadIdLength = 32;
@@ -138,7 +134,7 @@ export class BlockUploads {
     const object = { bucket, key };
     const { blobs } = this;
     const request = { method: 'DELETE', ...object, headers: { 'if-none-match': '*' } } as const;
-    const signed = this.deps.presign ? await blobs.connection.presign(request, fenceSeconds) : undefined;
+    const signed = this.deps.presign ? await blobs.connection.presign(request, signatureSeconds) : undefined;
     const blocks = await this.#blockIds(object, call);
     if (blocks.length === 0 || (await blobs.sendIfThere({ method: 'HEAD', ...object }, call))) return;
     for (const uploadId of new Set(blocks.map((id) => id.slice(0, uploadIdLength)))) {
@@ -228,7 +224,7 @@ export class BlockUploads {
     const { connection } = this.blobs;
     // The signer reads the headers to see which permissions the request needs.
     const toSign = { ...request, headers: this.blobs.creationHeaders(options) };
-    const signed = await connection.presign(toSign, fenceSeconds);
+    const signed = await connection.presign(toSign, signatureSeconds);
     return (headers) =>
       connection
         .sendPresigned('PUT', { ...signed, headers: whole(headers) }, request.body, call?.signal)

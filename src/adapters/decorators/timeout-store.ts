@@ -1,12 +1,10 @@
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, ObjectStore } from '../../ports/object-store.js';
+import { MAX_REQUEST_MS } from '../../ports/signed-writes.js';
 import { withDeadline } from './deadline.js';
 import { InterceptedStore } from './intercepted-store.js';
 import type { Send, StoreRequest } from './intercepted-store.js';
 import { StallWatch } from './stall-watch.js';
-
-/** The longest time that a repeatable request may be in flight. The protocol relies on this bound and calls it "T". */
-export const MAX_REQUEST_MS = 45_000;
 
 export interface TimeoutOptions {
   /** The timeout for an ordinary request. It must not exceed {@link MAX_REQUEST_MS}. */

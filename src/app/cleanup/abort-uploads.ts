@@ -1,5 +1,6 @@
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
-import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { RecordsContext } from '../records/context.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -33,7 +34,7 @@ export async function revokeUploads(
   );
 }
 
-async function revoke(store: ObjectStore, upload: UploadIdentity): Promise<void> {
+async function revoke(store: FencedStore, upload: UploadIdentity): Promise<void> {
   try {
     await store.abort(upload);
   } catch (error) {

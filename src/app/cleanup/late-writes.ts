@@ -7,7 +7,6 @@ import type { Decision } from '../../core/records/decision.js';
 import type { DirectoriesContext } from '../directories/context.js';
 import type { Job } from '../records/job.js';
 import type { EndOfJob, LedgerUpload } from '../records/ledger.js';
-import { removeUnchanged } from '../records/remove-unchanged.js';
 import { eachLimit } from '../support/map-limit.js';
 import { removeClosedFilesOf } from '../task-records/closed-files.js';
 import type { WrittenGroup } from '../task-records/record-groups.js';
@@ -119,6 +118,5 @@ export async function removeRecord(
 ): Promise<void> {
   const stored = await job.readRecord(task, number);
   if (stored?.value.kind !== kind || stored.value.attempt.id !== id) return;
-  const object = { bucket: job.bucket, key: job.layout.record(task, number) };
-  await removeUnchanged(job.root.store, object, stored.etag);
+  await job.records.deleteUnchanged(job.layout.record(task, number), stored.etag);
 }

@@ -1,7 +1,7 @@
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import type { RecordsContext } from '../records/context.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
-import { deleteAll } from '../support/delete-all.js';
 import { isRefusal } from '../support/refusals.js';
 import { abortUploads } from './abort-uploads.js';
 
@@ -27,13 +27,8 @@ export function removeProcessed(
   if (!ctx.options.cleanup) return;
   if (aborted.length > 0) scheduleSecondCleanup(ctx, aborted);
   ctx.background.start('remove processed records', async () => {
-    const { recordConcurrency } = ctx.options;
-    const failures = await deleteAll(
-      root.store,
-      root.staging.bucket,
-      concat(first, keys),
-      recordConcurrency,
-    ).catch((error: unknown) => {
+    const deleting = new RecordStore(root).deleteAll(concat(first, keys), ctx.options.recordConcurrency);
+    const failures = await deleting.catch((error: unknown) => {
       if (!isRefusal(error)) throw error;
       return [error.message];
     });

@@ -9,6 +9,7 @@ import { formatUri, parseUri } from '../../core/uri.js';
 import type { QueueContext } from '../queue/context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { sameEtag } from '../records/record-set.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { headOrList, isSameDate } from '../support/head-or-list.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
@@ -121,8 +122,7 @@ export class Damage {
   }
 
   async remove(): Promise<void> {
-    const { store, staging } = this.root;
-    await store.delete({ bucket: staging.bucket, key: damageKey(staging.key, this.name) }, {});
+    await new RecordStore(this.root).delete(damageKey(this.root.staging.key, this.name));
   }
 
   get #isLoss(): boolean {

@@ -18,7 +18,6 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import { eachWinner } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
-import { RecordStore } from '../records/record-store.js';
 import { headOrList, type Sighting } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { listAll } from '../support/list-all.js';
@@ -185,7 +184,7 @@ class Halves {
   }
 
   /** Writes nothing if the table holds all of the job or none of it. */
-  async write({ root, token, number, bucket }: JobAttempt): Promise<void> {
+  async write({ root, token, number, records }: JobAttempt): Promise<void> {
     const { visible, pending } = this.#lists;
     if (this.#directory === undefined || visible.length === 0 || pending.length === 0) return;
     const area = this.#spansBuckets ? everywhere : areaOf(this.#directory);
@@ -197,6 +196,6 @@ class Halves {
     const same = (bytes: Uint8Array): Uint8Array => bytes;
     // A repeated repair keeps the first record, because some stores do not list an object while it is overwritten.
     const key = damageKey(root.staging.key, { area, token, jobAttempt: number });
-    await new RecordStore(root.store, bucket).createOnce(key, body, same, same);
+    await records.createOnce(key, body, same, same);
   }
 }

@@ -2,7 +2,7 @@ import { ListedDirectories } from '../../core/destination/listed-directories.js'
 import type { DamageName } from '../../core/layout/damage-layout.js';
 import { areasOverlap } from '../../core/queue/order.js';
 import { isStoreError } from '../../ports/object-store.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import type { QueueContext } from '../queue/context.js';
 import { idOf } from '../queue/list-queue.js';
 import { Damage } from './damage.js';

@@ -8,7 +8,7 @@ import { ensureManifests } from '../publication/manifests.js';
 import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
 import { excludesSiblings } from '../publication/success-marker.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import { decideAbort } from '../records/audit.js';
 import { filesOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
@@ -70,7 +70,7 @@ export async function decide(
 ): Promise<Decided> {
   let winners: Winners;
   try {
-    // A needs nothing. A task attempt that commits after this step is a loser.
+    // A task attempt that commits after this step is a loser.
     winners = await findWinners(ctx, job, named);
   } catch (error) {
     if (!isCommitterError(error, 'WINNER_NOT_COMMITTED')) throw error;
@@ -80,8 +80,8 @@ export async function decide(
   const plans = new PlanWriter(job, winners);
   let judged: Judged | Repeated | undefined;
   try {
-    // B waits for the job's turn. It needs A, because the winners' directories determine which commits conflict.
-    // C reads the destination, the receipt and the notes. It needs B, or it could miss what an earlier job writes.
+    // waitInQueue follows findWinners, because the winners' directories determine which commits conflict.
+    // judge and checkRerun follow waitInQueue, or they could miss what an earlier job writes.
     judged = await queueAndJudge(ctx, job, queue, winners, named, plans);
   } catch (error) {
     if (isCommitterError(error, 'RECORD_UNREADABLE')) return decidedByOthers(job, error);
@@ -93,13 +93,13 @@ export async function decide(
   const plan = plans.planFor(judged.affected);
   // Free the keys first, because writing the plan is a large job's peak in memory use.
   keys.clear();
-  // This precedes E, or a concurrent job could take the first files of this job for existing data.
+  // Before createDecision, or a concurrent job could take the first files of this job for existing data.
   if (job.record.options.publishManifest === true) await ensureManifests(ctx, job);
-  // D needs C. A daemon that resumes the job cannot repeat C, because it would take the job's files for old ones.
-  // D sends nothing if C has confirmed the likely plan, which was written meanwhile.
+  // After judge, which a daemon that resumes the job cannot repeat, because it would take the job's files for old ones.
+  // This sends nothing if judge has confirmed the likely plan, which was written meanwhile.
   const hash = await plans.write(plan);
   ctx.commits.callers.requireOne(job.token);
-  // E needs D, or a crash would leave a decision that no daemon can carry out. It is write-once, so it or an abort wins.
+  // After the plan, or a crash would leave a decision that no daemon can carry out. Either it or an abort wins.
   const creating = job.createDecision({
     decision: 'commit',
     plan: hash,

@@ -1,6 +1,7 @@
 import { pushAll } from '../../core/collections/push-all.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
-import { isStoreError, type ListedObject, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError, type ListedObject } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { AppOptions } from '../context.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -31,7 +32,7 @@ const headsPerListing = 12;
  * concurrently in the same way. The cost therefore follows the number of keys, however large the destination is.
  */
 export async function existingKeys(
-  store: ObjectStore,
+  store: FencedStore,
   bucket: string,
   keys: Pick<SortedKeys, 'blocks' | 'commonPrefix'>,
   concurrency: Concurrency,
@@ -55,7 +56,7 @@ class Search {
   #firstPage: Page | undefined;
 
   constructor(
-    private readonly store: ObjectStore,
+    private readonly store: FencedStore,
     private readonly bucket: string,
     private readonly prefix: string,
     private readonly concurrency: Concurrency,

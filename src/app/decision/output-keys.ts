@@ -1,12 +1,12 @@
 import { KeyClash } from '../../core/destination/key-clash.js';
 import type { StoreUri } from '../../core/uri.js';
-import type { ObjectStore } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { Roots } from '../records/roots.js';
 import { SortedKeys } from './sorted-keys.js';
 
 /** Final keys in one bucket of one store. */
 export interface KeysOfBucket {
-  readonly store: ObjectStore;
+  readonly store: FencedStore;
   readonly scheme: string;
   readonly bucket: string;
   readonly keys: SortedKeys;

@@ -5,7 +5,7 @@ import { commitbridgeIdName, uriOf, type PendingFile } from '../../core/records/
 import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { latestStart, startOfObject, startOfUpload } from '../../core/uploads/upload-order.js';
 import { parseUri } from '../../core/uri.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import type { Job } from '../records/job.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';

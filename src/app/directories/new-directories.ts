@@ -4,8 +4,6 @@ import { decodeNewDirectories, encodeNewDirectories } from '../../core/records/n
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
-import { RecordStore } from '../records/record-store.js';
-import { deleteAll } from '../support/delete-all.js';
 import { listAll } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
 import { leniently, type Tolerance } from '../support/refusals.js';
@@ -43,7 +41,7 @@ export class MissingDirectories {
 export async function recordNewDirectories(job: JobAttempt, directories: readonly StoreUri[]): Promise<void> {
   if (directories.length === 0) return;
   const body = encodeNewDirectories(directories);
-  await job.root.store.put({ bucket: job.bucket, key: job.layout.newDirectories(sha256Hex(body)) }, body, {});
+  await job.records.put(job.layout.newDirectories(sha256Hex(body)), body);
 }
 
 /** Records the directories that the first part of this file will create. */
@@ -63,15 +61,14 @@ export async function readNewDirectories(
   job: JobAttempt,
   tolerance: Tolerance,
 ): Promise<StoreUri[]> {
-  const records = new RecordStore(job.root.store, job.bucket);
   const stored = await mapLimit(await listRecords(job), ctx.options.recordConcurrency, (key) =>
-    records.read(key, decodeNewDirectories).catch(leniently(ctx.logger, tolerance).leaveOut),
+    job.records.read(key, decodeNewDirectories).catch(leniently(ctx.logger, tolerance).leaveOut),
   );
   return distinct(stored.flatMap((record) => record?.value ?? []));
 }
 
 export async function forgetNewDirectories(ctx: DirectoriesContext, job: JobAttempt): Promise<void> {
-  await deleteAll(job.root.store, job.bucket, await listRecords(job), ctx.options.recordConcurrency);
+  await job.records.deleteAll(await listRecords(job), ctx.options.recordConcurrency);
 }
 
 async function listRecords(job: JobAttempt): Promise<string[]> {

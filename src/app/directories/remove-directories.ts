@@ -1,6 +1,7 @@
 import { deepestFirst } from '../../core/destination/directories.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { eachLimit } from '../support/map-limit.js';
 import { isRefusal, strict, type Tolerance } from '../support/refusals.js';
@@ -18,7 +19,7 @@ export async function removeIfEmpty(
   const served = directories.filter((directory) => ctx.roots.rootOf(directory) !== undefined);
   for (const level of deepestFirst(await withoutNamesInUse(ctx, served.map(withSlash)))) {
     await eachLimit(level, ctx.options.recordConcurrency, (directory) =>
-      unlessRefused(ctx, directory, ctx.roots.storeOf(directory).delete(directory, {}), tolerance),
+      unlessRefused(ctx, directory, unfenced(ctx.roots.storeOf(directory)).delete(directory, {}), tolerance),
     );
   }
 }

@@ -1,7 +1,7 @@
 import { isRerunRecord, rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
-import { removeUnchanged } from '../records/remove-unchanged.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { eachLimit } from '../support/map-limit.js';
 
@@ -29,7 +29,7 @@ export class ExpiredRerunRecords {
       const object = { bucket: staging.bucket, key };
       const found = await store.head(object);
       if (found !== undefined && found.lastModifiedMs <= this.#notAfterMs)
-        await removeUnchanged(store, object, found.etag);
+        await new RecordStore(this.root).deleteUnchanged(object.key, found.etag);
     });
   }
 }

@@ -1,5 +1,6 @@
 import { metadataDirectory } from '../../core/layout/staging-layout.js';
 import type { PublicationContext } from '../publication/context.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -18,14 +19,14 @@ export async function forgetMetadata(
   stagings: readonly Root[],
   sinceMs: number,
 ): Promise<void> {
-  for (const { store, staging } of stagings) {
+  for (const root of stagings) {
+    const { store, staging } = root;
     if (!store.capabilities.metadataInStaging) continue;
-    const { bucket } = staging;
     const prefix = `${staging.key}/${metadataDirectory}/`;
-    const entries = listAll(store, bucket, prefix);
+    const entries = listAll(store, staging.bucket, prefix);
     await eachLimit(entries, ctx.options.recordConcurrency, async ({ key, lastModifiedMs }) => {
       const isOwn = /^[0-9a-f]{32}$/.test(key.slice(prefix.length));
-      if (isOwn && lastModifiedMs < sinceMs - marginMs) await store.delete({ bucket, key }, {});
+      if (isOwn && lastModifiedMs < sinceMs - marginMs) await new RecordStore(root).delete(key);
     });
   }
 }

@@ -3,14 +3,14 @@ import { PackedList } from '../../core/collections/packed-list.js';
 import { isUndone } from '../../core/job/job-state.js';
 import type { Plan } from '../../core/records/plan.js';
 import { Sweep } from '../cleanup/sweep.js';
+import { Fence } from '../fence/fence.js';
 import type { PublicationContext } from '../publication/context.js';
-import { removeOutputs } from '../publication/rollback.js';
+import { Rollback } from '../publication/rollback.js';
 import type { DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { RecordVersion } from '../records/record-set.js';
-import { removeUnchanged } from '../records/remove-unchanged.js';
-import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
+import { strict } from '../support/refusals.js';
 import { noRecords, readContent, scanRecords, type RecordCounts } from '../task-records/scan.js';
 
 /** Counts of records and ledger segments that arrived after their job ended, or that a killed daemon left behind. */
@@ -34,6 +34,7 @@ export async function processLateRecords(
   if (![...states.values()].some(({ isOver }) => isOver)) return noLateRecords;
   const { recordConcurrency } = ctx.options;
   const sweep = new Sweep(ctx, new Published('final', await livePlans(states)), dryRun);
+  const rollback = new Rollback(ctx, job, strict, new Fence(ctx), sweep.limit);
   const counts = { ...noRecords };
   const immutable = new PackedList<string>();
   const mutable = new PackedList<Required<RecordVersion>>();
@@ -47,18 +48,15 @@ export async function processLateRecords(
     if (dryRun) return;
     // On some stores a Complete that was in flight during a rollback still creates its object.
     const undone = isUndone(known.state) ? content.sets.filter((set) => !winners.includes(set)) : [];
-    await removeOutputs(ctx, job, (visit) => eachLimit(undone, recordConcurrency, visit), sweep.limit);
+    await rollback.removeOutputs((visit) => eachLimit(undone, recordConcurrency, visit));
     if (content.etag === undefined) immutable.add(listed.key);
     else mutable.add({ key: listed.key, etag: content.etag });
   });
   // A rollback has removed its directories long ago, and a user may have created them again since.
   if (![...states.values()].some(({ state }) => isUndone(state)))
     await sweep.removeDirectories(job.at(Math.max(...states.keys())));
-  const { root, bucket } = job;
-  await eachLimit(mutable, recordConcurrency, ({ key, etag }) =>
-    removeUnchanged(root.store, { bucket, key }, etag),
-  );
-  await deleteAll(root.store, bucket, immutable, recordConcurrency);
+  await eachLimit(mutable, recordConcurrency, ({ key, etag }) => job.records.deleteUnchanged(key, etag));
+  await job.records.deleteAll(immutable, recordConcurrency);
   return { ...counts, uploads: sweep.loserCount };
 }
 

@@ -1,6 +1,7 @@
 import { isProbeKey, probeLifeMs } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, type StoreUri } from '../../core/uri.js';
-import { isStoreError, type ListedUpload, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError, type ListedUpload } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { PublicationContext } from '../publication/context.js';
 import { stagedName, type Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -23,7 +24,7 @@ export interface ProbeUploadsQuery {
 }
 
 interface Place {
-  readonly store: ObjectStore;
+  readonly store: FencedStore;
   readonly directory: StoreUri;
 }
 
@@ -34,7 +35,7 @@ export async function abortProbeUploads(
   query: ProbeUploadsQuery,
 ): Promise<ProbeUpload[]> {
   // Places can be nested, so an upload may be listed twice.
-  const found = new Map<string, { store: ObjectStore; uri: StoreUri; uploadId: string }>();
+  const found = new Map<string, { store: FencedStore; uri: StoreUri; uploadId: string }>();
   for (const place of placesOf(ctx, root, query.scope)) {
     for await (const { key, uploadId, initiatedMs } of uploadsIn(ctx, place)) {
       const uri = { ...place.directory, key };

@@ -4,7 +4,6 @@ import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { listStagedJob } from '../records/staged-jobs.js';
-import { removeUnchanged } from '../records/remove-unchanged.js';
 
 /**
  * Deletes a job's state files if all its attempts have ended, it has no task records, and none of its objects is newer
@@ -35,7 +34,7 @@ export async function purgeJob(job: JobAttempt, notAfterMs: number, dryRun: bool
   for (const jobAttempt of [...ascending.filter(isPointer), ...ascending.filter((n) => !isPointer(n))]) {
     for (const { key, etag } of byAttempt.get(jobAttempt) ?? []) {
       // The file has changed, so a new job has reused the token. The remaining files belong to that job.
-      if (!(await removeUnchanged(job.root.store, { bucket: job.bucket, key }, etag))) return removed;
+      if (!(await job.records.deleteUnchanged(key, etag))) return removed;
       removed++;
     }
   }

@@ -2,10 +2,10 @@ import { gcLeaseKey, type GcLease } from '../../core/queue/layout.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import { queueEntryBody } from '../../core/records/ticket.js';
 import { formatUri } from '../../core/uri.js';
-import { isStoreError, writeOnceOptions, type ObjectRef } from '../../ports/object-store.js';
+import { isStoreError, writeOnceOptions } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
-import { deleteAll } from '../support/delete-all.js';
 import { abandonedAfterDays } from './abandoned-after.js';
 import type { GcOptions } from './gc-options.js';
 
@@ -53,9 +53,9 @@ export class GcPeriod {
   async takeLease(leases: readonly GcLease[], keptMs: number = dayMs): Promise<boolean> {
     const { intervalMs } = this.schedule;
     if (intervalMs === 0 || this.sinceLastRunMs(leases) === 0) return false;
-    const { store, staging } = this.root;
+    const records = new RecordStore(this.root);
     try {
-      await store.put(this.#objectOf(this.#lease), queueEntryBody, writeOnceOptions);
+      await records.put(this.#keyOf(this.#lease), queueEntryBody, writeOnceOptions);
     } catch (error) {
       if (isStoreError(error, 'precondition-failed', 'conflict')) return false;
       throw error;
@@ -63,22 +63,17 @@ export class GcPeriod {
     const expired = leases.filter(
       ({ startMs }) => startMs < this.#lease.startMs - Math.max(keptMs, 2 * intervalMs),
     );
-    await deleteAll(
-      store,
-      staging.bucket,
-      expired.map((lease) => this.#objectOf(lease).key),
-      1,
-    );
+    const keys = expired.map((lease) => this.#keyOf(lease));
+    await records.deleteAll(keys, 1);
     return true;
   }
 
   /** Lets another process continue in this period. */
   async returnLease(): Promise<void> {
-    await this.root.store.delete(this.#objectOf(this.#lease), {});
+    await new RecordStore(this.root).delete(this.#keyOf(this.#lease));
   }
 
-  #objectOf(lease: GcLease): ObjectRef {
-    const { bucket, key } = this.root.staging;
-    return { bucket, key: gcLeaseKey(key, lease) };
+  #keyOf(lease: GcLease): string {
+    return gcLeaseKey(this.root.staging.key, lease);
   }
 }

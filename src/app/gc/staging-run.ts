@@ -11,6 +11,7 @@ import type { PublicationContext } from '../publication/context.js';
 import { expiredChanges } from '../publication/record-changes.js';
 import { listQueue, type Queue } from '../queue/list-queue.js';
 import { isCopy } from '../records/copies.js';
+import { RecordStore } from '../records/record-store.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
 import { endAbandoned, previewEnding } from '../repair/end-abandoned.js';
 import { isServed } from '../repair/repair-job.js';
@@ -21,7 +22,6 @@ import { Job } from '../records/job.js';
 import type { GcOptions } from './gc-options.js';
 import { abortOpenUploads } from '../uploads/open-uploads.js';
 import { purgeJob } from './purge-job.js';
-import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
 import { stagingName, type Root } from '../records/roots.js';
 
@@ -194,19 +194,17 @@ export class StagingRun {
     if (options.dryRun || options.share !== undefined) return;
     const { jobs } = await listQueue(root);
     const keys = await expiredChanges(root, jobs, this.nowMs - Math.min(changeLifeMs, options.ttlMs));
-    await deleteAll(root.store, root.staging.bucket, keys, ctx.options.recordConcurrency);
+    await new RecordStore(root).deleteAll(keys, ctx.options.recordConcurrency);
   }
 
   /** Deletes the probe objects that killed gc runs left behind. A recent probe may belong to a running gc. */
   async removeProbes(probes: readonly ListedObject[]): Promise<void> {
     if (this.options.dryRun) return;
-    const { store, staging } = this.root;
+    const records = new RecordStore(this.root);
     const lifeOf = (key: string): number =>
       key.includes(probeResultPrefix) ? probeResultLifeMs : probeLifeMs;
     const old = probes.filter(({ key, lastModifiedMs }) => lastModifiedMs <= this.nowMs - lifeOf(key));
-    await eachLimit(old, this.ctx.options.recordConcurrency, ({ key }) =>
-      store.delete({ bucket: staging.bucket, key }, {}),
-    );
+    await eachLimit(old, this.ctx.options.recordConcurrency, ({ key }) => records.delete(key));
   }
 }
 

@@ -2,6 +2,7 @@ import { deepestFirst, directoriesAbove } from '../../core/destination/directori
 import { changesDirectory, notesDirectory, queueDirectory } from '../../core/layout/staging-layout.js';
 import { bucketHasRealDirectories } from '../directories/real-directories.js';
 import type { PublicationContext } from '../publication/context.js';
+import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -32,7 +33,7 @@ export async function removeStateDirectories(ctx: PublicationContext, root: Root
     directories.filter(({ key, top }) => own.has(top) && !occupied.has(key)),
   )) {
     await eachLimit(level, ctx.options.recordConcurrency, ({ key }) =>
-      store.delete({ bucket, key }, {}).catch(ignoring('access-denied', 'precondition-failed')),
+      new RecordStore(root).delete(key).catch(ignoring('access-denied', 'precondition-failed')),
     );
   }
 }

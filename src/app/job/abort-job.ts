@@ -7,8 +7,8 @@ import { formatUri } from '../../core/uri.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
 import { Publication } from '../publication/publication.js';
-import { beginRollback, finishRollback, scheduleRollbackRecheck } from '../publication/rollback.js';
-import { CommitQueue } from '../queue/commit-queue.js';
+import { beginRollback, scheduleRollbackRecheck, Rollback } from '../publication/rollback.js';
+import { CommitQueue } from '../turns/commit-queue.js';
 import { decideAbort } from '../records/audit.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import {
@@ -232,7 +232,7 @@ async function end(
         await beginRollback(ctx, attempt, reason);
         break;
       case 'finish the rollback':
-        await finishRollback(ctx, attempt, now.decision, tolerance);
+        await new Rollback(ctx, attempt, tolerance).finish(now.decision);
         break;
     }
   }

@@ -14,7 +14,7 @@ import { abortLeftovers } from '../cleanup/sweep.js';
 import { tableWarnings } from '../damage/table-check.js';
 import { decide, type CommitRequest, type Repeated } from '../decision/decide.js';
 import { Publication } from '../publication/publication.js';
-import { CommitQueue } from '../queue/commit-queue.js';
+import { CommitQueue } from '../turns/commit-queue.js';
 import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
@@ -56,6 +56,17 @@ export interface CommitHeader extends Pick<CommitJobInput, 'job' | 'readAge' | '
   readonly pendingsetCount: number;
 }
 
+/** A CommitJob whose winners are still to be added. */
+export interface Begun extends Pick<CommitRequest, 'read' | 'listPaths' | 'hasNoRows'> {
+  readonly ctx: JobContext;
+  readonly job: Job;
+}
+
+export async function beginCommit(ctx: JobContext, header: CommitHeader, principal: string): Promise<Begun> {
+  const read = readOf(header.readAge, ctx.clock.monotonicMs());
+  return { ctx, job: await ctx.jobs.find(header.job, principal), read, hasNoRows: header.hasNoRows };
+}
+
 export async function commitJob(
   ctx: JobContext,
   input: CommitJobInput,
@@ -65,31 +76,22 @@ export async function commitJob(
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
-  return commitWinners(
-    ctx,
-    job,
-    { exact, read, listPaths: input.listPaths, hasNoRows: input.hasNoRows },
-    cancelled,
-  );
+  const { listPaths, hasNoRows } = input;
+  return commitWinners({ ctx, job, read, listPaths, hasNoRows }, { exact }, cancelled);
 }
 
 /** Concurrent calls with the same winners share one commit. */
 export function commitWinners(
-  ctx: JobContext,
-  job: Job,
-  {
-    exact,
-    read,
-    listPaths = false,
-    hasNoRows,
-  }: { exact: PackedList<TaskAttempt> | undefined } & Pick<CommitRequest, 'read' | 'listPaths' | 'hasNoRows'>,
+  { ctx, job, ...request }: Begun,
+  winners: Pick<CommitRequest, 'submitted'> & { readonly exact?: PackedList<TaskAttempt> | undefined },
   cancelled?: CallSignal,
 ): Promise<CommitJobResult> {
-  const digest = exact === undefined ? '' : sha256Hex(Buffer.concat([...exact.blocks()]));
+  const names = winners.exact && sha256Hex(Buffer.concat([...winners.exact.blocks()]));
+  const sets =
+    winners.submitted && sha256Hex(winners.submitted.map(({ record }) => sha256Hex(record)).join(''));
+  const flight = ['commit', job.name, names, sets, request.listPaths === true].join(' ');
   return ctx.commits.callers.attend(job.token, cancelled, () =>
-    ctx.singleFlight.run(`commit ${job.name} ${digest} ${listPaths}`, () =>
-      commitSetUpJob(ctx, job, { exact, read, listPaths, hasNoRows }),
-    ),
+    ctx.singleFlight.run(flight, () => commitSetUpJob(ctx, job, { ...request, ...winners })),
   );
 }
 

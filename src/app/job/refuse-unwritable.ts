@@ -3,6 +3,7 @@ import type { JobOptions } from '../../core/records/job-record.js';
 import { probePrefix } from '../../core/layout/staging-layout.js';
 import { formatUri, joinKey, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import type { Root } from '../records/roots.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
@@ -77,7 +78,7 @@ export async function refuseUnwritable(
  */
 function deleteNothing({ store }: Root, { bucket, key }: StoreUri): Promise<unknown> {
   const absent = { bucket, key: joinKey(key, `${probePrefix}absent`) };
-  return store.delete(absent, store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {});
+  return unfenced(store).delete(absent, store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {});
 }
 
 async function refusalOf<T>(

@@ -13,6 +13,7 @@ import { keyWarnings, setupWarnings } from '../../core/job/setup-warnings.js';
 import { inHadoop, settings } from '../../core/text/advice.js';
 import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
 import type { ObjectHead } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import { inTime, isoNow, protocolVersion } from '../context.js';
 import { markerOf } from '../publication/success-marker.js';
 import { JobAttempt } from '../records/job-attempt.js';
@@ -129,7 +130,7 @@ export async function setupJob(
   await refuseEarlyAbort(ctx, attempt, principal);
   const job = new Job(root, created.value);
   if (oldMarker !== undefined && job.record.adopts === undefined)
-    await removeUnchanged(root.store, markerOf(record), oldMarker.etag, inTime(ctx));
+    await removeUnchanged(unfenced(root.store), markerOf(record), oldMarker.etag, inTime(ctx));
 
   ctx.gates.set(job, predecessors);
   ctx.jobs.remember(address, job);

@@ -1,6 +1,6 @@
 import { jobStep } from '../../core/job/job-rules.js';
 import { isoNow } from '../context.js';
-import { finishRollback } from '../publication/rollback.js';
+import { Rollback } from '../publication/rollback.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { refuseOperatorsDecision } from '../records/operator-decision.js';
 import type { JobContext } from './context.js';
@@ -28,7 +28,7 @@ export async function supersedeEarlierAttempts(
         adopts = number;
         break;
       case 'finish the rollback':
-        await finishRollback(ctx, earlier, now.decision);
+        await new Rollback(ctx, earlier).finish(now.decision);
         break;
       case 'nothing':
         break;

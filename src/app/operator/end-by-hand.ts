@@ -49,11 +49,11 @@ interface Request {
  * Implements `jobs repair` and `jobs abort`. Except for a plain abort, it also frees the table of a job that has
  * unreadable records, or that the store keeps from ending ({@link Override}).
  */
-export async function endByHand(given: JobContext, found: JobAttempts, request: Request): Promise<ManualEnd> {
+export async function endByHand(ctx: JobContext, found: JobAttempts, request: Request): Promise<ManualEnd> {
   const override = new Override();
   const { refused, unreadable } = override;
   const tolerance = request.wish === 'abort' ? strict : override;
-  const [ctx, attempts] = tolerance === strict ? [given, found] : override.applyTo(given, found);
+  const attempts = tolerance === strict ? found : override.applyTo(found);
   try {
     const ended = await override.run(() => endReadable(ctx, attempts, request, tolerance));
     return { ...ended, unreadable: [...unreadable].sort(), refused };
@@ -120,7 +120,7 @@ async function evict(
     const attempt = first.at(entry.jobAttempt);
     await recordDamage(ctx, attempt, tolerance);
     await auditEnd(ctx, attempt, { result: 'left', reason });
-    await fence(ctx, attempt, reason);
+    await writeEnd(ctx, attempt, reason);
     await abortLosers(ctx, attempt, tolerance);
     await removeEntries(ctx, first.root, entry);
   });
@@ -128,7 +128,7 @@ async function evict(
 }
 
 /** Ends the job in those records that can still be written. An unreadable record stops every daemon by itself. */
-async function fence(ctx: JobContext, attempt: JobAttempt, reason: string): Promise<void> {
+async function writeEnd(ctx: JobContext, attempt: JobAttempt, reason: string): Promise<void> {
   const at = isoNow(ctx.clock);
   const decision = await attempt
     .createDecision({ decision: 'abort', reason, decidedAt: at })

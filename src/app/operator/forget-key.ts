@@ -11,7 +11,7 @@ import { inTime } from '../context.js';
 import type { JobContext } from '../job/context.js';
 import { listQueue, readTicket } from '../queue/list-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import { removeUnchanged } from '../records/remove-unchanged.js';
+import { RecordStore } from '../records/record-store.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { keyHashesOf, receiptPlaces, type ReceiptPlace, type Target } from '../reruns/receipts.js';
@@ -48,7 +48,7 @@ export async function forgetKey(ctx: JobContext, key: string, uri: StoreUri): Pr
   if (found.length > 0)
     ctx.logger.info('forgetting idempotency key', { job: usedBy, destination, idempotency_key: key });
   for (const { root, object, etag } of found) {
-    if (await removeUnchanged(root.store, object, etag, inTime(ctx))) continue;
+    if (await new RecordStore(root).deleteUnchanged(object.key, etag, inTime(ctx))) continue;
     throw new CommitterError(
       'CONCURRENT_OPERATION',
       `the idempotency key ${quote(key)} is still in use, because another job has just used it. Check ${destination} before you run this command again`,

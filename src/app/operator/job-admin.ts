@@ -7,7 +7,7 @@ import type { DamagedFiles } from '../damage/damage.js';
 import { findTroubles } from '../damage/troubles.js';
 import { commitSetUpJob, type CommitJobResult } from '../job/commit-job.js';
 import type { JobContext } from '../job/context.js';
-import { findBlocker } from '../queue/blockers.js';
+import { findBlocker } from '../turns/blockers.js';
 import { listDamage, listQueue } from '../queue/list-queue.js';
 import { copyRefusal, isCopy } from '../records/copies.js';
 import { JobAttempt } from '../records/job-attempt.js';

@@ -2,7 +2,7 @@ import type { JobToken } from '../../core/ids.js';
 import { pushAll } from '../../core/collections/push-all.js';
 import { findTroubles } from '../damage/troubles.js';
 import type { JobContext } from '../job/context.js';
-import { findBlocker } from '../queue/blockers.js';
+import { findBlocker } from '../turns/blockers.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { stagingName, type Root } from '../records/roots.js';

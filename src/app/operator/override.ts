@@ -1,10 +1,8 @@
 import { isCommitterError } from '../../core/errors.js';
-import { isStoreError, StoreError, type ObjectStore } from '../../ports/object-store.js';
-import type { JobContext } from '../job/context.js';
+import { isStoreError } from '../../ports/object-store.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import { Roots, stagingName, type Root } from '../records/roots.js';
+import { stagingName } from '../records/roots.js';
 import { isImpasse, type Tolerance } from '../support/refusals.js';
-import { withMethods } from '../support/with-methods.js';
 import type { JobAttempts } from './job-summary.js';
 
 const maxRefusals = 5;
@@ -20,19 +18,14 @@ export class Override implements Tolerance {
   readonly unreadable = new Set<string>();
   #isSecondTry = false;
 
-  /** Returns the context and the job with which the command must work. The staging root must have been probed. */
-  applyTo(ctx: JobContext, [first, ...later]: JobAttempts): [JobContext, JobAttempts] {
-    if (first.root.store.capabilities.conditionalPut) return [ctx, [first, ...later]];
+  /** Returns the job as the command must work with it. The staging root must have been probed. */
+  applyTo([first, ...later]: JobAttempts): JobAttempts {
+    if (first.root.store.capabilities.conditionalPut) return [first, ...later];
     this.refused.push(
       `${stagingName(first.root)} no longer supports conditional PUT, so new jobs need another staging root`,
     );
-    const store = withoutConditionalPut(first.root.store);
-    const adapted = (root: Root): Root => (root.store === first.root.store ? { ...root, store } : root);
-    const attempt = new JobAttempt(adapted(first.root), first.token, first.number);
-    return [
-      { ...ctx, roots: new Roots(ctx.roots.all.map(adapted)) },
-      [attempt, ...later.map(({ number }) => attempt.at(number))],
-    ];
+    const attempt = new JobAttempt({ ...first.root, lacksConditionalPut: true }, first.token, first.number);
+    return [attempt, ...later.map(({ number }) => attempt.at(number))];
   }
 
   /** Tries the work a second time before it overrules a failure that may pass. */
@@ -64,17 +57,4 @@ export class Override implements Tolerance {
 /** A 409 may come from a race, and a garbled response from a gateway that restarts. */
 function mayPass(error: unknown): boolean {
   return isStoreError(error) && (error.kind === 'conflict' || error.isGarbled);
-}
-
-/** Checks a key and then writes it. A daemon could write in between, so the operator must have stopped the job. */
-function withoutConditionalPut(store: ObjectStore): ObjectStore {
-  return withMethods(store, {
-    async put(object, body, { ifNoneMatch, oneShot: _oneShot, ...options }, call) {
-      if (ifNoneMatch !== undefined && (await store.head(object, call)) !== undefined)
-        throw new StoreError('precondition-failed', `${object.key} already exists`);
-      return store.put(object, body, options, call);
-    },
-    preparePut: (object, { ifNoneMatch: _ifNoneMatch, ...options }, seconds) =>
-      store.preparePut(object, options, seconds),
-  });
 }

@@ -1,12 +1,12 @@
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { JobRecord } from '../../core/records/job-record.js';
-import type { Outcome } from '../../core/records/outcome.js';
 import type { Plan } from '../../core/records/plan.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import type { Fence } from '../fence/fence.js';
+import type { PublishedOutcome } from '../fence/published.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
 import type { RecordSet } from '../records/record-set.js';
-import type { Stored } from '../records/record-store.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import type { Tolerance } from '../support/refusals.js';
 import type { PublicationContext } from './context.js';
@@ -34,8 +34,6 @@ export interface Commit extends Planned {
   readonly decidedHere: boolean;
   /** The call is the CommitJob of the job's driver, and not a repair, an AbortJob or an operator's command. */
   readonly isForDriver: boolean;
-  /** The state of the job that this call last read or wrote. */
-  state: 'publishing' | 'published';
-  /** This call's PUT of the outcome `published`, once it has begun. */
-  outcomeWrite?: Promise<Stored<Outcome> | undefined>;
+  readonly fence: Fence;
+  readonly published: PublishedOutcome;
 }

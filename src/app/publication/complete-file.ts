@@ -11,10 +11,11 @@ import {
   type CallOptions,
   type CompleteOptions,
   type ObjectHead,
-  type ObjectStore,
   type StoreError,
 } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import { patiently } from '../context.js';
+import type { Fence } from '../fence/fence.js';
 import type { RecordsContext } from '../records/context.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import { sameEtag } from '../records/record-set.js';
@@ -31,6 +32,7 @@ export interface Completion extends Readonly<Pick<CompleteFacts, 'replaces' | 'r
   readonly absence: 'no' | 'must' | 'cheaply';
   /** Another call may have sent the same Complete, and that request may still be in flight. */
   readonly isRepeated: boolean;
+  readonly fence: Fence;
   readonly attributes?: CompleteOptions['attributes'];
 }
 
@@ -75,7 +77,7 @@ const responses: Partial<Record<StoreError['kind'], CompleteResponse>> = {
 /** Sends the requests for one upload, and collects what they show. */
 class Upload {
   readonly facts: CompleteFacts;
-  readonly #store: ObjectStore;
+  readonly #store: FencedStore;
   readonly #call: CallOptions;
   #tries = 0;
   #oldEtag: string | undefined;
@@ -116,12 +118,12 @@ class Upload {
 
   async complete(): Promise<void> {
     const { file, facts } = this;
-    const { attributes } = this.how;
+    const { attributes, fence } = this.how;
     const options: CompleteOptions = facts.isConditional ? { attributes, ifNoneMatch: '*' } : { attributes };
     const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
     facts.isLastTry = ++this.#tries === maxTries;
     try {
-      const { etag } = await this.#store.complete(file, parts, options, this.#call);
+      const { etag } = await fence.complete(this.#store, file, parts, options, this.#call);
       this.#completedEtag = etag;
       this.#note(sameEtag(this.#oldEtag, etag) ? 'ok-old-etag' : 'ok');
     } catch (error) {

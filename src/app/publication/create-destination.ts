@@ -1,8 +1,6 @@
 import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import { isStoreError } from '../../ports/object-store.js';
-import { sendFenced } from '../support/fenced-requests.js';
 import type { Commit } from './commit.js';
-import { confirmPublished } from './published.js';
 
 /** Creates the destination directory of a job without a success marker, unless something is stored below it. */
 export async function createDestination(commit: Commit): Promise<void> {
@@ -16,10 +14,10 @@ export async function createDestination(commit: Commit): Promise<void> {
     if ((await store.list(marker.bucket, marker.key, { maxKeys: 1 })).objects.length > 0) return;
     const attributes = markerAttributesIn(marker.bucket, record.options.attributes);
     const options = { attributes, isDirectory: true, contentType: 'application/x-directory' } as const;
-    await sendFenced({
+    await commit.fence.send({
       writes: () => [{ store, put: marker, body: new Uint8Array(), options }],
       // Once another daemon has finished the job, the table may have been dropped.
-      fence: () => confirmPublished(commit),
+      check: () => commit.published.holds(),
     });
   } catch (error) {
     if (isStoreError(error, 'precondition-failed', 'conflict', 'immutable')) return;

@@ -1,8 +1,7 @@
 import type { Deletion } from '../../core/records/plan.js';
-import { deletesInBatches, type ObjectStore } from '../../ports/object-store.js';
-import { sendAllFenced } from '../support/fenced-requests.js';
+import { deletesInBatches } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { Commit } from './commit.js';
-import { confirmPublished } from './published.js';
 
 /**
  * S3 accepts 1,000 keys, but counts each one against its rate limit. A store also checks the signature only when the
@@ -14,7 +13,7 @@ const keysPerRequest = 250;
 export const filesPerRound = 16 * keysPerRequest;
 
 interface Batch {
-  readonly store: ObjectStore;
+  readonly store: FencedStore;
   readonly bucket: string;
   /** The files that may still exist. */
   files: Deletion[];
@@ -34,14 +33,14 @@ export async function deleteInBatches(
   const { ctx } = commit;
   const batches = batchesOf(commit, files);
   const possible = batches.filter(({ store }) => deletesInBatches(store.capabilities));
-  const isSent = await sendAllFenced(possible, {
+  const isSent = await commit.fence.sendAll(possible, {
     writes(batch) {
       const onDeleted = (gone: ReadonlySet<string>): void => {
         batch.files = batch.files.filter(({ key }) => !gone.has(key));
       };
       return [{ store: batch.store, bucket: batch.bucket, deleteMany: batch.files, onDeleted }];
     },
-    fence: () => confirmPublished(commit),
+    check: () => commit.published.holds(),
     recover(error, _tries, batch) {
       const fields = { bucket: batch.bucket, files: batch.files.length, error: error.message };
       ctx.logger.warn('a batch delete failed, so its files are deleted one by one', fields);

@@ -7,18 +7,11 @@ import { formatUri, parentKey } from '../../core/uri.js';
 import type { ObjectHead, StoreError } from '../../ports/object-store.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import { sameEtag } from '../records/record-set.js';
-import {
-  groupConcurrency,
-  GroupLimit,
-  groupSize,
-  sendAllFenced,
-  sendFenced,
-} from '../support/fenced-requests.js';
+import { groupSize, groupConcurrency, GroupLimit } from '../support/group-limit.js';
 import { headOrList } from '../support/head-or-list.js';
 import { eachLimit } from '../support/map-limit.js';
 import { isRefusal } from '../support/refusals.js';
 import type { Commit } from './commit.js';
-import { confirmPublished } from './published.js';
 import { deleteInBatches, filesPerRound } from './delete-in-batches.js';
 import { emptiedDirectories } from './emptied-directories.js';
 
@@ -27,11 +20,7 @@ const maxConflicts = 5;
 /**
  * Deletes the objects that the job replaces, once the new files are visible. Any daemon can safely repeat this.
  *
- * A daemon may stall here while another daemon finishes the job and a later job writes the same keys, perhaps with
- * identical bytes, and so with the ETag in the plan. To protect those files, each DELETE is fenced (fenced-requests.ts):
- * it is signed first, and is sent only if the job is still `published` after that. The later job waits in the commit
- * queue until this job is done and all such signatures have expired (queue/presence.ts). If the store cannot presign,
- * nothing expires, and only the ETag protects against a stall after that check.
+ * A later job may write the same keys with the same ETags. fence/fence.ts shows why no late DELETE can hit those files.
  *
  * @returns false if another call has finished the job.
  */
@@ -77,7 +66,7 @@ async function requireStreamLogsGone(commit: Commit): Promise<boolean> {
     if (!isDirectory(log) || !isStreamLog(parentKey(log.key)) || !(await hasRealDirectories(ctx, log)))
       continue;
     if ((await ctx.roots.storeOf(log).head(log)) === undefined) continue;
-    if (!(await confirmPublished(commit))) return false;
+    if (!(await commit.published.holds())) return false;
     throw new CommitterError(
       'STORE_ACCESS_DENIED',
       `job ${job.token} has published its files, but cannot remove ${formatUri(log)}, because another writer has a file or an unfinished upload in it. Spark reads none of the new files until you stop that writer and delete the directory recursively`,
@@ -90,15 +79,15 @@ async function requireStreamLogsGone(commit: Commit): Promise<boolean> {
  * Deletes the replaced files that have the name of a real directory that the job needs. Safe to repeat: once the
  * directory exists, there is no file of that name.
  */
-export async function deleteBlockers({ ctx, deciding, plan }: Commit): Promise<void> {
+export async function deleteBlockers({ ctx, deciding, plan, fence }: Commit): Promise<void> {
   if (plan.overwrites.length === 0) return;
   await eachLimit(plan.deletions, ctx.options.recordConcurrency, async (file) => {
     if (!plan.overwrittenEtags.has(uriOf(file))) return;
     const store = ctx.roots.storeOf(file);
-    await sendFenced({
+    await fence.send({
       writes: () => [{ store, delete: file, options: {} }],
       // An operator may have aborted the job by force since the decision, or another writer may have replaced the file.
-      fence: async () => (await deciding.readState()).state === 'publishing',
+      check: async () => (await deciding.readState()).state === 'publishing',
       isNeeded: async () => sameEtag((await store.head(file))?.etag, file.etag),
     });
   });
@@ -126,7 +115,7 @@ function deleteEach(
 ): Promise<boolean> {
   const { ctx } = commit;
   const entries = group.map((deletion) => ({ deletion, isConditional: false, isConditionRefused: false }));
-  return sendAllFenced(entries, {
+  return commit.fence.sendAll(entries, {
     writes(entry) {
       const { deletion, isConditionRefused } = entry;
       const store = ctx.roots.storeOf(deletion);
@@ -138,7 +127,7 @@ function deleteEach(
       };
       return [{ store, delete: deletion, options }];
     },
-    fence: () => confirmPublished(commit),
+    check: () => commit.published.holds(),
     isNeeded({ deletion, isConditional }, round) {
       // A conditional DELETE compares only the ETag. A HEAD is needed to compare timestamps, and on a retry, because
       // the effect of a 409 is unknown.

@@ -60,7 +60,7 @@ type Complete = (file: PendingFile) => Promise<FailedUpload | undefined>;
 type IsMeant = (file: PendingFile) => boolean;
 
 function completer(
-  { ctx, plan, record, decidedHere }: Commit,
+  { ctx, plan, record, decidedHere, fence }: Commit,
   { replaces }: { replaces: boolean },
 ): Complete {
   // A job that forbids overwrites must detect another writer even if conditional requests are expensive.
@@ -68,6 +68,7 @@ function completer(
   const how: Completion = {
     absence: replaces ? 'no' : ifFree,
     replaces,
+    fence,
     reusesNames: plan.overwrites.length > 0,
     isRepeated: !decidedHere,
     attributes: record?.options.attributes,

@@ -4,18 +4,18 @@ import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
 import { formatUri, joinKey } from '../../core/uri.js';
 import type { ListedObject, ObjectRef, PutOptions } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import { inTime } from '../context.js';
 import { outputsOf } from '../records/files-of.js';
 import type { Job } from '../records/job.js';
 import { eachWinner } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
-import { sendFenced } from '../support/fenced-requests.js';
+import { ifAbsent } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import type { PublicationContext } from './context.js';
-import { confirmPublished, ensurePublished } from './published.js';
 
 /** One manifest of a destination (docs/tasks/reading.md). It is replaced only if it has not changed since it was read. */
 interface Manifest {
@@ -35,7 +35,7 @@ export async function ensureManifests(ctx: PublicationContext, job: Job): Promis
   const missing = (await readManifests(job)).filter(({ found }) => found === undefined);
   const files = missing.length === 0 ? [] : await listDataFiles(ctx, job);
   await eachLimit(missing, formats.length, (manifest) =>
-    job.root.store
+    unfenced(job.root.store)
       .put(manifest.object, encode(job, manifest, files), optionsOf(job, manifest), inTime(ctx))
       .catch(ignoring('precondition-failed')),
   );
@@ -52,19 +52,19 @@ export async function switchManifests(commit: Commit): Promise<boolean> {
   const { ctx, job, plan, record } = commit;
   if (record?.options.publishManifest !== true) return true;
   // The reads below take long in a large table, and a failure among them must not lead to a rollback.
-  if (!(await ensurePublished(commit))) return false;
+  if (!(await commit.published.whenReached())) return false;
   const own = new Set<string>();
   const isWhole = await eachWinner(ctx, job, plan.winners, commit.tolerance, (set) => {
     for (const { key } of outputsOf([set])) own.add(key);
   });
-  if (!isWhole && !(await confirmPublished(commit))) return false;
+  if (!isWhole && !(await commit.published.holds())) return false;
   if (!isWhole)
     throw new CommitterError(
       'RECORD_UNREADABLE',
       `cannot write the manifests, because a task record of job ${job.token} is gone`,
     );
   const replaced = new Map(Array.from(plan.deletions, ({ key, etag }) => [key, etag]));
-  return sendFenced({
+  return commit.fence.send({
     async writes() {
       const manifests = await readManifests(job);
       const listed = await listDataFiles(ctx, job);
@@ -76,7 +76,7 @@ export async function switchManifests(commit: Commit): Promise<boolean> {
         return { store: job.root.store, put: manifest.object, body, options: optionsOf(job, manifest) };
       });
     },
-    fence: () => confirmPublished(commit),
+    check: () => commit.published.holds(),
     recover(cause, tries) {
       if (cause.kind !== 'precondition-failed' && cause.kind !== 'conflict') throw cause;
       if (tries < maxTries) return 'retry';
@@ -130,6 +130,6 @@ function encode(
 
 function optionsOf({ root, record }: Job, { format: { contentType }, found, object }: Manifest): PutOptions {
   const options = { contentType, attributes: markerAttributesIn(object.bucket, record.options.attributes) };
-  if (found === undefined) return { ...options, ifNoneMatch: '*' };
+  if (found === undefined) return { ...options, ...ifAbsent(root) };
   return root.store.capabilities.conditionalOverwrite ? { ...options, ifMatch: found.etag } : options;
 }

@@ -3,20 +3,21 @@ import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
 import { parseUri } from '../../core/uri.js';
-import type { ObjectRef, ObjectStore } from '../../ports/object-store.js';
+import type { ObjectRef } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import { patiently } from '../context.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
-import { hasUnfinishedSibling, outwaitClosingSiblings } from '../queue/siblings.js';
+import { ifAbsent } from '../records/roots.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
+import { hasUnfinishedSibling, outwaitClosingSiblings } from '../turns/siblings.js';
 import { sameEtag } from '../records/record-set.js';
-import { sendFenced } from '../support/fenced-requests.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import type { PublicationContext } from './context.js';
-import { removeOutputs } from './rollback.js';
+import { Rollback } from './rollback.js';
 import { excludesSiblings, markerOf } from './success-marker.js';
 
 /** The success marker that the destination has when the publication begins. */
@@ -44,23 +45,32 @@ export async function findOldMarker(ctx: PublicationContext, queue: CommitQueue)
 }
 
 /** Deletes the destination's marker and those in the directories that the job empties, before any data changes. */
-export async function removeOldMarkers({ ctx, deciding, plan }: Commit, old: OldMarker): Promise<void> {
-  const remove = (store: ObjectStore, marker: ObjectRef, ifMatch?: string): Promise<unknown> =>
-    sendFenced({
-      writes() {
-        const condition = store.capabilities.conditionalDelete && ifMatch !== undefined ? { ifMatch } : {};
-        return [{ store, delete: marker, options: condition }];
-      },
-      // A stalled daemon must not delete the marker of this job or a later one.
-      fence: async () => (await deciding.readOutcome()) === undefined,
-      async recover(error) {
-        // On S3 the condition needs the permission to read the marker.
-        if (error.kind !== 'access-denied' || ifMatch === undefined || !store.capabilities.conditionalDelete)
-          throw error;
-        if (sameEtag((await headOrList(store, marker))?.etag, ifMatch)) await remove(store, marker);
-        return 'done' as const;
-      },
-    }).catch(ignoring('precondition-failed', 'not-found'));
+export async function removeOldMarkers(
+  { ctx, deciding, plan, fence }: Commit,
+  old: OldMarker,
+): Promise<void> {
+  const remove = (store: FencedStore, marker: ObjectRef, ifMatch?: string): Promise<unknown> =>
+    fence
+      .send({
+        writes() {
+          const condition = store.capabilities.conditionalDelete && ifMatch !== undefined ? { ifMatch } : {};
+          return [{ store, delete: marker, options: condition }];
+        },
+        // A stalled daemon must not delete the marker of this job or a later one.
+        check: async () => (await deciding.readOutcome()) === undefined,
+        async recover(error) {
+          // On S3 the condition needs the permission to read the marker.
+          if (
+            error.kind !== 'access-denied' ||
+            ifMatch === undefined ||
+            !store.capabilities.conditionalDelete
+          )
+            throw error;
+          if (sameEtag((await headOrList(store, marker))?.etag, ifMatch)) await remove(store, marker);
+          return 'done' as const;
+        },
+      })
+      .catch(ignoring('precondition-failed', 'not-found'));
   if (old.etag !== undefined) await remove(deciding.root.store, old.object, old.etag);
   const nested: Deletion[] = [];
   for (const deletion of plan.deletions) if (isSuccessMarker(deletion.key)) nested.push(deletion);
@@ -86,17 +96,24 @@ export async function restoreOldMarker(commit: Commit, { object, body }: OldMark
     eachLimit(sets.withUploads(), ctx.options.recordConcurrency, visit);
   // Another call for this job must not complete an upload under the restored marker.
   await eachSet(({ files }) => revokeUploads(ctx, files, limit));
-  await removeOutputs(ctx, deciding, eachSet, limit);
+  await new Rollback(ctx, deciding, commit.tolerance, commit.fence).removeOutputs(eachSet);
   const attributes = markerAttributesIn(object.bucket, commit.record?.options.attributes);
-  await sendFenced({
-    writes: () => [
-      { store: deciding.root.store, put: object, body, options: { attributes, ifNoneMatch: '*' } },
-    ],
-    async fence() {
-      await queue.announceClosing();
-      return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
-    },
-  }).catch(ignoring('precondition-failed', 'conflict'));
+  await commit.fence
+    .send({
+      writes: () => [
+        {
+          store: deciding.root.store,
+          put: object,
+          body,
+          options: { attributes, ...ifAbsent(deciding.root) },
+        },
+      ],
+      async check() {
+        await queue.announceClosing();
+        return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
+      },
+    })
+    .catch(ignoring('precondition-failed', 'conflict'));
 }
 
 /** False if another writer has changed an object that the job was to overwrite. That writer may not have finished. */

@@ -3,7 +3,9 @@ import { jobStep } from '../../core/job/job-rules.js';
 import { isUndone, type JobState } from '../../core/job/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import { PublishedOutcome } from '../fence/published.js';
+import { planIsGone } from '../records/load-records.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import type { Job } from '../records/job.js';
 import { commitRefusal } from '../records/left-job.js';
 import { WinnerSets } from '../records/winner-sets.js';
@@ -11,7 +13,7 @@ import type { Tolerance } from '../support/refusals.js';
 import type { Commit, Planned } from './commit.js';
 import type { PublicationContext } from './context.js';
 import type { OldMarker } from './old-markers.js';
-import { finishRollback, removeOutputs } from './rollback.js';
+import { Rollback } from './rollback.js';
 import { runSteps } from './steps.js';
 
 /** What the call already knows about the job. The rest is read from the store, for example when resuming a commit. */
@@ -20,8 +22,12 @@ export interface Known extends Pick<Commit, 'decidedHere'> {
   readonly oldMarker?: OldMarker | undefined;
 }
 
+type Unfinished = 'publishing' | 'published';
+
 /** Runs {@link runSteps} from the state in the store, and again whenever another call has changed that state. */
 export class Publication {
+  readonly #rollback: Rollback;
+
   constructor(
     private readonly ctx: PublicationContext,
     private readonly job: Job,
@@ -30,7 +36,7 @@ export class Publication {
     private known: Known = { decidedHere: false },
     private readonly isForDriver = false,
   ) {
-    ({ ctx: this.ctx, job: this.job } = queue.watch(ctx, job));
+    this.#rollback = new Rollback(ctx, job.decidedBy, tolerance, queue.fence);
   }
 
   /** @throws CommitterError if the job was aborted, rolled back or superseded, or cannot be published. */
@@ -48,7 +54,7 @@ export class Publication {
           throw commitRefusal(this.ctx, this.job, now);
         case 'finish the rollback, then reject':
           await this.queue.fallQuiet();
-          await finishRollback(this.ctx, this.job.decidedBy, now.decision, this.tolerance);
+          await this.#rollback.finish(now.decision);
           throw commitRefusal(this.ctx, this.job, now);
         case 'JOB_ABORTED':
         case 'JOB_SUPERSEDED':
@@ -61,7 +67,7 @@ export class Publication {
   }
 
   /** Runs the remaining steps until the job is done or another call changes its state. Returns the new state. */
-  async #advance(decision: CommitDecision, from: Commit['state']): Promise<JobState> {
+  async #advance(decision: CommitDecision, from: Unfinished): Promise<JobState> {
     const { known, job } = this;
     // A second pass means that another call works on the job too, so that pass reads everything from the store.
     this.known = { decidedHere: false };
@@ -70,14 +76,14 @@ export class Publication {
     const commit = await this.#load(known, decision, from).catch(overtaken);
     if (commit === 'stopped') return job.decidedBy.readState();
     const result = await runSteps(commit, known.oldMarker).catch((error: unknown) => {
-      if (commit.state === 'published') throw error;
+      if (commit.published.isReached) throw error;
       return overtaken(error);
     });
     if (result === 'done') return { state: 'done', decision };
     if (result !== 'stopped')
       throw new CommitterError(result.reason, `job ${job.token} was rolled back: ${result.problem}`);
     const state = await job.decidedBy.readState();
-    if (commit.state === 'publishing' && isUndone(state)) await this.#removeLate(commit);
+    if (!commit.published.isReached && isUndone(state)) await this.#removeLate(commit);
     return state;
   }
 
@@ -87,7 +93,7 @@ export class Publication {
    */
   async #removeLate({ sets }: Commit): Promise<void> {
     try {
-      await removeOutputs(this.ctx, this.job.decidedBy, async (visit) => {
+      await this.#rollback.removeOutputs(async (visit) => {
         for await (const set of sets.withUploads()) await visit(set);
       });
     } catch (error) {
@@ -96,35 +102,21 @@ export class Publication {
     }
   }
 
-  async #load(known: Known, decision: CommitDecision, state: Commit['state']): Promise<Commit> {
+  async #load(known: Known, decision: CommitDecision, from: Unfinished): Promise<Commit> {
     const { ctx, queue, job, tolerance, isForDriver } = this;
     const { decidedHere, planned = await this.#readPlanned(decision) } = known;
     const deciding = job.decidedBy;
     const record = deciding === job ? job.record : await deciding.readJob();
-    return {
-      ctx,
-      queue,
-      job,
-      tolerance,
-      deciding,
-      record,
-      decision,
-      decidedHere,
-      isForDriver,
-      state,
-      ...planned,
-    };
+    const published = new PublishedOutcome(deciding, from === 'published');
+    const call = { ctx, queue, fence: queue.fence, tolerance, decidedHere, isForDriver };
+    return { ...call, job, deciding, record, decision, published, ...planned };
   }
 
   async #readPlanned(decision: CommitDecision): Promise<Planned> {
     const plan = await this.job.decidedBy.readPlan(decision.plan);
-    const sets =
-      plan === undefined
-        ? undefined
-        : await WinnerSets.load(this.ctx, this.job, plan.winners, this.tolerance);
-    if (plan !== undefined && sets !== undefined) return { plan, sets };
-    const key = this.job.decidedBy.layout.plan(decision.plan);
-    throw unreadable(key, 'this commit plan, or a record that it lists, is gone');
+    const sets = plan && (await WinnerSets.load(this.ctx, this.job, plan.winners, this.tolerance));
+    if (plan === undefined || sets === undefined) throw planIsGone(this.job.decidedBy, decision);
+    return { plan, sets };
   }
 
   /**

@@ -5,13 +5,8 @@ import { commitbridgeIdName, uriOf, type InlineFile } from '../../core/records/a
 import type { PutOptions } from '../../ports/object-store.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { InlineSource } from '../records/winner-sets.js';
-import {
-  groupConcurrency,
-  GroupLimit,
-  groupSize,
-  sendAllFenced,
-  type Write,
-} from '../support/fenced-requests.js';
+import type { FencedWrite } from '../fence/fence.js';
+import { groupSize, groupConcurrency, GroupLimit } from '../support/group-limit.js';
 import { headOrList, type Sighting } from '../support/head-or-list.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
@@ -87,9 +82,9 @@ async function putEach(
   });
   const unpublished = entries.filter(({ file, found }) => !isMadeBy(found, file));
   let result: InlineResult = 'visible';
-  await sendAllFenced(unpublished, {
+  await commit.fence.sendAll(unpublished, {
     writes: (entry) => [putOf(commit, entry)],
-    async fence() {
+    async check() {
       const outcome = (await deciding.readOutcome())?.value.outcome;
       // Any other outcome means that a faster call has already published all files.
       if (outcome === 'rollback' || outcome === 'rolled-back') result = 'stopped';
@@ -123,7 +118,7 @@ async function putEach(
   return result;
 }
 
-function putOf({ ctx, record }: Commit, { file, found }: Pending): Write {
+function putOf({ ctx, record }: Commit, { file, found }: Pending): FencedWrite {
   const { bucket, key, contentType, content = new Uint8Array() } = file;
   const store = ctx.roots.storeOf(file);
   const options: PutOptions = {

@@ -5,10 +5,9 @@ import { encodeChanges, type Change } from '../../core/records/change-record.js'
 import { formatUri, isWithin, parseUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { patiently } from '../context.js';
-import type { CommitQueue } from '../queue/commit-queue.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
 import { idOf, type QueuedJob } from '../queue/list-queue.js';
 import { listChanges } from '../records/change-records.js';
-import { RecordStore } from '../records/record-store.js';
 import { stagedName, stagingName, type Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
@@ -23,7 +22,7 @@ const expiryIntervalMs = 5 * 60_000;
  * @returns the keys of expired records, which the caller deletes with its own task records. Many users never run `gc`.
  */
 export async function recordChanges({ ctx, queue, decision, plan, sets }: Commit): Promise<string[]> {
-  const { root, destination } = queue.job;
+  const { root, destination, records } = queue.job;
   let isInside = sets.isWithin(destination);
   const removed = new PackedList<Change>();
   for (const uri of plan.overwrites) removed.add({ remove: formatUri(parseUri(uri, 'uri')) });
@@ -35,13 +34,7 @@ export async function recordChanges({ ctx, queue, decision, plan, sets }: Commit
   const key = changeKey(root.staging.key, { ...queue.name, area, plan: decision.plan });
   const same = (body: Uint8Array): Uint8Array => body;
   // A resumed commit leaves the record as it is, because some stores do not list an object while it is overwritten.
-  const written = new RecordStore(root.store, root.staging.bucket).createOnce(
-    key,
-    encodeChanges(sets.added, removed),
-    same,
-    same,
-    patiently(ctx),
-  );
+  const written = records.createOnce(key, encodeChanges(sets.added, removed), same, same, patiently(ctx));
   const [, expired] = await allDone(written, findExpired(ctx, queue));
   return expired;
 }

@@ -3,12 +3,7 @@ import { uriOf, type OutputFile, type PendingSet } from '../../core/records/atte
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isByProtection, isForced } from '../../core/records/outcome.js';
-import {
-  isStoreError,
-  type DeleteOptions,
-  type ObjectHead,
-  type ObjectStore,
-} from '../../ports/object-store.js';
+import { isStoreError, type DeleteOptions, type ObjectHead } from '../../ports/object-store.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import { removeProcessed, scheduleSecondCleanup, type Processed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
@@ -16,21 +11,20 @@ import { inTime, isoNow } from '../context.js';
 import { recordDamage, recordLoss } from '../damage/record-damage.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import { removeNewDirectories } from '../directories/remove-directories.js';
-import { outwaitRequests } from '../queue/late-requests.js';
+import { outwaitRequests, announcingDeletes, outwaitDeletes } from '../fence/late-requests.js';
 import { auditEnd } from '../records/audit.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Job } from '../records/job.js';
-import { eachWinner } from '../records/load-records.js';
+import { eachWinner, planIsGone } from '../records/load-records.js';
 import { recordRepair } from '../reruns/record-repair.js';
 import { mayHoldRowsOf } from '../reruns/remaining-data.js';
-import { sendFenced } from '../support/fenced-requests.js';
+import { Fence } from '../fence/fence.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
 import { strict, type Tolerance } from '../support/refusals.js';
-import { announcingDeletes, outwaitDeletes } from './announced-deletes.js';
 import type { PublicationContext } from './context.js';
 import { hasOverwritten } from './protected-objects.js';
 
@@ -58,74 +52,141 @@ export type KeyFate =
 
 export type ObserveKey = (file: OutputFile, fate: KeyFate) => void;
 
-/**
- * Rolls back a publication whose outcome is `rollback`. It first aborts every upload, so that a daemon that is still
- * publishing cannot complete one. Then it deletes the objects that are provably this job's, unless the outcome
- * says to keep them. Any daemon can safely repeat this.
- */
-export async function finishRollback(
-  ctx: PublicationContext,
-  deciding: JobAttempt,
-  decision: CommitDecision,
-  tolerance = strict,
-  observe?: ObserveKey,
-): Promise<void> {
-  const stored = await deciding.readOutcome();
-  if (stored?.value.outcome !== 'rollback') return;
-  const limit = new Limit(ctx.options.recordConcurrency);
-  const winners = await winnersOf(ctx, deciding, decision, limit, tolerance);
-  let unread = decision.files;
-  let inlineFiles = 0;
-  let lateUploads = 0;
-  let filesInDirectories = 0;
-  await winners(async (set) => {
-    unread -= set.files.length + set.inline.length;
-    inlineFiles += set.inline.length;
-    lateUploads += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
-    await revokeUploads(ctx, set.files, limit, tolerance);
-    for (const file of outputsOf([set])) if (await hasRealDirectories(ctx, file)) filesInDirectories++;
-  });
-  let keepsFiles = stored.value.keepsFiles === true;
-  if (isByProtection(stored.value)) {
-    // Another call, with an identity that the protection exempts, may have overwritten an object just before the rollback
-    // began. Deleting that file would empty its key. After the wait, every call finds the same.
-    await outwaitRequests(ctx, deciding);
-    keepsFiles ||= await hasOverwritten(ctx, deciding, decision, tolerance);
+type EachWinner = (visit: (set: PendingSet) => Promise<void>) => Promise<void>;
+type Visit = (file: OutputFile) => Promise<KeyFate>;
+
+/** One call's work on a publication whose outcome is `rollback`. Any daemon can safely repeat it. */
+export class Rollback {
+  constructor(
+    private readonly ctx: PublicationContext,
+    private readonly deciding: JobAttempt,
+    private readonly tolerance = strict,
+    private readonly fence = new Fence(ctx),
+    private readonly limit = new Limit(ctx.options.recordConcurrency),
+  ) {}
+
+  /**
+   * First aborts every upload, so that a daemon that is still publishing cannot complete one. Then deletes the objects
+   * that are provably this job's, unless the outcome says to keep them.
+   */
+  async finish(decision: CommitDecision, observe?: ObserveKey): Promise<void> {
+    const { ctx, deciding, tolerance, limit } = this;
+    const stored = await deciding.readOutcome();
+    if (stored?.value.outcome !== 'rollback') return;
+    const winners = await this.winnersOf(decision);
+    let unread = decision.files;
+    let inlineFiles = 0;
+    let lateUploads = 0;
+    let filesInDirectories = 0;
+    await winners(async (set) => {
+      unread -= set.files.length + set.inline.length;
+      inlineFiles += set.inline.length;
+      lateUploads += set.files.filter((file) => ctx.roots.storeOf(file).capabilities.lateCompletes).length;
+      await revokeUploads(ctx, set.files, limit, tolerance);
+      for (const file of outputsOf([set])) if (await hasRealDirectories(ctx, file)) filesInDirectories++;
+    });
+    let keepsFiles = stored.value.keepsFiles === true;
+    if (isByProtection(stored.value)) {
+      // Another call, with an identity that the protection exempts, may have overwritten an object just before the rollback
+      // began. Deleting that file would empty its key. After the wait, every call finds the same.
+      await outwaitRequests(ctx, deciding);
+      keepsFiles ||= await hasOverwritten(ctx, deciding, decision, tolerance);
+    }
+    const removedEarly = new Set<string>();
+    // Readers should not see the job's files during the wait below. A store with late Completes skips this pass, because
+    // its adapter assembles the files itself and may be doing so right now.
+    if (inlineFiles > 0 && lateUploads === 0 && !keepsFiles) {
+      await this.removeOutputs(winners, (file, fate) => {
+        if (observe !== undefined && fate === 'removed') removedEarly.add(uriOf(file));
+      });
+    }
+    // Another daemon may have read the outcome just before the rollback began and may still send these files. Wait until
+    // its requests have arrived or their signatures have expired, and then delete what they created.
+    if (inlineFiles + lateUploads > 0) await outwaitRequests(ctx, deciding);
+    if (!keepsFiles) {
+      await this.removeOutputs(winners, (file, fate) =>
+        observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
+      );
+      await outwaitDeletes(ctx, deciding);
+    } else if (observe !== undefined)
+      await this.#visitOutputs(winners, (file) => this.#inspect(file), observe);
+    // The files of an unreadable task record stay too.
+    const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding, tolerance));
+    if (isForced(stored.value)) await recordLoss(ctx, deciding, decision);
+    // The job publishes nothing, so every upload counts as a loser.
+    const processed = await abortLosers(ctx, deciding, tolerance);
+    if (filesInDirectories > 0) await removeNewDirectories(ctx, deciding, tolerance);
+    const result = isLeft || keepsFiles ? 'left' : 'rolled-back';
+    // The rerun of an overwrite replaces any rows that another program has compacted. That of an append would repeat them.
+    const mayRemain = async (job: Job): Promise<boolean> =>
+      isLeft ||
+      unread > 0 ||
+      (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision, tolerance));
+    await recordRepair(ctx, deciding, decision, result, mayRemain);
+    await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
+    const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
+    await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
+    scheduleRollbackRecheck(ctx, [deciding], processed, tolerance);
   }
-  const removedEarly = new Set<string>();
-  // Readers should not see the job's files during the wait below. A store with late Completes skips this pass, because
-  // its adapter assembles the files itself and may be doing so right now.
-  if (inlineFiles > 0 && lateUploads === 0 && !keepsFiles) {
-    await removeOutputs(ctx, deciding, winners, limit, (file, fate) => {
-      if (observe !== undefined && fate === 'removed') removedEarly.add(uriOf(file));
+
+  /** Reads the winners again on each pass, because a concurrent commit may already hold them all in memory. */
+  async winnersOf(decision: CommitDecision): Promise<EachWinner> {
+    const { ctx, deciding, tolerance, limit } = this;
+    const plan = await deciding.readPlan(decision.plan);
+    return async (visit) => {
+      if (plan && (await eachWinner(ctx, deciding, plan.winners, tolerance, visit, limit))) return;
+      // Records are deleted only after the outcome `rolled-back`, so another call should have finished the rollback.
+      if ((await deciding.readOutcome())?.value.outcome === 'rollback') throw planIsGone(deciding, decision);
+    };
+  }
+
+  /** Deletes the objects at the winners' final keys that are provably this job's. */
+  removeOutputs(winners: EachWinner, observe: ObserveKey = () => undefined): Promise<void> {
+    return announcingDeletes(this.ctx, this.deciding, (announce) =>
+      this.#visitOutputs(winners, (file) => this.#deleteOwn(file, announce), observe),
+    );
+  }
+
+  #visitOutputs(winners: EachWinner, visit: Visit, observe: ObserveKey): Promise<void> {
+    return winners(async (set) => {
+      await eachLimit(outputsOf([set]), this.ctx.options.recordConcurrency, async (file) => {
+        observe(file, await this.limit.run(() => visit(file)));
+      });
     });
   }
-  // Another daemon may have read the outcome just before the rollback began and may still send these files. Wait until
-  // its requests have arrived or their signatures have expired, and then delete what they created.
-  if (inlineFiles + lateUploads > 0) await outwaitRequests(ctx, deciding);
-  if (!keepsFiles) {
-    await removeOutputs(ctx, deciding, winners, limit, (file, fate) =>
-      observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
-    );
-    await outwaitDeletes(ctx, deciding);
-  } else if (observe !== undefined) await visitOutputs(ctx, winners, limit, inspect, observe);
-  // The files of an unreadable task record stay too.
-  const isLeft = (keepsFiles || unread > 0) && (await recordDamage(ctx, deciding, tolerance));
-  if (isForced(stored.value)) await recordLoss(ctx, deciding, decision);
-  // The job publishes nothing, so every upload counts as a loser.
-  const processed = await abortLosers(ctx, deciding, tolerance);
-  if (filesInDirectories > 0) await removeNewDirectories(ctx, deciding, tolerance);
-  const result = isLeft || keepsFiles ? 'left' : 'rolled-back';
-  // The rerun of an overwrite replaces any rows that another program has compacted. That of an append would repeat them.
-  const mayRemain = async (job: Job): Promise<boolean> =>
-    isLeft ||
-    unread > 0 ||
-    (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision, tolerance));
-  await recordRepair(ctx, deciding, decision, result, mayRemain);
-  await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
-  const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
-  await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
-  scheduleRollbackRecheck(ctx, [deciding], processed, tolerance);
+
+  async #inspect(file: OutputFile): Promise<KeyFate> {
+    const found = await headOrList(this.ctx.roots.storeOf(file), file);
+    const fate = found?.denial === undefined ? fateOf(found, file) : 'unreadable';
+    return fate === 'removed' ? 'kept' : fate;
+  }
+
+  /**
+   * A daemon may stall here while another one finishes the rollback and a rerun writes the same bytes, which gives the same
+   * ETag. So the DELETE is fenced by a HEAD that still finds this job's object, and the other
+   * daemon waits until it has arrived or expired ({@link outwaitDeletes}). No daemon waits for the DELETE of an object that
+   * a late Complete created after the rollback had ended.
+   */
+  async #deleteOwn(file: OutputFile, announce: () => Promise<unknown>): Promise<KeyFate> {
+    const store = this.ctx.roots.storeOf(file);
+    // Check first, because most keys of a rollback do not exist and need no signed DELETE.
+    let found = await store.head(file);
+    if (fateOf(found, file) !== 'removed') return fateOf(found, file);
+    await announce();
+    const condition = (): DeleteOptions =>
+      store.capabilities.conditionalDelete && found !== undefined ? { ifMatch: found.etag } : {};
+    await this.fence.send({
+      writes: () => [{ store, delete: file, options: condition() }],
+      check: async () => fateOf((found = await store.head(file)), file) === 'removed',
+      recover: (error, tries) => {
+        // The object was deleted or replaced after the HEAD, or a 409 deleted nothing. The next HEAD shows which.
+        if (tries < maxDeletes && isStoreError(error, 'not-found', 'precondition-failed', 'conflict'))
+          return 'retry';
+        throw error;
+      },
+    });
+    return fateOf(found, file);
+  }
 }
 
 /**
@@ -142,106 +203,14 @@ export function scheduleRollbackRecheck(
   tolerance: Tolerance,
 ): void {
   scheduleSecondCleanup(ctx, processed.aborted, async () => {
-    const limit = new Limit(ctx.options.recordConcurrency);
     for (const deciding of undone) {
       const state = await deciding.readState();
       if (!isUndone(state)) continue;
-      await removeOutputs(
-        ctx,
-        deciding,
-        await winnersOf(ctx, deciding, state.decision, limit, tolerance),
-        limit,
-      );
+      const rollback = new Rollback(ctx, deciding, tolerance);
+      await rollback.removeOutputs(await rollback.winnersOf(state.decision));
     }
     removeProcessed(ctx, { ...processed, aborted: [] });
   });
-}
-
-type EachWinner = (visit: (set: PendingSet) => Promise<void>) => Promise<void>;
-
-/** Reads the winners again on each pass, because a concurrent commit may already hold them all in memory. */
-async function winnersOf(
-  ctx: PublicationContext,
-  deciding: JobAttempt,
-  decision: CommitDecision,
-  limit: Limit,
-  tolerance: Tolerance,
-): Promise<EachWinner> {
-  const plan = await deciding.readPlan(decision.plan);
-  return async (visit) => {
-    if (plan !== undefined && (await eachWinner(ctx, deciding, plan.winners, tolerance, visit, limit)))
-      return;
-    // Records are deleted only after the outcome `rolled-back`, so another call should have finished the rollback.
-    const outcome = await deciding.readOutcome();
-    if (outcome?.value.outcome === 'rollback')
-      throw unreadable(
-        deciding.layout.plan(decision.plan),
-        'this commit plan, or a record that it lists, is gone',
-      );
-  };
-}
-
-/** Deletes the objects at the winners' final keys that are provably this job's. */
-export function removeOutputs(
-  ctx: PublicationContext,
-  deciding: JobAttempt,
-  winners: EachWinner,
-  limit = new Limit(ctx.options.recordConcurrency),
-  observe: ObserveKey = () => undefined,
-): Promise<void> {
-  return announcingDeletes(ctx, deciding, (announce) =>
-    visitOutputs(ctx, winners, limit, (store, file) => deleteOwnObject(store, file, announce), observe),
-  );
-}
-
-async function inspect(store: ObjectStore, file: OutputFile): Promise<KeyFate> {
-  const found = await headOrList(store, file);
-  const fate = found?.denial === undefined ? fateOf(found, file) : 'unreadable';
-  return fate === 'removed' ? 'kept' : fate;
-}
-
-function visitOutputs(
-  ctx: PublicationContext,
-  winners: EachWinner,
-  limit: Limit,
-  visit: (store: ObjectStore, file: OutputFile) => Promise<KeyFate>,
-  observe: ObserveKey,
-): Promise<void> {
-  return winners(async (set) => {
-    await eachLimit(outputsOf([set]), ctx.options.recordConcurrency, async (file) => {
-      observe(file, await limit.run(() => visit(ctx.roots.storeOf(file), file)));
-    });
-  });
-}
-
-/**
- * A daemon may stall here while another one finishes the rollback and a rerun writes the same bytes, which gives the same
- * ETag. So the DELETE is fenced (fenced-requests.ts) by a HEAD that still finds this job's object, and the other
- * daemon waits until it has arrived or expired ({@link outwaitDeletes}). No daemon waits for the DELETE of an object that
- * a late Complete created after the rollback had ended.
- */
-async function deleteOwnObject(
-  store: ObjectStore,
-  file: OutputFile,
-  announce: () => Promise<unknown>,
-): Promise<KeyFate> {
-  // Check first, because most keys of a rollback do not exist and need no signed DELETE.
-  let found = await store.head(file);
-  if (fateOf(found, file) !== 'removed') return fateOf(found, file);
-  await announce();
-  const condition = (): DeleteOptions =>
-    store.capabilities.conditionalDelete && found !== undefined ? { ifMatch: found.etag } : {};
-  await sendFenced({
-    writes: () => [{ store, delete: file, options: condition() }],
-    fence: async () => fateOf((found = await store.head(file)), file) === 'removed',
-    recover: (error, tries) => {
-      // The object was deleted or replaced after the HEAD, or a 409 deleted nothing. The next HEAD shows which.
-      if (tries < maxDeletes && isStoreError(error, 'not-found', 'precondition-failed', 'conflict'))
-        return 'retry';
-      throw error;
-    },
-  });
-  return fateOf(found, file);
 }
 
 /** Returns what a rollback does with the object that it found at the file's key. */

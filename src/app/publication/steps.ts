@@ -18,7 +18,7 @@ import { switchManifests } from './manifests.js';
 import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
 import { yieldToProtection } from './protected-objects.js';
 import { recordChanges } from './record-changes.js';
-import { beginRollback, finishRollback } from './rollback.js';
+import { beginRollback, Rollback } from './rollback.js';
 import { signMarkerEarly, writeMarker } from './success-marker.js';
 import { tellReruns } from './tell-reruns.js';
 
@@ -26,71 +26,73 @@ import { tellReruns } from './tell-reruns.js';
 export type StepsResult = 'done' | 'stopped' | Failure;
 
 /**
- * Takes a job from its decision to `done`. Every step is idempotent, so any daemon can resume at step 1 or 6, even while
- * another one is still running.
+ * Takes a job from its decision to `done`. Every step is idempotent, so any daemon can resume the job, even while another
+ * one is still running. docs/internals/protocol.md lists the steps under the same names.
  *
- * Steps A to E, from the commit queue to the decision, are in `decide` (decision/decide.ts). They are separate because a
- * job that waits in the queue may have to run this function for a dead job. The job holds its turn until step 12.
+ * The steps up to the decision are in `decide` (decision/decide.ts). They are separate because a job that waits in the
+ * queue may have to run this function for a dead job. The job holds its turn until removeProcessed.
  */
 export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
-  const { ctx, queue, job, sets } = commit;
-  const isResumed = commit.state === 'published';
-  let expiredChanges: readonly string[] = [];
-  if (!isResumed) {
-    const [oldMarker, expired] = await allDone(
-      // 1a needs the decision, if the job can have siblings. One that sees this job undecided may still write the marker.
-      knownMarker ?? findOldMarker(ctx, queue),
-      // 1b needs the decision, because two calls may have made different plans.
-      recordChanges(commit),
-    );
-    expiredChanges = expired;
-    // 2 needs 1a, or a sibling's marker could land after the DELETE.
-    await removeOldMarkers(commit, oldMarker);
-    // 3 is the first to change data. It needs 1b and 2, or a reader would take a half-changed table for a whole one.
-    await deleteBlockers(commit);
-    // 4 needs 1b and 2 for the same reason. It needs 3, because a disk cannot create a directory where a file is.
-    const made = await makeVisible(commit).catch((error: unknown) => yieldToProtection(commit, error));
-    if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
-    if (isOrphanedAppend(commit)) {
-      await beginRollback(ctx, commit.deciding, 'its driver died during the commit');
-      return 'stopped';
-    }
+  const { ctx, queue, published } = commit;
+  if (published.isReached) return finish(commit, []);
+  const [oldMarker, expiredChanges] = await allDone(
+    // After the decision, if the job can have siblings. One that sees this job undecided may still write the marker.
+    knownMarker ?? findOldMarker(ctx, queue),
+    // After the decision, because two calls may have made different plans.
+    recordChanges(commit),
+  );
+  // After findOldMarker, or a sibling's marker could land after the DELETE.
+  await removeOldMarkers(commit, oldMarker);
+  // Data changes only after recordChanges and removeOldMarkers, or a reader would take half a table for a whole one.
+  await deleteBlockers(commit);
+  // After deleteBlockers, because a disk cannot create a directory where a file is.
+  const made = await makeVisible(commit).catch((error: unknown) => yieldToProtection(commit, error));
+  if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
+  if (isOrphanedAppend(commit)) {
+    await beginRollback(ctx, commit.deciding, 'its driver died during the commit');
+    return 'stopped';
   }
-  // The marker is signed before 5, so that the PUT of 5 can be the check of its fence.
+  // `finish` signs its first writes and then waits for the outcome, whose PUT is thus their check. That saves a round.
+  const finishing = finish(commit, expiredChanges);
+  if ((await Promise.race([published.firstWaiter, finishing])) !== 'waiting') return finishing;
+  // The point of no return. After makeVisible, because a daemon that finds this outcome completes no more uploads.
+  await published.write(isoNow(ctx.clock));
+  return finishing;
+}
+
+/** None of these steps changes the destination before the job is published. A rollback could leave no data otherwise. */
+async function finish(commit: Commit, expiredChanges: readonly string[]): Promise<StepsResult> {
+  const { ctx, queue, job, sets, tolerance, published } = commit;
+  const isResumed = published.isReached;
   const earlyMarker = await signMarkerEarly(commit);
-  // 5 writes the outcome `published`. It runs inside the first of 6 to 9a that has work, as the check of its fence.
-  // It needs 4, because a daemon that finds this outcome completes no more uploads.
-  // 6 needs 5, or a concurrent rollback could delete files that a manifest lists.
   if (!(await switchManifests(commit))) return 'stopped';
-  // 7 needs 5, or a rollback would leave neither old nor new data. It needs 6, or a manifest would list deleted files.
+  // After switchManifests, or a manifest would list deleted files.
   if (!(await deleteReplaced(commit))) return 'stopped';
-  // 8 needs 7, which may delete the last object below the destination.
+  // After deleteReplaced, which may delete the last object below the destination.
   await createDestination(commit);
   const [seen, processed] = await allDone(
-    // 9a needs 7, or a reader that trusts the marker would see old and new rows together.
+    // After deleteReplaced, or a reader that trusts the marker would see old and new rows together.
     writeMarker(commit, isResumed, earlyMarker),
-    // 9b needs the decision, or it could abort the winners of another call's plan.
-    abortLosers(ctx, job, leniently(ctx.logger, commit.tolerance), sets.uploads, commit.records).catch(
-      ignoring(),
-    ),
+    // After the decision, or it could abort the winners of another call's plan.
+    abortLosers(ctx, job, leniently(ctx.logger, tolerance), sets.uploads, commit.records).catch(ignoring()),
   );
-  // If another call wrote an outcome before 5, a rollback may still need the job's records.
-  if (commit.state !== 'published') return 'stopped';
-  // 9c needs 9b, because the parts of an open upload keep its directory.
+  // If another call wrote an outcome first, a rollback may still need the job's records.
+  if (!published.isReached) return 'stopped';
+  // After abortLosers, because the parts of an open upload keep its directory.
   await settleDirectories(commit, processed?.aborted ?? []);
-  // 10 needs 7 and 9a, because a rerun that finds the receipt reports success at once.
+  // After deleteReplaced and writeMarker, because a rerun that finds the receipt reports success at once.
   if (seen?.value.outcome === 'published') await tellReruns(commit);
-  // 11 needs all earlier steps. It closes their fence, and no daemon resumes a job that is done.
+  // After all other changes. Their checks fail from now on, and no daemon resumes a job that is done.
   const isDone = await writeDone(commit, seen);
-  // 12 needs 11, or a daemon could resume this job without its records, or during the next job's turn.
+  // After writeDone, or a daemon could resume this job without its records, or during the next job's turn.
   // One batch deletes the queue entries together with the first records.
   const first = [...(isDone ? await queue.vacate() : []), ...expiredChanges];
   // If the entries may not be deleted, the next job must not wait for this call's requests.
   removeProcessed(ctx, processed ?? { root: job.root, keys: [], aborted: [] }, first, () =>
     queue.fallQuiet(),
   );
-  // A failure of 9b must not make a published job look failed.
-  if (isDone && processed === undefined) abortLeftovers(ctx, job, commit.tolerance);
+  // A failure of abortLosers must not make a published job look failed.
+  if (isDone && processed === undefined) abortLeftovers(ctx, job, tolerance);
   return isDone ? 'done' : 'stopped';
 }
 
@@ -117,7 +119,7 @@ async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Pr
   // The usual cause is an earlier commit, whose table is complete again without this job's files.
   if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
   await commit.queue.fallQuiet();
-  await finishRollback(ctx, deciding, commit.decision, commit.tolerance);
+  await new Rollback(ctx, deciding, commit.tolerance, commit.fence).finish(commit.decision);
   const mayBeLeft = isByProtection({ reason: failure.problem });
   return mayBeLeft && !isUndone(await deciding.readState()) ? 'stopped' : failure;
 }

@@ -4,13 +4,14 @@ import type { Outcome } from '../../core/records/outcome.js';
 import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core/records/success-marker.js';
 import { joinKey, parseUri } from '../../core/uri.js';
 import { isStoreError, type ObjectRef, type PutOptions } from '../../ports/object-store.js';
+import { isSigningQuota } from '../../ports/signed-writes.js';
 import { isDamaged } from '../damage/table-check.js';
-import { hasUnfinishedSibling } from '../queue/siblings.js';
+import { ifAbsent } from '../records/roots.js';
+import { hasUnfinishedSibling } from '../turns/siblings.js';
 import type { Stored } from '../records/record-store.js';
-import { isSigningQuota, sendFenced, sign, type Signed, type Write } from '../support/fenced-requests.js';
+import type { FencedWrite, Signed } from '../fence/fence.js';
 import { allDone } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
-import { publishOrRead, writePublished } from './published.js';
 
 const maxTries = 6;
 
@@ -28,7 +29,7 @@ function markerBody(job: JobRecord, { decision, sets }: Commit): Uint8Array {
   });
 }
 
-function markerWrite(commit: Commit, record: JobRecord, condition: PutOptions): Write {
+function markerWrite(commit: Commit, record: JobRecord, condition: PutOptions): FencedWrite {
   const put = markerOf(record);
   const body = markerBody(record, commit);
   const contentType = body.length === 0 ? 'application/octet-stream' : 'application/json';
@@ -37,7 +38,7 @@ function markerWrite(commit: Commit, record: JobRecord, condition: PutOptions): 
 }
 
 interface EarlyMarker {
-  readonly send: Signed;
+  readonly write: Signed;
   readonly usableUntilMs: number;
 }
 
@@ -49,12 +50,12 @@ const earlyMarkerLifeMs = 2_000;
  * Without presigning, nothing would bound the time between that write and the marker.
  */
 export async function signMarkerEarly(commit: Commit): Promise<EarlyMarker | undefined> {
-  const { ctx, deciding, record, state } = commit;
-  if (state === 'published' || record?.options.successMarker !== true) return undefined;
+  const { ctx, deciding, record, fence, published } = commit;
+  if (published.isReached || record?.options.successMarker !== true) return undefined;
   if (!deciding.root.store.capabilities.presign) return undefined;
   const usableUntilMs = ctx.clock.monotonicMs() + earlyMarkerLifeMs;
   try {
-    return { send: await sign(markerWrite(commit, record, {})), usableUntilMs };
+    return { write: await fence.signAndRenew(markerWrite(commit, record, {})), usableUntilMs };
   } catch (error) {
     if (isSigningQuota(error)) return undefined;
     throw error;
@@ -78,17 +79,17 @@ export async function writeMarker(
   isResumed: boolean,
   early: EarlyMarker | undefined,
 ): Promise<Stored<Outcome> | undefined> {
-  const { ctx, queue, record } = commit;
-  if (record?.options.successMarker !== true) return publishOrRead(commit);
-  let signed = early !== undefined && ctx.clock.monotonicMs() < early.usableUntilMs ? early.send : undefined;
+  const { ctx, queue, record, published } = commit;
+  if (record?.options.successMarker !== true) return published.current();
+  let signed = early !== undefined && ctx.clock.monotonicMs() < early.usableUntilMs ? early.write : undefined;
   // A call that resumes the job must first find out whether a later job has written the marker.
-  let condition: PutOptions = isResumed ? { ifNoneMatch: '*' } : {};
+  let condition: PutOptions = isResumed ? ifAbsent(commit.deciding.root) : {};
   let stored: Stored<Outcome> | undefined;
-  await sendFenced({
+  await commit.fence.send({
     writes: () => [signed ?? markerWrite(commit, record, condition)],
-    async fence() {
+    async check() {
       // The outcome's PUT vouches only for a signature that preceded it, and a retry is signed again.
-      const outcome = signed === undefined ? publishOrRead(commit) : writePublished(commit);
+      const outcome = signed === undefined ? published.current() : published.whenWritten();
       signed = undefined;
       // Siblings that see the announcement wait, at most until the signature expires.
       [stored] = await allDone(outcome, excludesSiblings(record) ? undefined : queue.announceClosing());

@@ -137,12 +137,12 @@ export async function readTicket(
   root: Root,
   job: QueuedJob,
 ): Promise<Ticket | undefined> {
-  const { uri, store, staging } = root;
+  const { uri, staging } = root;
   const { ticketEtag } = job;
   if (ticketEtag === undefined) return undefined;
   const found = await commits.tickets.read(
     `${listedName(root, job)} ${ticketEtag}`,
-    () => new RecordStore(store, staging.bucket).read(ticketKey(staging.key, job), decodeTicket),
+    () => new RecordStore(root).read(ticketKey(staging.key, job), decodeTicket),
     (stored) => ticketEtag !== '' && sameEtag(stored?.etag, ticketEtag),
   );
   return found && { ...found.value, scope: respelledScope(uri, found.value.scope) };

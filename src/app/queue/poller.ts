@@ -16,8 +16,12 @@ export class Poller {
     return this.ctx.clock.monotonicMs() - this.#startedMs;
   }
 
+  get pauseMs(): number {
+    return Math.min(maxIntervalMs, minIntervalMs + this.waitedMs / 5);
+  }
+
   pause(): Promise<void> {
-    return pause(this.ctx, Math.min(maxIntervalMs, minIntervalMs + this.waitedMs / 5));
+    return pause(this.ctx, this.pauseMs);
   }
 }
 

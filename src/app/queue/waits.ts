@@ -47,14 +47,3 @@ export async function reportingWaits<C extends QueueContext, T>(
     hasReturned = true;
   }
 }
-
-/** Reports a wait as part of the enclosing call, or as a wait of `job` if that call reports none. */
-export async function reportingOneWait(
-  ctx: QueueContext,
-  job: Waiter,
-  wait: (ctx: QueueContext) => Promise<void>,
-): Promise<void> {
-  if (ctx.onWait === undefined) return reportingWaits(ctx, job, wait);
-  await wait(ctx);
-  ctx.onWait(undefined);
-}

@@ -3,6 +3,7 @@ import { CommitterError } from '../../core/errors.js';
 import { checkPrefix, probeIdBytes } from '../../core/layout/staging-layout.js';
 import { formatUri, isWithin, joinKey, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type CallOptions, type ObjectRef } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import { randomHex } from '../context.js';
 import type { Root } from '../records/roots.js';
 import { ignoring, toError } from '../support/store-errors.js';
@@ -182,8 +183,8 @@ class StoreCheck {
     const { store } = this.root;
     try {
       // A daemon that may only append would leave the witness among the tables for good.
-      if (testsDelete) await store.delete(witness, {}, call);
-      await store.put(witness, new Uint8Array(), {}, call);
+      if (testsDelete) await unfenced(store).delete(witness, {}, call);
+      await unfenced(store).put(witness, new Uint8Array(), {}, call);
     } catch (error) {
       // The PUT may have taken effect although its response was lost.
       if (isStoreError(error) && error.isTransient) this.#removeLater(witness);
@@ -213,7 +214,7 @@ class StoreCheck {
       witnesses.get(witness.key)?.abort();
       witnesses.delete(witness.key);
     };
-    await this.root.store.delete(witness, {}, call).then(forget, ignoring());
+    await unfenced(this.root.store).delete(witness, {}, call).then(forget, ignoring());
   }
 
   #verdict(verdict: StoreVerdict, explanation: string): CheckStoreResult {

@@ -1,9 +1,10 @@
 import { CommitterError } from '../../core/errors.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 
 /** Checks a URI that has nothing below it. For a file or a glob, an empty list would look like a table without rows. */
-export async function refuseFileOrGlob(store: ObjectStore, uri: StoreUri): Promise<void> {
+export async function refuseFileOrGlob(store: FencedStore, uri: StoreUri): Promise<void> {
   const isGlob = uri.key.includes('*');
   if (!isGlob && !(await isFile(store, uri))) return;
   throw new CommitterError(
@@ -12,7 +13,7 @@ export async function refuseFileOrGlob(store: ObjectStore, uri: StoreUri): Promi
   );
 }
 
-async function isFile(store: ObjectStore, uri: StoreUri): Promise<boolean> {
+async function isFile(store: FencedStore, uri: StoreUri): Promise<boolean> {
   try {
     // Some stores mark a directory with an empty object of the same name.
     return uri.key !== '' && ((await store.head(uri))?.sizeBytes ?? 0) > 0;

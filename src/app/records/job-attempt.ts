@@ -47,7 +47,7 @@ export interface ListedRecord {
  */
 export class JobAttempt {
   readonly layout: JobLayout;
-  readonly #records: RecordStore;
+  readonly records: RecordStore;
 
   constructor(
     readonly root: Root,
@@ -55,7 +55,7 @@ export class JobAttempt {
     readonly number: number,
   ) {
     this.layout = new JobLayout(root.staging.key, token, number);
-    this.#records = new RecordStore(root.store, root.staging.bucket);
+    this.records = new RecordStore(root);
   }
 
   /** A name that is unique across all stores. */
@@ -104,47 +104,47 @@ export class JobAttempt {
   }
 
   readStoredJob(): Promise<Stored<JobRecord> | undefined> {
-    return this.#records.read(this.layout.job, decodeJobRecord);
+    return this.records.read(this.layout.job, decodeJobRecord);
   }
 
   /** Returns false if job.json no longer has that ETag. */
   replaceJob(record: JobRecord, etag: string, call: CallOptions): Promise<boolean> {
-    return this.#records.replace(this.layout.job, encodeJobRecord(record), etag, call);
+    return this.records.replace(this.layout.job, encodeJobRecord(record), etag, call);
   }
 
   createJob(record: JobRecord): Promise<Creation<JobRecord>> {
-    return this.#records.createOnce(this.layout.job, record, encodeJobRecord, decodeJobRecord);
+    return this.records.createOnce(this.layout.job, record, encodeJobRecord, decodeJobRecord);
   }
 
   async readDecision(): Promise<Decision | undefined> {
-    return (await this.#records.read(this.layout.decision, decodeDecision))?.value;
+    return (await this.records.read(this.layout.decision, decodeDecision))?.value;
   }
 
   /** When the job was decided, by the store's clock in ms since the epoch. */
   decidedMs(): Promise<number | undefined> {
-    return this.#records.writtenMs(this.layout.decision);
+    return this.records.writtenMs(this.layout.decision);
   }
 
   createDecision(decision: Decision): Promise<Creation<Decision>> {
-    return this.#records.createOnce(this.layout.decision, decision, encodeDecision, decodeDecision);
+    return this.records.createOnce(this.layout.decision, decision, encodeDecision, decodeDecision);
   }
 
   readOutcome(): Promise<Stored<Outcome> | undefined> {
-    return this.#records.read(this.layout.outcome, decodeOutcome);
+    return this.records.read(this.layout.outcome, decodeOutcome);
   }
 
   createOutcome(outcome: Outcome): Promise<Creation<Outcome>> {
-    return this.#records.createOnce(this.layout.outcome, outcome, encodeOutcome, decodeOutcome);
+    return this.records.createOnce(this.layout.outcome, outcome, encodeOutcome, decodeOutcome);
   }
 
   /** When the outcome was last written, by the store's clock in ms since the epoch. */
   outcomeMs(): Promise<number | undefined> {
-    return this.#records.writtenMs(this.layout.outcome);
+    return this.records.writtenMs(this.layout.outcome);
   }
 
   /** Returns false if the outcome no longer has that ETag. The caller should then read it again. */
   replaceOutcome(outcome: Outcome, etag: string, call: CallOptions = {}): Promise<boolean> {
-    return this.#records.replace(this.layout.outcome, encodeOutcome(outcome), etag, call);
+    return this.records.replace(this.layout.outcome, encodeOutcome(outcome), etag, call);
   }
 
   readRecord(
@@ -152,7 +152,7 @@ export class JobAttempt {
     attemptNumber: number,
     call?: CallOptions,
   ): Promise<Stored<AttemptRecord> | undefined> {
-    return this.#records.read(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
+    return this.records.read(this.layout.record(task, attemptNumber), decodeAttemptRecord, call);
   }
 
   /**
@@ -161,13 +161,13 @@ export class JobAttempt {
    */
   async fetchWinner({ attempt, digest }: Winner, call?: CallOptions): Promise<() => PendingSet | undefined> {
     const key = this.layout.record(attempt.task, attempt.number);
-    const stored = await this.#records.read(key, (body) => () => decodeDigested(body, digest, key), call);
+    const stored = await this.records.read(key, (body) => () => decodeDigested(body, digest, key), call);
     return stored?.value ?? (() => undefined);
   }
 
   createRecord(record: AttemptRecord): Promise<Creation<AttemptRecord>> {
     const { task, number } = record.attempt;
-    return this.#records.createOnce(
+    return this.records.createOnce(
       this.layout.record(task, number),
       record,
       encodeAttemptRecord,
@@ -177,7 +177,7 @@ export class JobAttempt {
 
   replaceRecord(record: AttemptRecord, etag: string): Promise<boolean> {
     const { task, number } = record.attempt;
-    return this.#records.replace(this.layout.record(task, number), encodeAttemptRecord(record), etag);
+    return this.records.replace(this.layout.record(task, number), encodeAttemptRecord(record), etag);
   }
 
   async *listRecords(): AsyncGenerator<ListedRecord> {
@@ -190,7 +190,7 @@ export class JobAttempt {
 
   createClosedFile(record: ClosedFileRecord): Promise<Creation<ClosedFileRecord>> {
     const key = this.closedFileKey(record);
-    return this.#records.createOnce(key, record, encodeClosedFile, decodeClosedFile);
+    return this.records.createOnce(key, record, encodeClosedFile, decodeClosedFile);
   }
 
   closedFileKey({ attempt, file }: ClosedFileRecord): string {
@@ -198,7 +198,7 @@ export class JobAttempt {
   }
 
   async readClosedFile(key: string): Promise<ClosedFileRecord | undefined> {
-    return (await this.#records.read(key, decodeClosedFile))?.value;
+    return (await this.records.read(key, decodeClosedFile))?.value;
   }
 
   /** Lists the closed-file records under one task attempt number. */
@@ -212,20 +212,20 @@ export class JobAttempt {
    */
   async writeClaim(pendingsets: readonly Uint8Array[]): Promise<string> {
     const { body, hash } = encodeClaim(this.token, this.number, pendingsets);
-    await this.root.store.put({ bucket: this.bucket, key: this.layout.claim(hash) }, body, {});
+    await this.records.put(this.layout.claim(hash), body);
     return hash;
   }
 
   async readClaim(hash: string): Promise<readonly PendingSet[] | undefined> {
     const key = this.layout.claim(hash);
-    const read = await this.#records.read(key, (body) => decodeClaim(body, hash, key));
+    const read = await this.records.read(key, (body) => decodeClaim(body, hash, key));
     return read && ownClaim(this.layout, read.value, key).sets;
   }
 
   /** Fetches and indexes a claim without decoding its records. */
   async fetchClaim(hash: string, call?: CallOptions): Promise<IndexedClaim | undefined> {
     const key = this.layout.claim(hash);
-    const read = await this.#records.read(key, (body) => indexClaim(body, hash, key), call);
+    const read = await this.records.read(key, (body) => indexClaim(body, hash, key), call);
     return read && ownClaim(this.layout, read.value, key);
   }
 
@@ -244,12 +244,12 @@ export class JobAttempt {
    */
   async writePlan(plan: Plan): Promise<string> {
     const { body, hash } = encodePlan(plan);
-    await this.root.store.put({ bucket: this.bucket, key: this.layout.plan(hash) }, body, {});
+    await this.records.put(this.layout.plan(hash), body);
     return hash;
   }
 
   async readPlan(hash: string): Promise<Plan | undefined> {
-    const read = await this.#records.read(this.layout.plan(hash), (body, where) =>
+    const read = await this.records.read(this.layout.plan(hash), (body, where) =>
       decodePlan(body, hash, where),
     );
     return read?.value;
@@ -262,23 +262,23 @@ export class JobAttempt {
     uploads: readonly UploadIdentity[],
   ): Promise<string> {
     const key = this.layout.ledgerSegment(start, sequence);
-    await this.root.store.put({ bucket: this.bucket, key }, encodeLedgerSegment(uploads), {});
+    await this.records.put(key, encodeLedgerSegment(uploads));
     return key;
   }
 
   async readLedgerSegment(key: string): Promise<readonly UploadIdentity[]> {
-    return (await this.#records.read(key, decodeLedgerSegment))?.value ?? [];
+    return (await this.records.read(key, decodeLedgerSegment))?.value ?? [];
   }
 
   /** @returns the group's key. */
   async writeRecordGroup(start: string, sequence: number, group: RecordGroup): Promise<string> {
     const key = this.layout.recordGroup(start, sequence, group.pendingsets.length);
-    await this.root.store.put({ bucket: this.bucket, key }, encodeRecordGroup(group), {});
+    await this.records.put(key, encodeRecordGroup(group));
     return key;
   }
 
   async readRecordGroup(key: string): Promise<RecordGroup | undefined> {
-    return (await this.#records.read(key, decodeRecordGroup))?.value;
+    return (await this.records.read(key, decodeRecordGroup))?.value;
   }
 
   async *#list(prefix: string): AsyncGenerator<ListedObject> {

@@ -101,3 +101,7 @@ export class WinnerReader {
 export function placeOf({ layout }: JobAttempt, { attempt, claim }: Winner): string {
   return claim === undefined ? layout.record(attempt.task, attempt.number) : layout.claim(claim);
 }
+
+export function planIsGone({ layout }: JobAttempt, { plan }: { readonly plan: string }): Error {
+  return unreadable(layout.plan(plan), 'this commit plan, or a record that it lists, is gone');
+}

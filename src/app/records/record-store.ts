@@ -1,10 +1,18 @@
+import { groupsOf } from '../../core/collections/groups-of.js';
 import {
-  writeOnceOptions,
   isStoreError,
+  lacksDeleteMany,
+  StoreError,
+  writeOnceOptions,
   type CallOptions,
   type ObjectStore,
+  type PutOptions,
 } from '../../ports/object-store.js';
-import { sendFenced } from '../support/fenced-requests.js';
+import { unfenced } from '../../ports/signed-writes.js';
+import { eachLimit } from '../support/map-limit.js';
+import { ignoring } from '../support/store-errors.js';
+import { checkThenWrite, removeUnchanged } from './remove-unchanged.js';
+import type { Root } from './roots.js';
 
 /** A record with the ETag that a conditional overwrite needs. */
 export interface Stored<T> {
@@ -25,16 +33,53 @@ export interface Creation<T> extends Stored<T> {
  * ObjectStore contract.
  */
 const maxTries = 10;
+const batchSize = 1_000;
 
 /**
  * Reads and writes small records that several daemons share. If a write fails ambiguously, it reads the
  * record back to find out whether the write took effect.
  */
 export class RecordStore {
-  constructor(
-    private readonly store: ObjectStore,
-    private readonly bucket: string,
-  ) {}
+  private readonly store: ObjectStore;
+  private readonly bucket: string;
+
+  constructor(private readonly root: Root) {
+    this.store = unfenced(root.store);
+    this.bucket = root.staging.bucket;
+  }
+
+  put(key: string, body: Uint8Array, options: PutOptions = {}, call?: CallOptions): Promise<unknown> {
+    return this.store.put({ bucket: this.bucket, key }, body, options, call);
+  }
+
+  delete(key: string): Promise<unknown> {
+    return this.store.delete({ bucket: this.bucket, key }, {});
+  }
+
+  deleteUnchanged(key: string, etag: string, call?: CallOptions): Promise<boolean> {
+    return removeUnchanged(this.store, { bucket: this.bucket, key }, etag, call);
+  }
+
+  /**
+   * Deletes records in batches, ignoring missing ones. If the bucket has no batch delete, such as an OSS bucket with a
+   * hierarchical namespace, it deletes them one by one. Only one batch is in flight, because S3 counts each key against
+   * the write rate that running jobs need in the staging root.
+   *
+   * @returns the store's error messages for the records that were not deleted.
+   */
+  async deleteAll(keys: Iterable<string>, concurrency: number): Promise<readonly string[]> {
+    const failures: string[] = [];
+    let hasBatches = true;
+    for (const batch of groupsOf(keys, batchSize)) {
+      if (hasBatches) {
+        const result = await this.store.deleteMany(this.bucket, batch).catch(ignoring(...lacksDeleteMany));
+        for (const { message } of result?.failed ?? []) failures.push(message);
+        hasBatches = result !== undefined;
+      }
+      if (!hasBatches) await eachLimit(batch, concurrency, (key) => this.delete(key));
+    }
+    return failures;
+  }
 
   /** When the record was last written, by the store's clock in ms since the epoch. */
   async writtenMs(key: string): Promise<number | undefined> {
@@ -61,10 +106,14 @@ export class RecordStore {
     call?: CallOptions,
   ): Promise<Creation<T>> {
     const body = encode(value);
+    const { lacksConditionalPut = false } = this.root;
+    const options = lacksConditionalPut ? {} : writeOnceOptions;
     const object = { bucket: this.bucket, key };
     for (let tries = 1; ; tries++) {
       try {
-        const { etag } = await this.store.put(object, body, writeOnceOptions, call);
+        if (lacksConditionalPut && (await this.store.head(object, call)) !== undefined)
+          throw new StoreError('precondition-failed', `${key} already exists`);
+        const { etag } = await this.store.put(object, body, options, call);
         return { status: 'created', value, etag };
       } catch (error) {
         if (!isStoreError(error, 'precondition-failed', 'conflict') || tries === maxTries) throw error;
@@ -114,12 +163,11 @@ export class RecordStore {
   async #checkThenReplace(key: string, body: Uint8Array, etag: string): Promise<boolean> {
     const object = { bucket: this.bucket, key };
     let isAlreadyWritten = false;
-    const fence = async (): Promise<boolean> => {
+    const check = async (): Promise<boolean> => {
       const found = await this.store.get(object);
       isAlreadyWritten = found !== undefined && Buffer.compare(found.body, body) === 0;
       return !isAlreadyWritten && found?.etag === etag;
     };
-    const write = { store: this.store, put: object, body, options: {} };
-    return (await sendFenced({ writes: () => [write], fence })) || isAlreadyWritten;
+    return (await checkThenWrite(this.store, check, { put: object, body, options: {} })) || isAlreadyWritten;
   }
 }

@@ -4,8 +4,15 @@ import {
   type ObjectRef,
   type ObjectStore,
 } from '../../ports/object-store.js';
+import {
+  maxExpiries,
+  maxQuotaWaits,
+  mayHaveExpired,
+  signWrite,
+  isSigningQuota,
+  type Write,
+} from '../../ports/signed-writes.js';
 import { sameEtag } from './record-set.js';
-import { sendFenced } from '../support/fenced-requests.js';
 
 const maxTries = 5;
 
@@ -18,12 +25,12 @@ export async function removeUnchanged(
 ): Promise<boolean> {
   if (!store.capabilities.conditionalDelete) {
     let isGone = false;
-    const fence = async (): Promise<boolean> => {
+    const check = async (): Promise<boolean> => {
       const found = await store.head(object);
       isGone = found === undefined;
       return found !== undefined && sameEtag(found.etag, etag);
     };
-    return (await sendFenced({ writes: () => [{ store, delete: object, options: {} }], fence })) || isGone;
+    return (await checkThenWrite(store, check, { delete: object, options: {} })) || isGone;
   }
   for (let tries = 1; ; tries++) {
     try {
@@ -37,6 +44,27 @@ export async function removeUnchanged(
       if (found === undefined) return true;
       // Unlike a 412, a 409 does not say that the object has changed.
       if (error.kind !== 'conflict' || !sameEtag(found.etag, etag) || tries === maxTries) return false;
+    }
+  }
+}
+
+/** Stands in for If-Match on a store that lacks it. The write is signed first, so it cannot land long after the check. */
+export async function checkThenWrite(
+  store: ObjectStore,
+  check: () => Promise<boolean>,
+  write: Write,
+): Promise<boolean> {
+  for (let expiries = 0, waits = 0; ;) {
+    const send = await signWrite(store, write).catch((error: unknown): undefined => {
+      if (!isSigningQuota(error) || ++waits === maxQuotaWaits) throw error;
+    });
+    if (send === undefined) continue;
+    if (!(await check())) return false;
+    try {
+      await send();
+      return true;
+    } catch (error) {
+      if (!mayHaveExpired(error) || expiries++ === maxExpiries) throw error;
     }
   }
 }

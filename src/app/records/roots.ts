@@ -3,14 +3,15 @@ import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { ProtectionPolicy } from '../../core/job/protection.js';
 import { isSearchedForState, keysAfterMove } from '../../core/layout/staging-layout.js';
 import { formatPlace, formatUri, isKeyWithin, isWithin, type StoreUri } from '../../core/uri.js';
-import { signsParts, type ObjectStore } from '../../ports/object-store.js';
+import { signsParts, type PutOptions } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 
 /** A configured URI prefix that jobs may write to. */
 export interface Root {
   readonly uri: StoreUri;
   /** Name under `stores` in the configuration. */
   readonly storeName: string;
-  readonly store: ObjectStore;
+  readonly store: FencedStore;
   /** The name of the store that holds the staging root, if that is a different store. */
   readonly stagingStoreName?: string;
   /**
@@ -32,6 +33,15 @@ export interface Root {
   /** `stream` means that clients get no presigned URLs and must send parts through the daemon. */
   readonly dataPlane?: 'direct' | 'stream';
   readonly protection?: ProtectionPolicy;
+  /**
+   * Set by an operator's command if the store has lost its conditional PUT. A record's key is then checked and written.
+   * A daemon could write in between, so the operator must have stopped the job.
+   */
+  readonly lacksConditionalPut?: true;
+}
+
+export function ifAbsent({ lacksConditionalPut }: Root): PutOptions {
+  return lacksConditionalPut ? {} : { ifNoneMatch: '*' };
 }
 
 /** Whether clients may send parts directly to the store. Streaming through the daemon is always allowed. */
@@ -69,7 +79,7 @@ export class Roots {
   }
 
   /** Returns the store for a location that a record refers to. It does not check the caller's permissions. */
-  storeOf(place: StoreUri): ObjectStore {
+  storeOf(place: StoreUri): FencedStore {
     return this.requireRoot(place).store;
   }
 

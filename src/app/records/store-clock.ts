@@ -1,20 +1,22 @@
 import { probePrefix } from '../../core/layout/staging-layout.js';
 import { joinKey } from '../../core/uri.js';
-import { isStoreError } from '../../ports/object-store.js';
 import { randomHex } from '../context.js';
 import { listAll } from '../support/list-all.js';
 import type { RecordsContext } from './context.js';
+import { RecordStore } from './record-store.js';
 import type { Root } from './roots.js';
+import { ignoring } from '../support/store-errors.js';
 
 /**
  * Reads the store's clock by writing a small object to the staging root and taking its modification time.
  * Ages must be computed from this clock alone. If the local clock were an hour off, `gc` could treat a
  * running job as abandoned.
  */
-export async function storeNowMs(ctx: RecordsContext, { store, staging }: Root): Promise<number> {
+export async function storeNowMs(ctx: RecordsContext, root: Root): Promise<number> {
+  const { store, staging } = root;
   const key = joinKey(staging.key, `${probePrefix}gc-${randomHex(ctx.random, 12)}`);
-  const object = { bucket: staging.bucket, key };
-  await store.put(object, Buffer.from('Written by commitbridge gc to learn the time of the store.\n'), {});
+  const records = new RecordStore(root);
+  await records.put(key, Buffer.from('Written by commitbridge gc to learn the time of the store.\n'));
   try {
     // Use a listing, because the times compared with this one come from listings too. A HEAD rounds to whole
     // seconds.
@@ -24,8 +26,6 @@ export async function storeNowMs(ctx: RecordsContext, { store, staging }: Root):
     );
   } finally {
     // If this delete fails, a later `gc` removes the object.
-    await store.delete(object, {}).catch((error: unknown) => {
-      if (!isStoreError(error)) throw error;
-    });
+    await records.delete(key).catch(ignoring());
   }
 }

@@ -7,8 +7,8 @@ import { isStoreError } from '../../ports/object-store.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import type { PublicationContext } from '../publication/context.js';
 import { Publication } from '../publication/publication.js';
-import { beginRollback, finishRollback, type ObserveKey } from '../publication/rollback.js';
-import { CommitQueue } from '../queue/commit-queue.js';
+import { beginRollback, Rollback, type ObserveKey } from '../publication/rollback.js';
+import { CommitQueue } from '../turns/commit-queue.js';
 import { decideAbort } from '../records/audit.js';
 import { readDecidingState, type DecidingState } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -164,7 +164,7 @@ async function carryOut(
         : `. The rollback left ${found.changed} of its keys as they were, because ${found.obstacle ?? ''}. Check them for rows of this job`;
     const why = isForced ? `${reason}${byForce}${found.obstacle ?? ''}` : reason + kept;
     if (state.state === 'publishing' && !(await beginRollback(ctx, job, why))) return undefined;
-    await finishRollback(ctx, job, decision, tolerance, isForced ? observe : undefined);
+    await new Rollback(ctx, job, tolerance).finish(decision, isForced ? observe : undefined);
     return ending;
   }
   const why = `${reason}. The destination was left as it was, with ${found.visible} of the job's ${decision.files} files, because ${found.obstacle ?? ''}`;

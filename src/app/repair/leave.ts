@@ -4,7 +4,7 @@ import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
 import type { PublicationContext } from '../publication/context.js';
-import { finishRollback, type ObserveKey } from '../publication/rollback.js';
+import { Rollback, type ObserveKey } from '../publication/rollback.js';
 import { auditEnd } from '../records/audit.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { recordRepair } from '../reruns/record-repair.js';
@@ -48,6 +48,6 @@ export async function leaveAsItIs(
     if (stored?.value.outcome !== 'rollback') return false;
     if (!(await deciding.replaceOutcome(outcome, stored.etag, inTime(ctx)))) return false;
   }
-  await finishRollback(ctx, deciding, state.decision, tolerance, observe);
+  await new Rollback(ctx, deciding, tolerance).finish(state.decision, observe);
   return true;
 }

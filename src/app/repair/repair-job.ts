@@ -2,17 +2,17 @@ import { CommitterError, isCommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
+import { readPresence } from '../fence/late-requests.js';
 import type { PublicationContext } from '../publication/context.js';
 import type { QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
-import { CommitQueue } from '../queue/commit-queue.js';
-import { readPresence } from '../queue/presence.js';
+import { RecordStore } from '../records/record-store.js';
+import { CommitQueue } from '../turns/commit-queue.js';
 import { copyRefusal, isCopy } from '../records/copies.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
-import { deleteAll } from '../support/delete-all.js';
 import { eachLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
@@ -114,12 +114,8 @@ export async function removeLeftoverEntries(
   });
 }
 
-export async function removeEntries(
-  ctx: PublicationContext,
-  { store, staging }: Root,
-  job: QueuedJob,
-): Promise<void> {
-  await deleteAll(store, staging.bucket, job.entries.keys(), ctx.options.recordConcurrency);
+export async function removeEntries(ctx: PublicationContext, root: Root, job: QueuedJob): Promise<void> {
+  await new RecordStore(root).deleteAll(job.entries.keys(), ctx.options.recordConcurrency);
 }
 
 async function endStaleJob(ctx: PublicationContext, job: Job, liveness: Liveness): Promise<void> {

@@ -6,7 +6,6 @@ import {
   type PendingFile,
   type PendingSet,
 } from '../../core/records/attempt-record.js';
-import { unreadable } from '../../core/records/codec.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
 import type { StoreUri } from '../../core/uri.js';
@@ -16,7 +15,7 @@ import { isAsPlanned } from '../publication/delete-replaced.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
-import { eachWinner } from '../records/load-records.js';
+import { eachWinner, planIsGone } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
 import { headOrList } from '../support/head-or-list.js';
 import { Limit } from '../support/limit.js';
@@ -54,8 +53,7 @@ export async function survey(
   const found =
     plan && (await new Surveyor(ctx, state, plan, { decidedMs, rollbackMs }).run(deciding, tolerance));
   if (found !== undefined) return found;
-  const key = deciding.layout.plan(state.decision.plan);
-  throw unreadable(key, 'this commit plan, or a record that it lists, is gone');
+  throw planIsGone(deciding, state.decision);
 }
 
 type Finding = 'visible' | 'lost' | 'changed' | 'as planned';

@@ -16,7 +16,7 @@ import {
   type StoreUri,
 } from '../../core/uri.js';
 import { utf8Length } from '../../core/text/utf8.js';
-import type { ObjectStore } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import type { Job } from '../records/job.js';
 import type { Roots } from '../records/roots.js';
 
@@ -31,7 +31,7 @@ export interface FileRef {
 /** The validated final location of a job's file, and the store that holds it. */
 export interface FilePlace {
   readonly uri: StoreUri;
-  readonly store: ObjectStore;
+  readonly store: FencedStore;
 }
 
 /**

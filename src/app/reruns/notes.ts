@@ -43,7 +43,7 @@ async function repairsIn(ctx: QueueContext, root: Root, directory: StoreUri, rea
   const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
   const staleUntil = (storeMs: number): number => storeMs - offsetMs + readMarginMs;
   const recent = listed.filter(({ writtenMs }) => read.atMs <= staleUntil(writtenMs));
-  const records = new RecordStore(root.store, root.staging.bucket);
+  const records = new RecordStore(root);
   const table = new Scope([{ uri: directory, isShallow: false }]);
   const repairs = await mapLimit(recent, ctx.options.recordConcurrency, async ({ key, token, writtenMs }) => {
     const note = (await records.read(key, decodeNote))?.value;

@@ -30,15 +30,15 @@ export function keyHashesOf({ root: { staging }, destination }: Target, key: str
  */
 export async function writeReceipt(
   ctx: QueueContext,
-  { store, staging }: Root,
+  root: Root,
   { keyHash, volumeKeyHash }: KeyHashes,
   receipt: Receipt,
 ): Promise<void> {
-  const records = new RecordStore(store, staging.bucket);
+  const records = new RecordStore(root);
   const create = async (hash: string | undefined, value: Receipt): Promise<void> => {
     if (hash !== undefined)
       await records.createOnce(
-        receiptKey(staging.key, hash),
+        receiptKey(root.staging.key, hash),
         value,
         encodeReceipt,
         () => value,
@@ -66,11 +66,8 @@ export async function readReceipt(
   target: Target,
   key: string,
 ): Promise<Receipt | undefined> {
-  const found = await mapLimit(
-    receiptPlaces(target, key),
-    ctx.options.recordConcurrency,
-    ({ root: { store, staging }, hash }) =>
-      new RecordStore(store, staging.bucket).read(receiptKey(staging.key, hash), decodeReceipt),
+  const found = await mapLimit(receiptPlaces(target, key), ctx.options.recordConcurrency, ({ root, hash }) =>
+    new RecordStore(root).read(receiptKey(root.staging.key, hash), decodeReceipt),
   );
   return found.find((each) => each !== undefined)?.value;
 }

@@ -11,7 +11,6 @@ import { isoNow } from '../context.js';
 import type { QueueContext } from '../queue/context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
-import { RecordStore } from '../records/record-store.js';
 import { allDone } from '../support/map-limit.js';
 import { keyHashesOf, writeReceipt } from './receipts.js';
 
@@ -30,9 +29,8 @@ export async function recordRepair(
   result: RepairNote['result'],
   mayRemain: (job: Job) => boolean | Promise<boolean> = () => true,
 ): Promise<void> {
-  const { root, token, bucket } = deciding;
+  const { root, token, records } = deciding;
   const name = { token, jobAttempt: deciding.number };
-  const records = new RecordStore(root.store, bucket);
   // An operator may end a job with unreadable records, and the oldest release wrote no tickets. Either record will do.
   const [[job, ticket], publishedMs] = await allDone(
     allDone(

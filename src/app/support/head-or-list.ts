@@ -3,9 +3,9 @@ import {
   type CallOptions,
   type ObjectHead,
   type ObjectRef,
-  type ObjectStore,
   type StoreError,
 } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import { listAll } from './list-all.js';
 import { isImpasse } from './refusals.js';
 
@@ -16,7 +16,7 @@ export interface Sighting extends ObjectHead {
 
 /** A HEAD that falls back to a listing. A writer may be allowed to replace an object that it may not read. */
 export async function headOrList(
-  store: ObjectStore,
+  store: FencedStore,
   object: ObjectRef,
   call?: CallOptions,
 ): Promise<Sighting | undefined> {

@@ -1,9 +1,10 @@
 import { pushAll } from '../../core/collections/push-all.js';
-import type { CallOptions, ListedObject, ListPageOptions, ObjectStore } from '../../ports/object-store.js';
+import type { CallOptions, ListedObject, ListPageOptions } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 
 /** Every object under a prefix, page by page, in key order. */
 export async function* listAll(
-  store: ObjectStore,
+  store: FencedStore,
   bucket: string,
   prefix: string,
   how: Pick<ListPageOptions, 'delimiter' | 'directories' | 'etagsOptional'> = {},
@@ -19,7 +20,7 @@ export async function* listAll(
 }
 
 /** Lists the subdirectories of a prefix that ends in `/`. Each result keeps its trailing slash. */
-export async function listPrefixes(store: ObjectStore, bucket: string, prefix: string): Promise<string[]> {
+export async function listPrefixes(store: FencedStore, bucket: string, prefix: string): Promise<string[]> {
   const found: string[] = [];
   let continuation: string | undefined;
   do {

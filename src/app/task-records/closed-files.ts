@@ -62,7 +62,7 @@ export async function removeClosedFile(
   { attempt, file }: { readonly attempt: TaskAttempt; readonly file: UploadIdentity },
 ): Promise<void> {
   const key = job.layout.closedFile(attempt.task, attempt.number, file.commitbridgeId);
-  if (hasClosedFiles(job)) await job.root.store.delete({ bucket: job.bucket, key }, {});
+  if (hasClosedFiles(job)) await job.records.delete(key);
 }
 
 export async function loadClosedFile(job: JobAttempt, key: string): Promise<ClosedFileRecord | undefined> {

@@ -1,7 +1,8 @@
 import { CommitterError } from '../../core/errors.js';
 import type { ChecksumAlgorithm, PartChecksum } from '../../core/uploads/part-checksum.js';
 import { PartPlan } from '../../core/uploads/part-planning.js';
-import type { ObjectStore, UploadRef } from '../../ports/object-store.js';
+import type { UploadRef } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits } from '../context.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
@@ -78,7 +79,7 @@ export async function signMoreParts(
 }
 
 /** @throws CommitterError INVALID_FIELD */
-export function planParts(ctx: TaskContext, store: ObjectStore, streamed: boolean, partBytes = 0): PartPlan {
+export function planParts(ctx: TaskContext, store: FencedStore, streamed: boolean, partBytes = 0): PartPlan {
   if (partBytes < 0) {
     throw new CommitterError('INVALID_FIELD', 'part_bytes must be positive, or 0 to let the daemon choose');
   }
@@ -91,7 +92,7 @@ export function planParts(ctx: TaskContext, store: ObjectStore, streamed: boolea
 
 export function signParts(
   ctx: TaskContext,
-  store: ObjectStore,
+  store: FencedStore,
   plan: PartPlan,
   { streamed, partChecksum, ...upload }: UploadRef & PartRoute,
   first: number,

@@ -1,13 +1,9 @@
-import {
-  isStoreError,
-  type CallOptions,
-  type ObjectStore,
-  type UploadRef,
-} from '../../ports/object-store.js';
+import { isStoreError, type CallOptions, type UploadRef } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 
 /** Whether an upload is still open, which means that it was neither completed nor aborted. */
 export async function isOpen(
-  store: ObjectStore,
+  store: FencedStore,
   upload: UploadRef,
   call: CallOptions = {},
 ): Promise<boolean> {
@@ -21,7 +17,7 @@ export async function isOpen(
 }
 
 /** True if the upload is still open, or if the daemon has no permission to check. */
-export async function mayBeOpen(store: ObjectStore, upload: UploadRef, call?: CallOptions): Promise<boolean> {
+export async function mayBeOpen(store: FencedStore, upload: UploadRef, call?: CallOptions): Promise<boolean> {
   try {
     return await isOpen(store, upload, call);
   } catch (error) {

@@ -1,13 +1,14 @@
 import { defaultStagingIn, stagingMarkerName } from '../../core/layout/staging-layout.js';
 import { joinKey, type StoreUri } from '../../core/uri.js';
-import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
+import { isStoreError } from '../../ports/object-store.js';
+import type { FencedStore } from '../../ports/signed-writes.js';
 import { mapLimit } from '../support/map-limit.js';
 
 const headsAtOnce = 32;
 
 /** Returns those of the directories in which a writer with rights on one prefix has created a staging root. */
 export async function withTeamStaging(
-  store: ObjectStore,
+  store: FencedStore,
   directories: readonly StoreUri[],
 ): Promise<StoreUri[]> {
   const markers = await mapLimit(directories, headsAtOnce, async (directory) => {

@@ -12,6 +12,7 @@ import { setupTask } from '../../app/task/setup-task.js';
 import { checksumOf, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { ObjectStore } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 
 /** The content of each file, by its path below the destination. */
 type Files = Readonly<Record<string, string>>;
@@ -49,7 +50,7 @@ export class TrialJobs {
     private readonly engine: AppContext,
     private readonly trial: Trial,
   ) {
-    this.#store = engine.roots.storeOf(trial.destination);
+    this.#store = unfenced(engine.roots.storeOf(trial.destination));
   }
 
   /** @throws Error that names the job that failed, with the reason as its cause. */

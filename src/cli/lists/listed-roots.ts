@@ -10,6 +10,7 @@ import {
 } from '../../app/records/staging-roots.js';
 import { parentKey } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
+import { unfenced } from '../../ports/signed-writes.js';
 import type { JobsQuery } from '../app.js';
 
 /** An upper bound on the clock skew between daemons, stores and this machine. */
@@ -28,7 +29,9 @@ export async function listedRoots(
   const listed: ListedRoot[] = [];
   const skipped = await inEachStaging(stagingRoots(all), async (root) => {
     const { bucket, key } = root.staging;
-    const store = await ListedStore.of(root.store, bucket, `${key}/`, (jobs) => chosen(jobs, query));
+    const store = await ListedStore.of(unfenced(root.store), bucket, `${key}/`, (jobs) =>
+      chosen(jobs, query),
+    );
     // stagingRoots() returns the former staging roots as separate entries.
     listed.push({ ...root, store, formerStagings: [], listsNewestFirst: store.isWhole });
   });

@@ -17,9 +17,6 @@ export interface Caller {
   readonly driver?: string | undefined;
 }
 
-/** A call sends a signed request only if it wrote its intent at most this long before it signed the request. */
-export const leaseMs = 10_000;
-
 /** All repairs of a job share this entry. A repair that publishes files adds an entry of its own. */
 export const anyRepair = 'v2_r___quiet';
 

@@ -42,7 +42,7 @@ export const damageMutations: readonly Mutation[] = [
   ]),
   ...caughtBy('damage, just before a marker', [
     'a commit misses a job that was left a moment ago',
-    'app/queue/siblings.ts',
+    'app/turns/siblings.ts',
     'whyLeft(state) !== undefined',
     'false',
   ]),

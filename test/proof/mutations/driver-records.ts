@@ -7,7 +7,7 @@ export const driverRecordMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/records/job-attempt.ts',
-        'await this.root.store.put({ bucket: this.bucket, key: this.layout.claim(hash) }, body, {});',
+        'await this.records.put(this.layout.claim(hash), body);',
         'void body;',
       ),
     ],

@@ -7,7 +7,7 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/steps.ts',
-        'abortLosers(ctx, job, leniently(ctx.logger, commit.tolerance), sets.uploads, commit.records)',
+        'abortLosers(ctx, job, leniently(ctx.logger, tolerance), sets.uploads, commit.records)',
         'Promise.resolve({ root: job.root, keys: [], aborted: [] })',
       ),
     ],
@@ -85,11 +85,11 @@ export const endingMutations: readonly Mutation[] = [
       edit(
         'app/publication/rollback.ts',
         'let inlineFiles = 0;',
-        'let inlineFiles = 0;\n  await removeOutputs(ctx, deciding, winners, limit, observe);',
+        'let inlineFiles = 0;\n  await this.removeOutputs(winners, observe);',
       ),
       edit(
         'app/publication/rollback.ts',
-        'await removeOutputs(ctx, deciding, winners, limit, (file, fate) =>\n',
+        'await this.removeOutputs(winners, (file, fate) =>\n',
         'void Array.of((file: OutputFile, fate: KeyFate) =>\n',
       ),
     ],
@@ -134,7 +134,7 @@ export const endingMutations: readonly Mutation[] = [
         'createOutcome(outcome: Outcome): Promise<Creation<Outcome>> {',
         `async createOutcome(outcome: Outcome): Promise<Creation<Outcome>> {
     if (outcome.outcome === 'published') {
-      const { etag } = await this.root.store.put({ bucket: this.bucket, key: this.layout.outcome }, encodeOutcome(outcome), {});
+      const { etag } = await this.records.put(this.layout.outcome, encodeOutcome(outcome));
       return { status: 'created', value: outcome, etag };
     }`,
       ),
@@ -162,7 +162,7 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/records/job-attempt.ts',
-        'await this.root.store.put({ bucket: this.bucket, key }, encodeLedgerSegment(uploads), {});',
+        'await this.records.put(key, encodeLedgerSegment(uploads));',
         'void uploads;',
       ),
     ],
@@ -187,7 +187,7 @@ export const endingMutations: readonly Mutation[] = [
         'createDecision(decision: Decision): Promise<Creation<Decision>> {',
         `async createDecision(decision: Decision): Promise<Creation<Decision>> {
     if (decision.decision === 'abort') {
-      const { etag } = await this.root.store.put({ bucket: this.bucket, key: this.layout.decision }, encodeDecision(decision), {});
+      const { etag } = await this.records.put(this.layout.decision, encodeDecision(decision));
       return { status: 'created', value: decision, etag };
     }`,
       ),
@@ -232,8 +232,8 @@ export const endingMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/job/supersede-earlier-attempts.ts',
-        'await finishRollback(ctx, earlier, now.decision);',
-        'void finishRollback;',
+        'await new Rollback(ctx, earlier).finish(now.decision);',
+        'void Rollback;',
       ),
     ],
     tryFirst: ['a rollback killed half-way, then AM 2'],

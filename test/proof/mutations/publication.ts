@@ -16,13 +16,7 @@ export const publicationMutations: readonly Mutation[] = [
   },
   {
     name: 'no conditional PUT',
-    edits: [
-      edit(
-        'app/records/record-store.ts',
-        'await this.store.put(object, body, writeOnceOptions, call)',
-        'await this.store.put(object, body, {}, call)',
-      ),
-    ],
+    edits: [edit('app/records/record-store.ts', 'lacksConditionalPut ? {} : writeOnceOptions', '{}')],
     tryFirst: ['abort overlapping commit', 'job aborted'],
   },
   {
@@ -54,7 +48,7 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'the outcome’s PUT opens the fence although a rollback won',
     edits: [
       edit(
-        'app/publication/published.ts',
+        'app/fence/published.ts',
         "if (stored.status !== 'created') return undefined;",
         "stored.value = { outcome: 'published', at: '' };",
       ),
@@ -66,8 +60,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/records/job-attempt.ts',
-        'await this.root.store.put({ bucket: this.bucket, key: this.layout.plan(hash) }, body, {})',
-        'this.root.store.put({ bucket: this.bucket, key: this.layout.plan(hash) }, body, {}).catch(() => 0)',
+        'await this.records.put(this.layout.plan(hash), body)',
+        'this.records.put(this.layout.plan(hash), body).catch(() => 0)',
       ),
     ],
     tryFirst: ['one job'],
@@ -148,8 +142,8 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'the outcome is not written',
     edits: [
       edit(
-        'app/publication/published.ts',
-        "deciding.createOutcome({ outcome: 'published', at: isoNow(ctx.clock) })",
+        'app/fence/published.ts',
+        "deciding.createOutcome({ outcome: 'published', at })",
         "deciding.readOutcome().then(() => ({ status: 'exists' }))",
       ),
     ],
@@ -242,8 +236,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/delete-replaced.ts',
-        'fence: () => confirmPublished(commit)',
-        'fence: () => confirmPublished(commit).then(() => true)',
+        'check: () => commit.published.holds()',
+        'check: () => commit.published.holds().then(() => true)',
       ),
     ],
     tryFirst: ['the same bytes again, late twin'],
@@ -252,8 +246,8 @@ export const publicationMutations: readonly Mutation[] = [
     name: 'a batch delete ignores the ETags in the plan',
     edits: [
       edit(
-        'app/support/fenced-requests.ts',
-        'store.sendDeleteMany(prepared)',
+        'ports/signed-writes.ts',
+        'store.sendDeleteMany(prepared, call)',
         'store.deleteMany(write.bucket, write.deleteMany.map(({ key }) => key)).then(() => new Set(write.deleteMany.map(({ key }) => key)))',
       ),
     ],
@@ -264,8 +258,8 @@ export const publicationMutations: readonly Mutation[] = [
     edits: [
       edit(
         'app/publication/delete-in-batches.ts',
-        'confirmPublished(commit)',
-        'confirmPublished(commit).then(() => true)',
+        'commit.published.holds()',
+        'commit.published.holds().then(() => true)',
       ),
     ],
     tryFirst: ['batches, the same bytes again'],
@@ -284,8 +278,8 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'inline files are signed after the outcome is read',
     edits: [
-      edit('app/support/fenced-requests.ts', 'await signSome(how, wanted)', 'wanted'),
-      edit('app/support/fenced-requests.ts', 'const next =', 'await signSome(how, group);\n    const next ='),
+      edit('app/fence/fence.ts', 'await this.#signSome(how, wanted)', 'wanted'),
+      edit('app/fence/fence.ts', 'const next =', 'await this.#signSome(how, group);\n    const next ='),
     ],
     tryFirst: ['inline, abortJob right after the decision'],
   },

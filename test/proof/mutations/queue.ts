@@ -2,8 +2,8 @@ import { edit, type Mutation } from './mutation.js';
 
 const waitInQueue = 'app/decision/wait-in-queue.ts';
 const order = 'core/queue/order.ts';
-const queue = 'app/queue/commit-queue.ts';
-const siblings = 'app/queue/siblings.ts';
+const queue = 'app/turns/commit-queue.ts';
+const siblings = 'app/turns/siblings.ts';
 const marker = 'app/publication/success-marker.ts';
 const oldMarkers = 'app/publication/old-markers.ts';
 
@@ -73,8 +73,8 @@ export const queueMutations: readonly Mutation[] = [
     edits: [
       edit(
         queue,
-        'return (await records.createOnce(key, ticket, encodeTicket, decodeTicket)).value;',
-        'await store.put({ bucket: staging.bucket, key }, encodeTicket(ticket), {});\n    return ticket;',
+        'return (await this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket)).value;',
+        'await this.job.records.put(this.#ticketKey, encodeTicket(ticket));\n    return ticket;',
       ),
     ],
     tryFirst: ['queue, one job on two daemons', 'queue, two overwrites'],
@@ -90,7 +90,7 @@ export const queueMutations: readonly Mutation[] = [
     name: 'queue: jobs that have ended are waited for',
     edits: [
       edit(
-        'app/queue/presence.ts',
+        'app/fence/late-requests.ts',
         "case 'rolled-back':\n      return -Infinity;",
         "case 'rolled-back':\n      return nowMs + 1;",
       ),
@@ -99,7 +99,7 @@ export const queueMutations: readonly Mutation[] = [
   },
   {
     name: 'queue: the requests of a dead daemon are not waited for',
-    edits: [edit('app/queue/presence.ts', 'nowMs < expiredMs', 'false')],
+    edits: [edit('app/fence/late-requests.ts', 'nowMs < expiredMs', 'false')],
     tryFirst: ['queue, an overwrite after inline PUTs'],
   },
   {

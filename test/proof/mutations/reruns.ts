@@ -35,13 +35,17 @@ export const rerunMutations: readonly Mutation[] = [
     atOnce,
     edit(decide, 'run = { key,', 'run = { key: undefined,'),
   ),
-  mutation('the receipt follows the final outcome', twice, ...moved(steps, tellReruns, '// 12 needs')),
+  mutation('the receipt follows the final outcome', twice, ...moved(steps, tellReruns, '// After writeDone')),
   mutation(
     'the receipt precedes the deletions',
     'key, an overwrite died',
-    ...moved(steps, tellReruns, '// 7 needs'),
+    ...moved(steps, tellReruns, '// After switchManifests'),
   ),
-  mutation('the receipt precedes the marker', twice, ...moved(steps, tellReruns, '// 8 needs')),
+  mutation(
+    'the receipt precedes the marker',
+    twice,
+    ...moved(steps, tellReruns, '// After deleteReplaced, which'),
+  ),
   mutation(
     'gc deletes the receipt with its job',
     expires,

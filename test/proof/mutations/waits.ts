@@ -1,7 +1,7 @@
 import { edit, type Mutation } from './mutation.js';
 
-const lateRequests = 'app/queue/late-requests.ts';
-const queue = 'app/queue/commit-queue.ts';
+const lateRequests = 'app/fence/late-requests.ts';
+const queue = 'app/turns/commit-queue.ts';
 
 /** Mutations that skip a wait which has a reason. */
 export const waitMutations: readonly Mutation[] = [
@@ -12,12 +12,12 @@ export const waitMutations: readonly Mutation[] = [
   },
   {
     name: 'waits: a call with an unanswered request falls quiet',
-    edits: [edit(queue, 'if (this.#requests.mayLand || ', 'if (')],
+    edits: [edit(queue, 'if (this.fence.mayLand || ', 'if (')],
     tryFirst: ['waits, a PUT outlives its call'],
   },
   {
     name: 'waits: a request is sent without a lease',
-    edits: [edit('app/queue/sent-requests.ts', 'await this.afterSigning();', '')],
+    edits: [edit('app/fence/fence.ts', 'await this.#holdLease();', ';')],
     tryFirst: ['waits, a daemon has missed its renewals'],
   },
   {

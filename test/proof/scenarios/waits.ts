@@ -1,5 +1,6 @@
 import type { Host } from '../../../src/ports/host.js';
 import { StoreError, type ObjectStore } from '../../../src/ports/object-store.js';
+import { unfenced } from '../../../src/ports/signed-writes.js';
 import type { Scenario, Stage } from '../stage.js';
 import { bucket } from '../world.js';
 import { sharedTable } from './shared-table.js';
@@ -36,7 +37,7 @@ function abortDuringSlowPut(
       await attempt.commit();
     },
     async run({ world, checks, drivers }) {
-      const [job, { store }] = [drivers[0]!, world.daemon().context.roots.all[0]!];
+      const [job, store] = [drivers[0]!, unfenced(world.daemon().context.roots.all[0]!.store)];
       const send = store.sendPut.bind(store);
       let isAborted = false;
       store.sendPut = async (prepared, ...rest) => {

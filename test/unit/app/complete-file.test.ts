@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { AppContext } from '../../../src/app/app.js';
+import { Fence } from '../../../src/app/fence/fence.js';
 import { completeFile } from '../../../src/app/publication/complete-file.js';
 import type { PendingFile } from '../../../src/core/records/attempt-record.js';
 import {
@@ -46,6 +47,7 @@ function setUp(visibleAt: number, complete: (call?: CallOptions) => Promise<{ et
   } as unknown as AppContext;
   const run = async (isRepeated: boolean): Promise<string> => {
     const completed = completeFile(ctx, file, {
+      fence: new Fence(ctx),
       reusesNames: false,
       absence: 'cheaply',
       replaces: false,
@@ -101,7 +103,9 @@ it('completeFile fails if S3 keeps an existing object because that object’s up
       options: {},
     } as unknown as AppContext;
     const how = { reusesNames: true, absence: 'no', replaces: true, isRepeated: false } as const;
-    return completeFile(ctx, file, how).catch((error: unknown) => (error as Error).message);
+    return completeFile(ctx, file, { ...how, fence: new Fence(ctx) }).catch(
+      (error: unknown) => (error as Error).message,
+    );
   };
   expect(await completed(theirs)).toBe('outranked');
   expect(await completed(ours)).toBe('published');
@@ -131,7 +135,9 @@ it('the error for a rejected CompleteMultipartUpload advises retrying the commit
     } as unknown as ObjectStore;
     const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
     const how = { reusesNames: false, absence: 'no', replaces: false, isRepeated: false } as const;
-    await completeFile(ctx, file, how).catch((error: unknown) => said.push(String(error)));
+    await completeFile(ctx, file, { ...how, fence: new Fence(ctx) }).catch((error: unknown) =>
+      said.push(String(error)),
+    );
   }
   expect(said).toEqual([
     expect.stringMatching(/refuses to complete s3a:\/\/b\/k: .*KMS.DisabledException.*commit the job again/),
@@ -153,7 +159,10 @@ it('completeFile retries without If-None-Match if the store turns out not to sup
   };
   const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
   const how = { reusesNames: false, absence: 'must', replaces: false, isRepeated: false } as const;
-  expect([await completeFile(ctx, file, how), asked]).toEqual(['published', [{ ifNoneMatch: '*' }, {}]]);
+  expect([await completeFile(ctx, file, { ...how, fence: new Fence(ctx) }), asked]).toEqual([
+    'published',
+    [{ ifNoneMatch: '*' }, {}],
+  ]);
 });
 
 it('completeFile succeeds if a concurrent CompleteMultipartUpload creates the object after the first HEAD request', async () => {
@@ -166,6 +175,12 @@ it('completeFile succeeds if a concurrent CompleteMultipartUpload creates the ob
   } as unknown as ObjectStore;
   const ctx = { roots: { storeOf: () => store }, options: {} } as unknown as AppContext;
   expect(
-    await completeFile(ctx, file, { reusesNames: false, absence: 'no', replaces: false, isRepeated: true }),
+    await completeFile(ctx, file, {
+      fence: new Fence(ctx),
+      reusesNames: false,
+      absence: 'no',
+      replaces: false,
+      isRepeated: true,
+    }),
   ).toBe('published');
 });

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/app.js';
+import { Fence } from '../../../src/app/fence/fence.js';
 import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Commit } from '../../../src/app/publication/commit.js';
 import { putInlineFiles } from '../../../src/app/publication/put-inline-files.js';
@@ -51,7 +52,13 @@ it('putInlineFiles limits how many task records it reads at once, and does not k
     files: 1,
     read: () => read(task),
   }));
-  const commit = { ctx, deciding: job, plan: { overwrites: [] }, sets: { inlineSources: () => sources } };
+  const commit = {
+    ctx,
+    fence: new Fence(ctx),
+    deciding: job,
+    plan: { overwrites: [] },
+    sets: { inlineSources: () => sources },
+  };
   expect(await putInlineFiles(commit as unknown as Commit, () => false)).toBe('visible');
   expect(store.objects('b')).toHaveLength(512);
   expect(most).toBe(16);

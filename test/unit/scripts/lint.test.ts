@@ -13,6 +13,11 @@ const faults = [
   ['imports', 'src/app/context.ts', "import type { Queue } from './queue/list-queue.js';"],
   ['imports', 'src/app/records/inline.ts', "export type Q = import('../queue/list-queue.js').Queue;"],
   ['imports', 'src/app/unlisted/module.ts', "import '../context.js';"],
+  [
+    'imports',
+    'src/app/publication/bypass.ts',
+    "import { unfenced as open } from '../../ports/signed-writes.js';",
+  ],
   ['no-cycle', 'src/core/a.ts', "import type { B } from './b.js'; export type A = B[];"],
   ['no-cycle', 'src/core/b.ts', "import type { A } from './a.js'; export type B = A[];"],
   ['no-cycle', 'src/core/one.ts', "export * from './other.js';"],

@@ -2,14 +2,14 @@ import type { QueueName } from '../../core/queue/layout.js';
 import { compareTickets, mayWaitFor, mustWaitFor, type Waiter } from '../../core/queue/order.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { Ticket } from '../../core/records/ticket.js';
+import { presentUntilMs } from '../fence/late-requests.js';
 import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
-import type { QueueContext } from './context.js';
-import { idOf, readTicket, type QueuedJob } from './list-queue.js';
-import { waitFor } from './liveness.js';
+import type { QueueContext } from '../queue/context.js';
+import { idOf, readTicket, type QueuedJob } from '../queue/list-queue.js';
+import { waitFor } from '../queue/liveness.js';
 import type { Neighbours } from './commit-queue.js';
-import { presentUntilMs } from './presence.js';
 import { overdueBlocker, overdueSiblings } from './siblings.js';
 
 export interface Blocker extends QueueName {

@@ -6,13 +6,12 @@ import { commitRefusal } from '../records/left-job.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
-import type { QueueContext } from './context.js';
-import { sendingCalls } from './late-requests.js';
-import { idOf, listedName, type QueuedJob } from './list-queue.js';
-import { livenessOf } from './liveness.js';
+import type { QueueContext } from '../queue/context.js';
+import { sendingCalls, readPresence, outwait } from '../fence/late-requests.js';
+import { idOf, listedName, type QueuedJob } from '../queue/list-queue.js';
+import { livenessOf } from '../queue/liveness.js';
 import type { Neighbours, CommitQueue } from './commit-queue.js';
-import { Poller } from './poller.js';
-import { readPresence } from './presence.js';
+import { Poller } from '../queue/poller.js';
 
 /**
  * Siblings are jobs with the same destination. They share a success marker, which must not exist while one of them is
@@ -65,20 +64,22 @@ export async function outwaitClosingSiblings(ctx: QueueContext, queue: CommitQue
     ctx.options.requestBoundMs -
     queue.storeNowMs;
   const isClosing = (job: QueuedJob): boolean => job.closingMs !== undefined && remainingMs(job) > 0;
-  let closing = siblingsOf(await queue.neighbours()).filter(isClosing);
-  for (const poller = new Poller(ctx); closing[0] !== undefined;) {
-    if (poller.waitedMs > usualClosingMs) {
-      ctx.onWait?.({ job: closing[0].token, reason: 'requests', remainingMs: remainingMs(closing[0]) });
-      // An AbortJob may be waiting for this call to stop.
-      const now = await queue.job.decidedBy.readState();
-      if (now.state === 'aborted' || now.state === 'rolling-back' || now.state === 'rolled-back')
-        throw commitRefusal(ctx, queue.job, now);
-    }
-    await poller.pause();
-    const awaited = new Set(closing.map(idOf));
-    closing = (await queue.listAgain()).others.filter((job) => awaited.has(idOf(job)) && isClosing(job));
-  }
-  ctx.onWait?.(undefined);
+  const first = siblingsOf(await queue.neighbours());
+  const poller = new Poller(ctx);
+  let awaited: ReadonlySet<string> | undefined;
+  await outwait(ctx, async () => {
+    const listed = awaited === undefined ? first : (await queue.listAgain()).others;
+    const closing = listed.filter((job) => awaited?.has(idOf(job)) !== false && isClosing(job));
+    awaited = new Set(closing.map(idOf));
+    if (closing[0] === undefined) return undefined;
+    if (poller.waitedMs <= usualClosingMs) return { pauseMs: poller.pauseMs };
+    const report = { job: closing[0].token, remainingMs: remainingMs(closing[0]) };
+    // An AbortJob may be waiting for this call to stop.
+    const now = await queue.job.decidedBy.readState();
+    if (now.state === 'aborted' || now.state === 'rolling-back' || now.state === 'rolled-back')
+      throw commitRefusal(ctx, queue.job, now);
+    return { pauseMs: poller.pauseMs, report };
+  });
 }
 
 async function isDecided(attempt: JobAttempt): Promise<boolean> {

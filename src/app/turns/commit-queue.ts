@@ -1,5 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import { anyRepair, callerId, leaseMs, quietCaller } from '../../core/queue/caller.js';
+import { anyRepair, callerId, quietCaller } from '../../core/queue/caller.js';
 import {
   closingKey,
   everywhere,
@@ -13,19 +13,16 @@ import { isExclusive } from '../../core/records/job-record.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import { randomHex } from '../context.js';
-import { Job } from '../records/job.js';
-import { RecordStore } from '../records/record-store.js';
-import { Roots, stagingName } from '../records/roots.js';
-import { deleteAll } from '../support/delete-all.js';
+import { leaseMs, Fence } from '../fence/fence.js';
+import type { Job } from '../records/job.js';
+import { stagingName } from '../records/roots.js';
 import { ignoring } from '../support/store-errors.js';
-import type { QueueContext } from './context.js';
-import { sendingCalls } from './late-requests.js';
-import { Lease } from './lease.js';
-import { idOf, listEntries, type Queue, type QueuedJob } from './list-queue.js';
-import { shutDown } from './poller.js';
-import { Renewal } from './renewal.js';
-import { SentRequests } from './sent-requests.js';
-import type { Patience } from './shared-listings.js';
+import type { QueueContext } from '../queue/context.js';
+import { sendingCalls } from '../fence/late-requests.js';
+import { idOf, listEntries, type Queue, type QueuedJob } from '../queue/list-queue.js';
+import { shutDown } from '../queue/poller.js';
+import { Renewal } from '../queue/renewal.js';
+import type { Patience } from '../queue/shared-listings.js';
 
 /** A renewal that hangs must not keep its connection from the next ones. */
 const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };
@@ -56,16 +53,13 @@ export interface Neighbours {
  */
 export class CommitQueue {
   readonly name: QueueName;
-  readonly job: Job;
+  readonly fence: Fence;
   lastListing: Queue | undefined;
   readonly #caller: string;
   readonly #intent: Intent;
   /** This call's intents, by object key. */
   readonly #intents = new Map<string, Intent>();
   readonly #renewal: Renewal;
-  readonly #lease: Lease;
-  readonly #requests: SentRequests;
-  #renewing: Promise<void> | undefined;
   #announced: Promise<unknown>;
   #neighbours: Promise<Neighbours> | undefined;
   #closingKey: string | undefined;
@@ -78,18 +72,17 @@ export class CommitQueue {
 
   private constructor(
     private readonly ctx: QueueContext,
-    job: Job,
+    readonly job: Job,
     private readonly isRepair: boolean,
   ) {
-    this.#requests = new SentRequests(ctx, () => this.#holdLease());
-    this.#lease = new Lease(ctx.clock);
-    this.job = new Job(this.#requests.watch(job.root), job.record);
+    // A call that has left must not create its intents again.
+    this.fence = new Fence(ctx, async () => this.#state !== 'left' && this.#putIntents({ isUrgent: true }));
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
     const processes = { daemon: ctx.host?.daemon, driver: ctx.host?.driver };
     this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, ...processes });
     this.#intent = intentFor(job.destination, isExclusive(job.record));
     this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
-    this.#renewal = new Renewal(ctx, () => this.#renew(renewing));
+    this.#renewal = new Renewal(ctx, () => this.fence.renew(() => this.#putIntents(renewing)));
   }
 
   /** Runs a call for a job. `work` begins while the announcement is still in flight. */
@@ -125,7 +118,7 @@ export class CommitQueue {
       return await work(queue);
     } finally {
       await queue.#stop();
-      if (!queue.#requests.mayLand) await queue.#delete(queue.#keys).catch(ignoreStoreError);
+      if (!queue.fence.mayLand) await queue.#delete(queue.#keys).catch(ignoreStoreError);
     }
   }
 
@@ -157,12 +150,6 @@ export class CommitQueue {
     await this.listAgain();
   }
 
-  /** Returns the context and the job through which this call must send all its requests to the destination. */
-  watch<C extends QueueContext>(ctx: C, { root, record }: Job): { readonly ctx: C; readonly job: Job } {
-    const roots = new Roots(ctx.roots.all.map((each) => this.#requests.watch(each)));
-    return { ctx: { ...ctx, roots }, job: new Job(this.#requests.watch(root), record) };
-  }
-
   /** Call this before changing the destination. The intent then stays until the job has ended, even if this call fails. */
   async hold(): Promise<void> {
     if (this.#quietKey !== undefined) throw shutDown();
@@ -177,7 +164,7 @@ export class CommitQueue {
    */
   async fallQuiet(): Promise<void> {
     if (this.isRepair && this.#state === 'announced') return;
-    if (this.#requests.mayLand || this.#quietKey !== undefined) return;
+    if (this.fence.mayLand || this.#quietKey !== undefined) return;
     this.#quietKey = this.#keyOf(this.#intent, quietCaller(this.#caller));
     await this.#put(this.#quietKey).catch(ignoreStoreError);
   }
@@ -185,10 +172,7 @@ export class CommitQueue {
   /** Stores the job's ticket and returns it. If an earlier call has already stored one, returns that ticket instead. */
   async storeTicket(ticket: Ticket): Promise<Ticket> {
     this.#state = 'queued';
-    const { store, staging } = this.job.root;
-    const records = new RecordStore(store, staging.bucket);
-    const key = this.#ticketKey;
-    return (await records.createOnce(key, ticket, encodeTicket, decodeTicket)).value;
+    return (await this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket)).value;
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
@@ -255,30 +239,21 @@ export class CommitQueue {
   #announce(intent: Intent, caller: string = this.#caller): Promise<unknown> {
     const key = this.#keyOf(intent, caller);
     this.#intents.set(key, intent);
-    const announced = this.#lease.renew(() => this.#put(key));
+    const announced = this.fence.renew(() => this.#put(key));
     announced.catch(() => undefined);
     return announced;
   }
 
-  #renew(call: CallOptions): Promise<void> {
-    return this.#lease.renew(() => Promise.all([...this.#intents.keys()].map((key) => this.#put(key, call))));
-  }
-
-  /** A call that wakes from a stall must show that it is alive before it sends a request that it has just signed. */
-  async #holdLease(): Promise<void> {
-    if (this.#state === 'left') return;
-    // A renewal that is already in flight may have begun too long before the signing. The next one begins after it.
-    for (let tries = 0; tries < 2 && !this.#lease.isHeld; tries++)
-      await (this.#renewing ??= this.#renew({ isUrgent: true }).finally(() => (this.#renewing = undefined)));
+  #putIntents(call: CallOptions): Promise<unknown> {
+    return Promise.all([...this.#intents.keys()].map((key) => this.#put(key, call)));
   }
 
   #put(key: string, call?: CallOptions): Promise<unknown> {
-    const { store, staging } = this.job.root;
-    return store.put({ bucket: staging.bucket, key }, queueEntryBody, {}, call);
+    return this.job.records.put(key, queueEntryBody, {}, call);
   }
 
   async #delete(keys: readonly string[]): Promise<void> {
-    await deleteAll(this.job.root.store, this.job.bucket, keys, 1);
+    await this.job.records.deleteAll(keys, 1);
   }
 
   async #list(call?: Patience): Promise<Neighbours> {

@@ -1,0 +1,63 @@
+// Writes that expire. src/app/fence builds on them.
+import { isStoreError, type ObjectStore } from './object-store.js';
+import type { CallOptions, DeleteOptions, KeyAndEtag, ObjectRef, PutOptions } from './store-requests.js';
+
+/** A store rejects a signed write that arrives later than this. */
+export const signatureSeconds = 30;
+/** Allows for a store that has accepted a write and is still working on it, and for clocks that differ. */
+const marginSeconds = 15;
+/** The request bound: no write takes effect later than this after it was signed. */
+export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
+
+type Changing = 'complete' | 'put' | 'delete' | 'deleteMany' | 'sendPut' | 'sendDelete' | 'sendDeleteMany';
+
+/** A store as the engine holds it. The methods that change visible objects exist, but cannot be called. */
+export type FencedStore = Omit<ObjectStore, Changing> & Readonly<Record<Changing, unknown>>;
+
+/** Unlocks those methods. In the engine, only the files that scripts/lib/layers.mjs lists may import this. */
+export function unfenced(store: FencedStore): ObjectStore {
+  return store as ObjectStore;
+}
+
+export type Write = Readonly<
+  | { put: ObjectRef; body: Uint8Array; options: PutOptions }
+  | { delete: ObjectRef; options: DeleteOptions }
+  | { deleteMany: readonly KeyAndEtag[]; bucket: string; onDeleted: (keys: ReadonlySet<string>) => void }
+>;
+
+export type Send = (call?: CallOptions) => Promise<unknown>;
+
+/** If the store cannot presign, the request gets a deadline instead. That covers a slow network, but not a stall. */
+const withinMs = signatureSeconds * 1_000;
+
+/** Signs a write now, and returns a function that sends it. */
+export async function signWrite(store: ObjectStore, write: Write): Promise<Send> {
+  const { presign } = store.capabilities;
+  if ('put' in write) {
+    const { put, body, options } = write;
+    if (!presign) return (call) => store.put(put, body, options, { withinMs, ...call });
+    const prepared = await store.preparePut(put, { knownBody: body, ...options }, signatureSeconds);
+    return (call) => store.sendPut(prepared, body, call);
+  }
+  if ('delete' in write) {
+    if (!presign) return (call) => store.delete(write.delete, write.options, { withinMs, ...call });
+    const prepared = await store.prepareDelete(write.delete, write.options, signatureSeconds);
+    return (call) => store.sendDelete(prepared, call);
+  }
+  const prepared = await store.prepareDeleteMany(write.bucket, write.deleteMany, signatureSeconds);
+  return (call) => store.sendDeleteMany(prepared, call).then(write.onDeleted);
+}
+
+/** How often a denial is taken for an expired signature or expired credentials. The next one counts as real. */
+export const maxExpiries = 2;
+
+export function mayHaveExpired(error: unknown): boolean {
+  return isStoreError(error, 'access-denied', 'expired-credentials');
+}
+
+/** The adapter waits for about ten seconds each time, so these tries outlast several windows of a quota per minute. */
+export const maxQuotaWaits = 30;
+
+export function isSigningQuota(error: unknown): boolean {
+  return isStoreError(error) && error.details.isSigningQuota === true;
+}
