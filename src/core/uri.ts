@@ -127,3 +127,8 @@ export function parentKey(key: string): string {
 export function quote(text: string): string {
   return JSON.stringify(text.length > 200 ? `${text.slice(0, 200)}…` : text);
 }
+
+/** The prefix with which to list a directory. */
+export function prefixOf({ key }: Pick<StoreUri, 'key'>): string {
+  return key === '' ? '' : `${key}/`;
+}

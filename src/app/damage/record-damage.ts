@@ -9,7 +9,7 @@ import { decodeChanges } from '../../core/records/change-record.js';
 import { ignoreUnreadable } from '../../core/records/codec.js';
 import { encodeDamage, type DamageEntry } from '../../core/records/damage-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { formatUri, isWithin, parentKey, parseUri, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { QueueContext } from '../queue/context.js';
 import { listChanges } from '../records/change-records.js';
 import { outputsOf } from '../records/files-of.js';
@@ -71,7 +71,7 @@ export async function recordLoss(
   if (!halves.hasVisible) return;
   await eachLimit(directories, recordConcurrency, async (uri) => {
     const directory = parseUri(uri, 'uri');
-    const prefix = directory.key === '' ? '' : `${directory.key}/`;
+    const prefix = prefixOf(directory);
     for await (const { key } of listAll(ctx.roots.storeOf(directory), directory.bucket, prefix, {
       delimiter: '/',
     }))

@@ -7,7 +7,7 @@ import type { Queue, QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
 import { renewalDueMs } from '../queue/renewal.js';
 import { isCopy } from '../records/copies.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf, JobAttempt } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -60,12 +60,8 @@ function isRepairOverdue(ctx: QueueContext, root: Root, job: QueuedJob, nowMs: n
 }
 
 /** True if this daemon's last try to repair the job has failed. */
-export function hasFailedRepair(
-  { commits }: QueueContext,
-  root: Root,
-  { token, jobAttempt }: QueueName,
-): boolean {
-  return commits.unrepaired.has(new JobAttempt(root, token, jobAttempt).name);
+export function hasFailedRepair({ commits }: QueueContext, root: Root, name: QueueName): boolean {
+  return commits.unrepaired.has(attemptOf(root, name).name);
 }
 
 /** Describes those of the dead jobs that have not ended. */

@@ -1,12 +1,12 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { decodedName, hasOtherSpellings, typedName } from '../../core/destination/partition-names.js';
 import { CommitterError } from '../../core/errors.js';
-import { formatUri, isWithin, joinKey, parentKey, quote, type StoreUri } from '../../core/uri.js';
-import { isStoreError } from '../../ports/object-store.js';
+import { formatUri, isWithin, joinKey, parentKey, quote, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
 import { Limit } from '../support/limit.js';
 import { listAll, listPrefixes } from '../support/list-all.js';
 import { allDone, mapLimit } from '../support/map-limit.js';
+import { ignoring } from '../support/store-errors.js';
 import { directoriesOf } from './conflicts.js';
 import type { DecisionContext } from './context.js';
 import { maxListings } from './list-conflicts.js';
@@ -138,15 +138,6 @@ class Table {
   /** A writer may have access to its own partitions only, which is enough to commit. */
   async #ifListable<T>(uri: StoreUri, otherwise: T, list: () => Promise<T>): Promise<T> {
     if (!this.ctx.roots.mayUse({ ...uri, key: prefixOf(uri) }, this.job.record.principal)) return otherwise;
-    return this.listings.run(() =>
-      list().catch((error: unknown) => {
-        if (isStoreError(error, 'access-denied')) return otherwise;
-        throw error;
-      }),
-    );
+    return (await this.listings.run(list).catch(ignoring('access-denied'))) ?? otherwise;
   }
-}
-
-function prefixOf({ key }: StoreUri): string {
-  return key === '' ? '' : `${key}/`;
 }

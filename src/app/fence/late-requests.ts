@@ -7,12 +7,12 @@ import { listEntries, type QueuedCall, type QueuedJob } from '../queue/list-queu
 import { hasEnded } from '../queue/liveness.js';
 import { pause } from '../queue/poller.js';
 import { reportingWaits } from '../queue/waits.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf, type JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { listAll } from '../support/list-all.js';
 import { allDone } from '../support/map-limit.js';
 import { isRefusal } from '../support/refusals.js';
-import { ignoring } from '../support/store-errors.js';
+import { fallback, ignoring } from '../support/store-errors.js';
 import { leaseMs } from './fence.js';
 
 /** A network can deliver the request of a dead process. A local disk cannot. */
@@ -71,10 +71,10 @@ export async function readPresence(
 export async function presentUntilMs(
   ctx: QueueContext,
   root: Root,
-  { token, jobAttempt }: QueueName,
+  name: QueueName,
   nowMs: number,
 ): Promise<number> {
-  const attempt = new JobAttempt(root, token, jobAttempt);
+  const attempt = attemptOf(root, name);
   const [{ state }, record] = await Promise.all([attempt.readState(), attempt.readJob()]);
   // A delayed write can create an intent after gc has deleted the job's state.
   if (record === undefined) return -Infinity;
@@ -87,7 +87,7 @@ export async function presentUntilMs(
       // A write that passed its check was signed before this outcome.
       const doneMs = (await attempt.outcomeMs()) ?? -Infinity;
       const expiredMs = doneMs + ctx.options.requestBoundMs;
-      const job = nowMs < expiredMs ? await listEntries(root, { token, jobAttempt }) : undefined;
+      const job = nowMs < expiredMs ? await listEntries(root, name) : undefined;
       return job === undefined ? -Infinity : Math.min(expiredMs, landsUntilMs(ctx, root, job));
     }
     case 'undecided':
@@ -167,11 +167,8 @@ export async function announcingDeletes(
   const write = async (): Promise<string | undefined> => {
     if (isOnLocalDisk(ctx, deciding.root)) return undefined;
     const name = namePrefix + randomHex(ctx.random, 8);
-    return deciding.writeLedgerSegment(name, 0, []).catch((error: unknown) => {
-      // Half a job that stays visible is worse than the race.
-      if (!isRefusal(error)) throw error;
-      return undefined;
-    });
+    // Half a job that stays visible is worse than the race.
+    return deciding.writeLedgerSegment(name, 0, []).catch(fallback(isRefusal, undefined));
   };
   const withdraw = async (): Promise<void> => {
     const key = await announced;
@@ -202,10 +199,6 @@ export async function outwaitDeletes(ctx: QueueContext, deciding: JobAttempt): P
 }
 
 async function mayBeAnnounced({ root, bucket, layout }: JobAttempt): Promise<boolean> {
-  try {
-    return (await listAll(root.store, bucket, layout.ledger + namePrefix).next()).done !== true;
-  } catch (error) {
-    if (!isRefusal(error)) throw error;
-    return true;
-  }
+  const first = listAll(root.store, bucket, layout.ledger + namePrefix).next();
+  return first.then(({ done }) => done !== true, fallback(isRefusal, true));
 }

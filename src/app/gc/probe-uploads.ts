@@ -1,5 +1,5 @@
 import { isProbeKey, probeLifeMs } from '../../core/layout/staging-layout.js';
-import { formatUri, isWithin, type StoreUri } from '../../core/uri.js';
+import { formatUri, isWithin, prefixOf, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedUpload } from '../../ports/object-store.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
 import type { PublicationContext } from '../publication/context.js';
@@ -83,7 +83,7 @@ async function* uploadsIn(
   { logger }: PublicationContext,
   { store, directory }: Place,
 ): AsyncGenerator<ListedUpload> {
-  const prefix = directory.key === '' ? '' : `${directory.key}/`;
+  const prefix = prefixOf(directory);
   try {
     let continuation: string | undefined;
     do {

@@ -18,7 +18,7 @@ import {
   type JobAddress,
   type JobRef,
 } from '../records/job-directory.js';
-import { Job } from '../records/job.js';
+import { Job, stateIsDeleted } from '../records/job.js';
 import { leftJobError, streamRestartReason } from '../records/left-job.js';
 import { overwroteObjects } from '../repair/end-abandoned.js';
 import { listPrefixes } from '../support/list-all.js';
@@ -240,10 +240,6 @@ async function end(
 
 async function requireJob(attempt: JobAttempt): Promise<Job> {
   const job = await Job.read(attempt);
-  if (job === undefined)
-    throw new CommitterError(
-      'JOB_NOT_FOUND',
-      `job ${attempt.token} has already ended, and gc has deleted its state`,
-    );
+  if (job === undefined) throw stateIsDeleted(attempt);
   return job;
 }

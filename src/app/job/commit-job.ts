@@ -17,7 +17,7 @@ import { Publication } from '../publication/publication.js';
 import { CommitQueue } from '../turns/commit-queue.js';
 import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
-import { Job } from '../records/job.js';
+import { Job, stateIsDeleted } from '../records/job.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { strict } from '../support/refusals.js';
 import { reportResult } from '../support/report-result.js';
@@ -223,11 +223,7 @@ async function beginPublication(
  */
 async function rereadJob(found: Job): Promise<{ readonly job: Job; readonly state: JobState }> {
   const [record, seen] = await Promise.all([found.readJob(), found.decidedBy.readState()]);
-  if (record === undefined)
-    throw new CommitterError(
-      'JOB_NOT_FOUND',
-      `job ${found.token} has already ended, and gc has deleted its state`,
-    );
+  if (record === undefined) throw stateIsDeleted(found);
   refuseOtherPrincipal(record, found.record.principal);
   if (record.destination !== found.record.destination) {
     throw new CommitterError(

@@ -1,6 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import { isOwnState } from '../../core/destination/work-in-progress.js';
+import { prefixOf } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import type { JobRef } from '../records/job-directory.js';
 import { headFile } from '../requests/head-file.js';
@@ -39,7 +40,7 @@ export async function listFiles(
   const store = ctx.roots.storeOf(uri);
   const [file, page] = await allDone(
     path !== '' && pageToken === '' ? headFile(store, uri) : undefined,
-    store.list(uri.bucket, prefixOf(uri.key), {
+    store.list(uri.bucket, prefixOf(uri), {
       maxKeys: pageSize === 0 ? maxPageSize : Math.min(pageSize, maxPageSize),
       ...(recursive ? { directories: true } : { delimiter: '/' }),
       ...(pageToken !== '' && { continuation: pageToken }),
@@ -50,7 +51,7 @@ export async function listFiles(
     ...page.objects,
     ...page.prefixes.map((key) => ({ key, etag: '', sizeBytes: 0, lastModifiedMs: 0 })),
   ];
-  const destination = prefixOf(job.destination.key);
+  const destination = prefixOf(job.destination);
   const files = entries
     // A destination may contain a staging root, or the root of another principal.
     .filter(({ key }) => key !== destination && ctx.roots.mayUse({ ...uri, key }, principal))
@@ -63,8 +64,4 @@ export async function listFiles(
     }))
     .filter((entry) => !isOwnState(entry.path));
   return { files, nextPageToken: page.next ?? '' };
-}
-
-function prefixOf(directory: string): string {
-  return directory === '' ? '' : `${directory}/`;
 }

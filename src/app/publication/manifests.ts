@@ -2,7 +2,7 @@ import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
-import { formatUri, joinKey } from '../../core/uri.js';
+import { formatUri, joinKey, prefixOf } from '../../core/uri.js';
 import type { ListedObject, ObjectRef, PutOptions } from '../../ports/object-store.js';
 import { unfenced } from '../../ports/signed-writes.js';
 import { inTime } from '../context.js';
@@ -103,7 +103,7 @@ async function listDataFiles(
   roots.resolve(destination, record.principal);
   const { bucket, key: directory } = destination;
   const files: ListedObject[] = [];
-  for await (const object of listAll(root.store, bucket, directory === '' ? '' : `${directory}/`)) {
+  for await (const object of listAll(root.store, bucket, prefixOf(destination))) {
     const { key } = object;
     // The line-based manifest cannot list a key with a line break. No job writes such keys.
     if (/[\r\n]/.test(key)) continue;

@@ -3,7 +3,7 @@ import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
 import { parseUri } from '../../core/uri.js';
-import type { ObjectRef } from '../../ports/object-store.js';
+import type { DeleteOptions, ObjectRef } from '../../ports/object-store.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import { patiently } from '../context.js';
@@ -49,28 +49,23 @@ export async function removeOldMarkers(
   { ctx, deciding, plan, fence }: Commit,
   old: OldMarker,
 ): Promise<void> {
-  const remove = (store: FencedStore, marker: ObjectRef, ifMatch?: string): Promise<unknown> =>
-    fence
-      .send({
-        writes() {
-          const condition = store.capabilities.conditionalDelete && ifMatch !== undefined ? { ifMatch } : {};
-          return [{ store, delete: marker, options: condition }];
-        },
-        // A stalled daemon must not delete the marker of this job or a later one.
-        check: async () => (await deciding.readOutcome()) === undefined,
-        async recover(error) {
-          // On S3 the condition needs the permission to read the marker.
-          if (
-            error.kind !== 'access-denied' ||
-            ifMatch === undefined ||
-            !store.capabilities.conditionalDelete
-          )
-            throw error;
-          if (sameEtag((await headOrList(store, marker))?.etag, ifMatch)) await remove(store, marker);
-          return 'done' as const;
-        },
-      })
-      .catch(ignoring('precondition-failed', 'not-found'));
+  async function remove(store: FencedStore, marker: ObjectRef, ifMatch?: string): Promise<void> {
+    const condition = (): DeleteOptions =>
+      store.capabilities.conditionalDelete && ifMatch !== undefined ? { ifMatch } : {};
+    const deleting = fence.send({
+      writes: () => [{ store, delete: marker, options: condition() }],
+      // A stalled daemon must not delete the marker of this job or a later one.
+      check: async () => (await deciding.readOutcome()) === undefined,
+      async recover(error) {
+        // On S3 the condition needs the permission to read the marker.
+        const etag = condition().ifMatch;
+        if (error.kind !== 'access-denied' || etag === undefined) throw error;
+        if (sameEtag((await headOrList(store, marker))?.etag, etag)) await remove(store, marker);
+        return 'done' as const;
+      },
+    });
+    await deleting.catch(ignoring('precondition-failed', 'not-found'));
+  }
   if (old.etag !== undefined) await remove(deciding.root.store, old.object, old.etag);
   const nested: Deletion[] = [];
   for (const deletion of plan.deletions) if (isSuccessMarker(deletion.key)) nested.push(deletion);
@@ -98,22 +93,15 @@ export async function restoreOldMarker(commit: Commit, { object, body }: OldMark
   await eachSet(({ files }) => revokeUploads(ctx, files, limit));
   await new Rollback(ctx, deciding, commit.tolerance, commit.fence).removeOutputs(eachSet);
   const attributes = markerAttributesIn(object.bucket, commit.record?.options.attributes);
-  await commit.fence
-    .send({
-      writes: () => [
-        {
-          store: deciding.root.store,
-          put: object,
-          body,
-          options: { attributes, ...ifAbsent(deciding.root) },
-        },
-      ],
-      async check() {
-        await queue.announceClosing();
-        return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
-      },
-    })
-    .catch(ignoring('precondition-failed', 'conflict'));
+  const options = { attributes, ...ifAbsent(deciding.root) };
+  const restoring = commit.fence.send({
+    writes: () => [{ store: deciding.root.store, put: object, body, options }],
+    async check() {
+      await queue.announceClosing();
+      return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
+    },
+  });
+  await restoring.catch(ignoring('precondition-failed', 'conflict'));
 }
 
 /** False if another writer has changed an object that the job was to overwrite. That writer may not have finished. */

@@ -1,10 +1,9 @@
 import { attributesIn } from '../../core/records/object-attributes.js';
-import { groupsOf } from '../../core/collections/groups-of.js';
+import { groupsOf, groupsUpTo } from '../../core/collections/groups-of.js';
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf, type InlineFile } from '../../core/records/attempt-record.js';
 import type { PutOptions } from '../../ports/object-store.js';
 import { isMadeBy } from '../records/is-made-by.js';
-import type { InlineSource } from '../records/winner-sets.js';
 import type { FencedWrite } from '../fence/fence.js';
 import { groupSize, groupConcurrency, GroupLimit } from '../support/group-limit.js';
 import { headOrList, type Sighting } from '../support/head-or-list.js';
@@ -34,9 +33,9 @@ const maxRounds = 6;
 export async function putInlineFiles(commit: Commit, replaces: Replaces): Promise<InlineResult> {
   const { recordConcurrency } = commit.ctx.options;
   let result: InlineResult = 'visible';
-  // Read one group of pendingsets at a time, and keep only their inline files.
+  // Read one group of pendingsets at a time, and keep only their inline files, which share one check.
   async function* groupsToPut(): AsyncGenerator<readonly InlineFile[]> {
-    for (const sources of groupWinners(commit.sets.inlineSources())) {
+    for (const sources of groupsUpTo(commit.sets.inlineSources(), groupSize, ({ files }) => files)) {
       const inline = await mapLimit(sources, recordConcurrency, async ({ read }) => (await read()).inline);
       for (const group of groupsOf(inline.flat(), groupSize)) {
         if (result !== 'visible') return;
@@ -50,22 +49,6 @@ export async function putInlineFiles(commit: Commit, replaces: Replaces): Promis
     if (put !== 'visible') result = put;
   });
   return result;
-}
-
-/** Groups winners so that their inline files share one check of the fence. A winner with more files forms its own group. */
-function* groupWinners(sources: Iterable<InlineSource>): Generator<readonly InlineSource[]> {
-  let group: InlineSource[] = [];
-  let files = 0;
-  for (const source of sources) {
-    if (files + source.files > groupSize && group.length > 0) {
-      yield group;
-      group = [];
-      files = 0;
-    }
-    group.push(source);
-    files += source.files;
-  }
-  if (group.length > 0) yield group;
 }
 
 async function putEach(

@@ -1,6 +1,5 @@
 import { isUndone } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingSet } from '../../core/records/attempt-record.js';
-import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { isByProtection, isForced } from '../../core/records/outcome.js';
 import { isStoreError, type DeleteOptions, type ObjectHead } from '../../ports/object-store.js';

@@ -6,7 +6,7 @@ import { isStoreError, type CallOptions, type ObjectRef } from '../../ports/obje
 import { unfenced } from '../../ports/signed-writes.js';
 import { randomHex } from '../context.js';
 import type { Root } from '../records/roots.js';
-import { ignoring, toError } from '../support/store-errors.js';
+import { toError, fallback, ignoring } from '../support/store-errors.js';
 import type { ReadsContext } from './context.js';
 
 export interface CheckStoreInput {
@@ -227,7 +227,4 @@ class StoreCheck {
 }
 
 /** A refusal only removes one kind of evidence. If it matters to the job, SetupJob reports it. */
-function ignoreRefusal(error: unknown): undefined {
-  if (!isStoreError(error) || error.isTransient) throw error;
-  return undefined;
-}
+const ignoreRefusal = fallback((error) => isStoreError(error) && !error.isTransient, undefined);

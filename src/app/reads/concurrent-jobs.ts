@@ -4,7 +4,7 @@ import type { ListedDirectories } from '../../core/destination/listed-directorie
 import { idOf, listQueue } from '../queue/list-queue.js';
 import { changesAmong, listChanges, type ListedChange } from '../records/change-records.js';
 import { readDecidingState } from '../records/deciding-states.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { listPrefixes } from '../support/list-all.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -96,15 +96,11 @@ export class ConcurrentJobs {
 
 /** Returns `undefined` if `gc` has deleted the job's state, or part of it. The token may belong to a new job by now. */
 async function stateOf(job: ListedChange): Promise<JobState | undefined> {
-  const { state, isOver } = await readDecidingState(attemptOf(job));
+  const { state, isOver } = await readDecidingState(attemptOf(job.root, job));
   const isSameJob = 'decision' in state && state.decision.plan.startsWith(job.plan);
   return isSameJob && isOver === hasEnded(state) ? state : undefined;
 }
 
 async function isLate(job: ListedChange): Promise<boolean> {
-  return job.writtenMs > ((await attemptOf(job).outcomeMs()) ?? 0) + dateToleranceMs;
-}
-
-function attemptOf({ root, token, jobAttempt }: ListedChange): JobAttempt {
-  return new JobAttempt(root, token, jobAttempt);
+  return job.writtenMs > ((await attemptOf(job.root, job).outcomeMs()) ?? 0) + dateToleranceMs;
 }

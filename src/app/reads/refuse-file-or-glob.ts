@@ -1,7 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import { isStoreError } from '../../ports/object-store.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
+import { headFile } from '../requests/head-file.js';
 
 /** Checks a URI that has nothing below it. For a file or a glob, an empty list would look like a table without rows. */
 export async function refuseFileOrGlob(store: FencedStore, uri: StoreUri): Promise<void> {
@@ -14,12 +14,6 @@ export async function refuseFileOrGlob(store: FencedStore, uri: StoreUri): Promi
 }
 
 async function isFile(store: FencedStore, uri: StoreUri): Promise<boolean> {
-  try {
-    // Some stores mark a directory with an empty object of the same name.
-    return uri.key !== '' && ((await store.head(uri))?.sizeBytes ?? 0) > 0;
-  } catch (error) {
-    // Rights on `table/*` do not include the key `table`.
-    if (isStoreError(error, 'access-denied')) return false;
-    throw error;
-  }
+  // Some stores mark a directory with an empty object of the same name.
+  return ((await headFile(store, uri))?.sizeBytes ?? 0) > 0;
 }

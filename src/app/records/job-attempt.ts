@@ -1,5 +1,6 @@
 import type { TaskName, JobToken } from '../../core/ids.js';
 import { jobState, type JobState } from '../../core/job/job-state.js';
+import type { QueueName } from '../../core/queue/layout.js';
 import {
   decodeAttemptRecord,
   decodeDigested,
@@ -285,4 +286,8 @@ export class JobAttempt {
     for await (const object of listAll(this.root.store, this.bucket, prefix))
       if (!isBeingWritten(object.key)) yield object;
   }
+}
+
+export function attemptOf(root: Root, { token, jobAttempt }: QueueName): JobAttempt {
+  return new JobAttempt(root, token, jobAttempt);
 }

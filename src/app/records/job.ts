@@ -1,3 +1,4 @@
+import { CommitterError } from '../../core/errors.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import { parseUri, type StoreUri } from '../../core/uri.js';
@@ -47,4 +48,8 @@ function destinationOf({ layout }: JobAttempt, { destination }: JobRecord): Stor
   } catch (cause) {
     throw unreadable(layout.job, 'its destination is not a valid URI', cause);
   }
+}
+
+export function stateIsDeleted({ token }: JobAttempt): CommitterError {
+  return new CommitterError('JOB_NOT_FOUND', `job ${token} has already ended, and gc has deleted its state`);
 }

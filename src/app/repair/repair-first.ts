@@ -12,7 +12,7 @@ import { isAbandoned, livenessOf, waitFor } from '../queue/liveness.js';
 import { Poller, unlessCancelled } from '../queue/poller.js';
 import { renewalDueMs } from '../queue/renewal.js';
 import { reportingWaits } from '../queue/waits.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf } from '../records/job-attempt.js';
 import type { DestinationGate } from '../records/destination-gates.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
@@ -20,6 +20,7 @@ import { storeNowMs } from '../records/store-clock.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { isUnreadable } from '../support/refusals.js';
 import { SingleFlight } from '../support/single-flight.js';
+import { fallback } from '../support/store-errors.js';
 import { repairJob } from './repair-job.js';
 
 /** A job that is about to use its destination. */
@@ -119,7 +120,7 @@ export class Predecessors implements DestinationGate {
     if (this.ctx.roots.rootOf(this.newcomer.destination)?.store.capabilities.partsAtFinalName !== true)
       return false;
     const risky = await this.#suspectsThat(async (job) => {
-      const now = await this.#attemptOf(job).readState();
+      const now = await attemptOf(this.newcomer.root, job).readState();
       return now.state === 'rolling-back' || (now.state === 'publishing' && now.decision.overwrites > 0);
     });
     return risky.length > 0;
@@ -143,21 +144,17 @@ export class Predecessors implements DestinationGate {
     for (const job of alike) {
       const failure = this.#failures.get(idOf(job));
       if (failure === undefined) continue;
-      const now = await this.#attemptOf(job).readState();
+      const now = await attemptOf(this.newcomer.root, job).readState();
       // An append is not the rerun of an overwrite.
       if (isOpenCommit(now) && now.decision.deletions === 0) throw failure;
     }
-  }
-
-  #attemptOf({ token, jobAttempt }: QueuedJob): JobAttempt {
-    return new JobAttempt(this.newcomer.root, token, jobAttempt);
   }
 
   /** The jobs of a backfill have the same suspects, so they share the reads. A decision is written only once. */
   #readDecision(job: QueuedJob): Promise<Decision | undefined> {
     return this.ctx.commits.decisions.read(
       listedName(this.newcomer.root, job),
-      () => this.#attemptOf(job).readDecision(),
+      () => attemptOf(this.newcomer.root, job).readDecision(),
       (decision) => decision !== undefined,
     );
   }
@@ -165,10 +162,7 @@ export class Predecessors implements DestinationGate {
   async #suspectsThat(match: (job: QueuedJob) => Promise<boolean>): Promise<QueuedJob[]> {
     const suspects = [...this.#suspects.values()];
     const matches = await mapLimit(suspects, this.ctx.options.recordConcurrency, (job) =>
-      match(job).catch((error: unknown) => {
-        if (isUnreadable(error)) return false;
-        throw error;
-      }),
+      match(job).catch(fallback(isUnreadable, false)),
     );
     return suspects.filter((_, index) => matches[index]);
   }
@@ -224,7 +218,7 @@ export class Predecessors implements DestinationGate {
       const ticket = await readTicket(this.ctx, root, job);
       if (ticket?.scope.overlaps(new Scope([{ uri: destination, isShallow: false }])) === false) return false;
       const isOpen = async (): Promise<boolean> =>
-        isOpenCommit(await this.#attemptOf(job).stateAfter(await this.#readDecision(job)));
+        isOpenCommit(await attemptOf(root, job).stateAfter(await this.#readDecision(job)));
       return await this.ctx.commits.milestones.read(`${listedName(root, job)} open`, isOpen, () => false);
     } catch (error) {
       if (isUnreadable(error)) return true;

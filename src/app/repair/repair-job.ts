@@ -1,5 +1,4 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
-import type { QueueName } from '../../core/queue/layout.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
 import { readPresence } from '../fence/late-requests.js';
@@ -10,7 +9,7 @@ import { RecordStore } from '../records/record-store.js';
 import { CommitQueue } from '../turns/commit-queue.js';
 import { copyRefusal, isCopy } from '../records/copies.js';
 import { readDecidingState } from '../records/deciding-states.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -136,8 +135,4 @@ async function endStaleJob(ctx: PublicationContext, job: Job, liveness: Liveness
   const outcome = (await job.readOutcome())?.value;
   const told = outcome !== undefined && 'reason' in outcome ? outcome.reason : reason;
   ctx.logger.warn('job repaired', { ...fields, result: ending, reason: told });
-}
-
-function attemptOf(root: Root, { token, jobAttempt }: QueueName): JobAttempt {
-  return new JobAttempt(root, token, jobAttempt);
 }

@@ -1,5 +1,6 @@
-import { isStoreError, type ObjectHead, type ObjectRef } from '../../ports/object-store.js';
+import type { ObjectHead, ObjectRef } from '../../ports/object-store.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
+import { ignoring } from '../support/store-errors.js';
 
 /**
  * Checks for a file with the same key as a directory, which would hide the directory's content from Hadoop
@@ -7,11 +8,5 @@ import type { FencedStore } from '../../ports/signed-writes.js';
  * with that policy can have created the file.
  */
 export async function headFile(store: FencedStore, directory: ObjectRef): Promise<ObjectHead | undefined> {
-  if (directory.key === '') return undefined;
-  try {
-    return await store.head(directory);
-  } catch (error) {
-    if (!isStoreError(error, 'access-denied')) throw error;
-    return undefined;
-  }
+  return directory.key === '' ? undefined : store.head(directory).catch(ignoring('access-denied'));
 }

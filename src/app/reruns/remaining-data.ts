@@ -2,7 +2,7 @@ import { isDataFile } from '../../core/destination/data-objects.js';
 import { dataDirectories, isElsewhere } from '../../core/job/key-use.js';
 import { respelledUri } from '../../core/queue/spellings.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import { joinKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { joinKey, parseUri, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { QueueContext } from '../queue/context.js';
 import type { Job } from '../records/job.js';
 import { WinnerSets } from '../records/winner-sets.js';
@@ -69,8 +69,4 @@ function locate({ roots }: QueueContext, destination: StoreUri, name: string): S
   return roots.rootOf(written) === undefined
     ? parseUri(respelledUri(destination, name), 'directory')
     : written;
-}
-
-function prefixOf({ key }: StoreUri): string {
-  return key && `${key}/`;
 }

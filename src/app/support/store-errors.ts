@@ -25,11 +25,17 @@ export function explainNameClash(cause: unknown, uri: string): unknown {
   return new CommitterError('DESTINATION_EXISTS', `cannot write ${uri}: ${cause.message}`, { cause });
 }
 
+/** Returns a handler for `catch` that gives this value after an expected error, and rethrows any other. */
+export function fallback<T>(isExpected: (error: unknown) => boolean, value: T): (error: unknown) => T {
+  return (error) => {
+    if (!isExpected(error)) throw error;
+    return value;
+  };
+}
+
 /** Returns a handler for `catch` that ignores store errors of these kinds, or of any kind if none is given. */
 export function ignoring(...kinds: readonly StoreError['kind'][]): (error: unknown) => undefined {
-  return (error) => {
-    if (!isStoreError(error, ...kinds)) throw error;
-  };
+  return fallback((error) => isStoreError(error, ...kinds), undefined);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { groupsUpTo } from '../../core/collections/groups-of.js';
 import type { TaskAttempt } from '../../core/ids.js';
 import { decodePendingSet, pendingSetDigest, type PendingSet } from '../../core/records/attempt-record.js';
 import type { ClaimedPendingset } from '../../core/records/claimed-pendingset.js';
@@ -95,25 +96,9 @@ async function writeClaims(job: JobAttempt, submitted: readonly DriverPendingset
   return hashes;
 }
 
-interface ToClaim {
-  readonly index: number;
-  readonly record: Uint8Array;
-}
-
-function* chunksOf(submitted: readonly DriverPendingset[]): Generator<readonly ToClaim[]> {
-  let chunk: ToClaim[] = [];
-  let bytes = 0;
-  for (const [index, { record, claimed }] of submitted.entries()) {
-    if (claimed !== undefined) continue;
-    if (bytes + record.length > maxClaimBytes && chunk.length > 0) {
-      yield chunk;
-      chunk = [];
-      bytes = 0;
-    }
-    chunk.push({ index, record });
-    bytes += record.length;
-  }
-  if (chunk.length > 0) yield chunk;
+function chunksOf(submitted: readonly DriverPendingset[]): Iterable<{ index: number; record: Uint8Array }[]> {
+  const unclaimed = submitted.flatMap(({ record, claimed }, index) => (claimed ? [] : { index, record }));
+  return groupsUpTo(unclaimed, maxClaimBytes, ({ record }) => record.length);
 }
 
 async function refuseAborted(

@@ -9,6 +9,7 @@ import { isUnreadable } from '../support/refusals.js';
 import type { QueueContext } from '../queue/context.js';
 import { idOf, readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { waitFor } from '../queue/liveness.js';
+import { fallback } from '../support/store-errors.js';
 import type { Neighbours } from './commit-queue.js';
 import { overdueBlocker, overdueSiblings } from './siblings.js';
 
@@ -66,11 +67,7 @@ export async function findBlocker(
   const ticket = own === undefined ? undefined : await readTicket(ctx, root, own);
   if (own === undefined || ticket === undefined || ticket.number === 0) return undefined;
   const others = jobs.filter((job) => job !== own);
-  try {
-    return await new Blockers(ctx, root, { ...name, ticket }).first({ own, others }, own.renewedMs);
-  } catch (error) {
-    // Another job's damaged record must not hide this job.
-    if (isUnreadable(error)) return undefined;
-    throw error;
-  }
+  const blockers = new Blockers(ctx, root, { ...name, ticket });
+  // Another job's damaged record must not hide this job.
+  return blockers.first({ own, others }, own.renewedMs).catch(fallback(isUnreadable, undefined));
 }

@@ -1,7 +1,7 @@
 import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
 import { isForced } from '../../core/records/outcome.js';
 import { readDecidingState } from '../records/deciding-states.js';
-import { JobAttempt } from '../records/job-attempt.js';
+import { attemptOf, type JobAttempt } from '../records/job-attempt.js';
 import { commitRefusal } from '../records/left-job.js';
 import type { Root } from '../records/roots.js';
 import { mapAhead, mapLimit } from '../support/map-limit.js';
@@ -10,6 +10,7 @@ import type { QueueContext } from '../queue/context.js';
 import { sendingCalls, readPresence, outwait } from '../fence/late-requests.js';
 import { idOf, listedName, type QueuedJob } from '../queue/list-queue.js';
 import { livenessOf } from '../queue/liveness.js';
+import { fallback } from '../support/store-errors.js';
 import type { Neighbours, CommitQueue } from './commit-queue.js';
 import { Poller } from '../queue/poller.js';
 
@@ -47,7 +48,7 @@ export async function overdueBlocker(
     ctx.options.recordConcurrency,
     async (job) =>
       livenessOf(ctx, job, nowMs) === 'overdue' &&
-      (await new JobAttempt(root, job.token, job.jobAttempt).readDecision()) !== undefined &&
+      (await attemptOf(root, job).readDecision()) !== undefined &&
       (await readPresence(ctx, root, job, nowMs)) === 'active',
   );
   return jobs.find((_, index) => blocks[index]);
@@ -100,7 +101,7 @@ export async function hasUnfinishedSibling(ctx: QueueContext, queue: CommitQueue
   const neighbours = await queue.listAgain();
   const { own } = neighbours;
   const mayPublish = async (sibling: QueuedJob): Promise<boolean> => {
-    const attempt = new JobAttempt(root, sibling.token, sibling.jobAttempt);
+    const attempt = attemptOf(root, sibling);
     const has = (milestone: string, read: () => Promise<boolean>): Promise<boolean> =>
       ctx.commits.milestones.read(
         `${listedName(root, sibling)} ${milestone}`,
@@ -119,12 +120,8 @@ export async function hasUnfinishedSibling(ctx: QueueContext, queue: CommitQueue
     return isOpenCommit(state) && !isOver;
   };
   const isUnfinished = async (sibling: QueuedJob): Promise<boolean> => {
-    try {
-      if (!(await mayPublish(sibling))) return false;
-    } catch (error) {
-      // Another job's damaged record must not fail this job, which is published already.
-      if (!isUnreadable(error)) throw error;
-    }
+    // Another job's damaged record must not fail this job, which is published already.
+    if (!(await mayPublish(sibling).catch(fallback(isUnreadable, true)))) return false;
     ctx.logger.info('success marker left to another job', { job: own.token, left_to: sibling.token });
     return true;
   };

@@ -1,8 +1,8 @@
 import { defaultStagingIn, stagingMarkerName } from '../../core/layout/staging-layout.js';
 import { joinKey, type StoreUri } from '../../core/uri.js';
-import { isStoreError } from '../../ports/object-store.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
 import { mapLimit } from '../support/map-limit.js';
+import { ignoring } from '../support/store-errors.js';
 
 const headsAtOnce = 32;
 
@@ -14,12 +14,8 @@ export async function withTeamStaging(
   const markers = await mapLimit(directories, headsAtOnce, async (directory) => {
     const { scheme, bucket, key } = defaultStagingIn(directory);
     if (scheme === 'file') return undefined;
-    try {
-      return await store.head({ bucket, key: joinKey(key, stagingMarkerName) });
-    } catch (error) {
-      if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid')) return undefined;
-      throw error;
-    }
+    const marker = { bucket, key: joinKey(key, stagingMarkerName) };
+    return store.head(marker).catch(ignoring('access-denied', 'key-too-long', 'invalid'));
   });
   return directories.filter((_, index) => markers[index] !== undefined);
 }

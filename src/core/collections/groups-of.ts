@@ -8,3 +8,18 @@ export function* groupsOf<T>(items: Iterable<T>, size: number): Generator<readon
   }
   if (group.length > 0) yield group;
 }
+
+/** Splits the items into groups whose sizes add up to at most `max`. A larger item forms its own group. */
+export function* groupsUpTo<T>(items: Iterable<T>, max: number, sizeOf: (item: T) => number): Generator<T[]> {
+  const group: T[] = [];
+  let size = 0;
+  for (const item of items) {
+    if (size + sizeOf(item) > max && group.length > 0) {
+      yield group.splice(0);
+      size = 0;
+    }
+    group.push(item);
+    size += sizeOf(item);
+  }
+  if (group.length > 0) yield group;
+}

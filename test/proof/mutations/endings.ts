@@ -26,7 +26,11 @@ export const endingMutations: readonly Mutation[] = [
   {
     name: 'winners are aborted with the losers',
     edits: [
-      edit('app/publication/steps.ts', 'const made =', 'await abortLosers(ctx, job);\n    const made ='),
+      edit(
+        'app/publication/steps.ts',
+        'const made =',
+        'await abortLosers(ctx, commit.job);\n    const made =',
+      ),
     ],
     tryFirst: ['one job'],
   },
