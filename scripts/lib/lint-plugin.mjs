@@ -26,7 +26,7 @@ const imports = {
       const message = importProblem(file, name.startsWith('.') ? join(dirname(file), name) : name);
       if (message !== undefined) context.report({ node: source, message });
     },
-    "ImportSpecifier[imported.name='unfenced']"(node) {
+    "Identifier[name='unfenced']"(node) {
       const file = relative(root, context.filename);
       if (file.startsWith('src/app/') && !unfencedFiles.includes(file))
         context.report({

@@ -23,8 +23,8 @@ function isOnLocalDisk({ host }: QueueContext, { uri, staging }: Root): boolean 
 }
 
 /**
- * The calls of a job that may have a request in flight, or may still send one. A call removes its intent only after its
- * last request, and marks it as quiet only if `Fence.mayLand` is false.
+ * The calls of a job that may have a request in flight, or may still send one. A call falls quiet only if `Fence.mayLand`
+ * is false. But one that ends its job removes its intent at once, so nobody outwaits a try that it has had to repeat.
  */
 export function sendingCalls(ctx: QueueContext, root: Root, job: QueuedJob): QueuedCall[] {
   const writesLocally = (): boolean =>

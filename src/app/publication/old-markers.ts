@@ -100,6 +100,7 @@ export async function restoreOldMarker(commit: Commit, { object, body }: OldMark
       await queue.announceClosing();
       return (await isUndoing()) && !(await hasUnfinishedSibling(ctx, queue));
     },
+    isNeeded: async () => 'ifNoneMatch' in options || (await deciding.root.store.head(object)) === undefined,
   });
   await restoring.catch(ignoring('precondition-failed', 'conflict'));
 }

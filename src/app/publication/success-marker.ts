@@ -84,6 +84,7 @@ export async function writeMarker(
   let signed = early !== undefined && ctx.clock.monotonicMs() < early.usableUntilMs ? early.write : undefined;
   // A call that resumes the job must first find out whether a later job has written the marker.
   let condition: PutOptions = isResumed ? ifAbsent(commit.deciding.root) : {};
+  const mustLookFirst = isResumed && condition.ifNoneMatch === undefined;
   let stored: Stored<Outcome> | undefined;
   await commit.fence.send({
     writes: () => [signed ?? markerWrite(commit, record, condition)],
@@ -97,6 +98,7 @@ export async function writeMarker(
       if (excludesSiblings(record)) return true;
       return !(await hasUnfinishedSibling(ctx, queue)) && !(await isDamaged(ctx, queue));
     },
+    isNeeded: async () => !mustLookFirst || !(await hasYoungerMarker(commit, record)),
     async recover(error, tries) {
       // The store protects the marker of a sibling, or of a try whose response was lost. The old one has been deleted.
       if (

@@ -59,6 +59,7 @@ export async function checkThenWrite(
       if (!isSigningQuota(error) || ++waits === maxQuotaWaits) throw error;
     });
     if (send === undefined) continue;
+    waits = 0;
     if (!(await check())) return false;
     try {
       await send();

@@ -3,6 +3,8 @@ import { Fence, type Fenced } from '../../../src/app/fence/fence.js';
 import { PublishedOutcome } from '../../../src/app/fence/published.js';
 import { GroupLimit } from '../../../src/app/support/group-limit.js';
 import type { Context } from '../../../src/app/context.js';
+import type { Commit } from '../../../src/app/publication/commit.js';
+import { writeMarker } from '../../../src/app/publication/success-marker.js';
 import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { StoreError, type ObjectRef, type ObjectStore } from '../../../src/ports/object-store.js';
@@ -151,5 +153,25 @@ it.each([
     expect(requests).toEqual([]);
     await published.write('');
     expect([await checks, requests]).toEqual([held, sent]);
+  },
+);
+
+it.each([
+  [1, 1],
+  [3, 0],
+])(
+  'without conditional PUT, a job published at 2 overwrites a marker from %i %i times',
+  async (lastModifiedMs, times) => {
+    let puts = 0;
+    const store = { capabilities: {}, head: async () => ({ lastModifiedMs }), put: async () => puts++ };
+    const options = { successMarker: true, emptySuccessMarker: true, conflictScope: 'destination' };
+    const commit = {
+      fence: new Fence(ctx),
+      record: { destination: 's3://lake/table', options },
+      deciding: { root: { store, lacksConditionalPut: true }, outcomeMs: async () => 2 },
+      published: { current: async () => ({ value: { outcome: 'published' } }) },
+    };
+    await writeMarker(commit as unknown as Commit, true, undefined);
+    expect(puts).toBe(times);
   },
 );

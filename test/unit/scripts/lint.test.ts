@@ -18,6 +18,7 @@ const faults = [
     'src/app/publication/bypass.ts',
     "import { unfenced as open } from '../../ports/signed-writes.js';",
   ],
+  ['imports', 'src/app/gc/bypass.ts', "export { unfenced as open } from '../../ports/signed-writes.js';"],
   ['no-cycle', 'src/core/a.ts', "import type { B } from './b.js'; export type A = B[];"],
   ['no-cycle', 'src/core/b.ts', "import type { A } from './a.js'; export type B = A[];"],
   ['no-cycle', 'src/core/one.ts', "export * from './other.js';"],
