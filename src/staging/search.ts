@@ -114,9 +114,10 @@ async function inspect(search: Search, directory: StoreUri): Promise<State> {
  *
  * @returns false if that proof has failed for any reason.
  */
-async function mayWrite({ store, random, isReadOnly, call }: Search, staging: StoreUri): Promise<boolean> {
+async function mayWrite({ store, isReadOnly, call }: Search, staging: StoreUri): Promise<boolean> {
   if (isReadOnly || staging.scheme !== 's3') return false;
-  const object = probeIn(staging, random);
+  // The name is fixed, so that objects cannot pile up if the server ignores the condition and denies the DELETE.
+  const object = probeIn(staging, { bytes: (count) => new Uint8Array(count) });
   try {
     await store.put(object, new Uint8Array(), { ifMatch: otherEtag }, { ...call, isExpected: () => true });
     // The server has ignored the condition.

@@ -81,3 +81,18 @@ it('`gc` keeps the findings for a week', async () => {
   await lake.run(gc);
   expect(findings()).not.toContain(before);
 });
+
+it('a bucket gains no object per job if it ignores If-Match and denies deletes at its top', async () => {
+  const { options, memory } = lake.s3;
+  options.before = ({ kind, key, headers }) => {
+    if (kind === 'put') Reflect.deleteProperty(headers, 'if-match');
+    if (kind === 'delete' && key.startsWith('.')) throw new Refusal(403, 'AccessDenied');
+  };
+  const leftAfterJob = async (): Promise<number> => {
+    expect(await lake.run(`publish ${lake.source} s3://old/team/t --mode overwrite`)).toMatchObject({
+      code: 0,
+    });
+    return memory.objects('old').filter(({ key }) => key.startsWith('.')).length;
+  };
+  expect([await leftAfterJob(), await leftAfterJob()]).toEqual([2, 2]);
+});

@@ -14,15 +14,18 @@ it.each([...fakeClouds, fakeS3(['elsewhere', 'object-lock', 'ignores-if-match-on
     const loaded = loadConfig({ env: cloud.settings }).config;
     // After a search, the rehearsal sends the engine's first requests.
     const config = { ...loaded, roots: loaded.roots.map((root) => ({ ...root, absentStagings: [] })) };
+    const found: unknown[] = [];
     const isConfirmed = async (): Promise<boolean> => {
       const app = await buildApp({ config, logger: silent, metrics: unmeasured, driverPid: process.pid });
       await app.probes.get(0)!.run(undefined);
       await app.close();
+      found.push(app.probes.get(0)!.capabilities);
       return app.probes.get(0)!.isConfirmed;
     };
     expect(await isConfirmed()).toBe(false);
     // The requests for the findings have a short deadline, which a busy machine can miss.
     expect((await isConfirmed()) || (await isConfirmed()) || (await isConfirmed())).toBe(true);
+    expect(found.at(-1)).toEqual(found[0]);
     expect(cloud.contents().filter(isProbeKey)).toEqual([]);
   },
 );

@@ -3,7 +3,7 @@ import type { Probed } from './trial.js';
 
 interface Fact {
   /**
-   * Only facts about the server's software are stored. A bucket's settings (versioning, retention, Object Lock) can change
+   * Facts about the server's software are stored. A bucket's settings (versioning, retention, Object Lock) can change
    * at any time, and permissions differ between callers, so each process finds those out itself.
    */
   readonly dependsOn: 'server' | 'bucket' | 'caller';

@@ -173,12 +173,25 @@ export class StoreProbe {
     const rehearsal = this.#trial(place).run((t) => rehearse(t.sibling(stateSuffix), expected));
     const recall = reading.then(async (recalled) => {
       if (recalled === undefined) return undefined;
-      this.capabilities = await expected;
+      const { conditionalDelete, conditionalOverwrite } = (this.capabilities = await expected);
       this.#onRecalled();
-      const isInDoubt = testsStaging && this.capabilities.conditionalDelete;
-      return !isInDoubt || (await stored.surviveWrongEtag(this.#call)) ? recalled.findings : undefined;
+      if (!testsStaging) return recalled.findings;
+      const method = conditionalDelete ? 'DELETE' : conditionalOverwrite && 'PUT';
+      const hasLost = method !== false && !(await stored.surviveWrongEtag(method, this.#call));
+      // Some jobs are refused without conditional overwrites, so an upgrade must be noticed too.
+      const mayHaveGained = !conditionalOverwrite && !recalled.isRecent;
+      if (hasLost || (mayHaveGained && (await this.#trial(place).run(factTests.conditionalOverwrite)).value))
+        throw new StoreError('unsupported', 'the server has changed');
+      return recalled.findings;
     });
-    const [rehearsed, known] = await allEnded([rehearsal.catch(ignoreStoreError), recall]);
+    const forgetIfRejected = async (error: unknown): Promise<undefined> => {
+      if (isStoreError(error, 'unsupported', 'invalid')) await stored.forget();
+      else ignoreStoreError(error);
+    };
+    const [rehearsed, known] = await allEnded([
+      rehearsal.catch(forgetIfRejected),
+      recall.catch(forgetIfRejected),
+    ]);
     return rehearsed && { ...known, ...rehearsed };
   }
 

@@ -6,7 +6,7 @@ import { joinKey } from '../../core/uri.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, ObjectRef, ObjectStore } from '../../ports/object-store.js';
 import { factNames, facts, isFitForStaging, type Findings } from './facts.js';
-import { ignoreStoreError, otherEtag, probeCondition } from './trial.js';
+import { ignoreStoreError, otherEtag, probeCondition, text } from './trial.js';
 
 /** Writers that start together may be throttled on this one key. Probing is then quicker than waiting. */
 const withinMs = 2_000;
@@ -21,6 +21,7 @@ export interface Recalled {
 /** Shares a probe's findings with other processes through the staging root. A failure only costs a full probe. */
 export class StoredFindings {
   readonly #object: ObjectRef;
+  #isForgotten = false;
 
   /** @param settings everything in the configuration that could change the findings. */
   constructor(
@@ -34,7 +35,7 @@ export class StoredFindings {
 
   async read(call: CallOptions): Promise<Recalled | undefined> {
     const found = await this.store.get(this.#object, { ...call, withinMs }).catch(ignoreStoreError);
-    if (found === undefined) return undefined;
+    if (found === undefined || this.#isForgotten) return undefined;
     try {
       const { features, testedMs } = decodeProbeResult(found.body, this.#object.key);
       // An object that is much younger than its content was copied, perhaps from a server that this one has replaced.
@@ -54,15 +55,18 @@ export class StoredFindings {
     await this.store.put(this.#object, body, {}, { ...call, withinMs }).catch(ignoreStoreError);
   }
 
-  /** No response to a job would reveal that a server has begun to ignore If-Match. Such a server deletes the findings here. */
-  async surviveWrongEtag(call: CallOptions): Promise<boolean> {
-    const deletion = probeCondition('If-Match on DELETE', () =>
-      this.store.delete(this.#object, { ifMatch: otherEtag }, { ...call, withinMs }),
-    );
-    return (await deletion.catch(ignoreStoreError))?.value === true;
+  /** No response to a job would reveal that a server has begun to ignore If-Match. Such a server destroys the findings here. */
+  async surviveWrongEtag(method: 'PUT' | 'DELETE', call: CallOptions): Promise<boolean> {
+    const rest = [{ ifMatch: otherEtag }, { ...call, withinMs }] as const;
+    const send = (): Promise<unknown> =>
+      method === 'PUT'
+        ? this.store.put(this.#object, text, ...rest)
+        : this.store.delete(this.#object, ...rest);
+    return (await probeCondition(`If-Match on ${method}`, send)).value;
   }
 
   async forget(): Promise<void> {
+    this.#isForgotten = true;
     await this.store.delete(this.#object, {}, { withinMs }).catch(ignoreStoreError);
   }
 }
@@ -70,8 +74,10 @@ export class StoredFindings {
 function shareable(findings: Findings): ProbeResult['features'] {
   return Object.fromEntries(
     factNames.flatMap((name) => {
-      const found = facts[name].dependsOn === 'server' ? findings[name] : undefined;
+      const [{ dependsOn, restricts }, found] = [facts[name], findings[name]];
       if (found === undefined || found.wasDenied === true) return [];
+      // Obeying a restriction that the bucket has lifted does no harm.
+      if (dependsOn !== 'server' && found.value !== restricts) return [];
       return [[name, { value: found.value, seen: found.seen }]];
     }),
   );

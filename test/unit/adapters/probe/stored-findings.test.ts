@@ -178,6 +178,30 @@ describe('a private engine', () => {
     expect((await probe(own)).lacks('overwrite')).toContain('does not allow');
   });
 
+  it.each([
+    ['delete', 'unsupported'],
+    ['sendPart', 'invalid'],
+  ] as const)('discards even recent findings if a %s is rejected as %s', async (rejected, kind) => {
+    aheadMs = 0;
+    faults.watch(({ op }) => (op === rejected ? { fail: 'before', kind } : undefined));
+    const { capabilities } = await probe(own);
+    expect(capabilities[rejected === 'delete' ? 'conditionalDelete' : 'verifiesPartCrc32']).toBe(false);
+    expect(faults.calls.length).toBeGreaterThan(100);
+  });
+
+  it('notices that a server without conditional deletes loses and regains conditional overwrites', async () => {
+    const [put, remove] = [memory.put.bind(memory), memory.delete.bind(memory)];
+    vi.spyOn(memory, 'delete').mockImplementation((object) => remove(object, {}));
+    const puts = vi.spyOn(memory, 'put');
+    const hasIfMatch = async (): Promise<boolean> => (await probe(own)).capabilities.conditionalOverwrite;
+    expect(await hasIfMatch()).toBe(true);
+    expect(await requestsOfProbe(own)).toBe(short);
+    puts.mockImplementation((object, body, { ifMatch: _, ...options }) => put(object, body, options));
+    expect(await hasIfMatch()).toBe(false);
+    puts.mockImplementation(put);
+    expect(await hasIfMatch()).toBe(true);
+  });
+
   it('tests the listing of uploads before its first use', async () => {
     const list = vi.spyOn(memory, 'listUploads').mockResolvedValue({ uploads: [] });
     const store = new ProbedStore(memory, await probe(own));
