@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ConfigError } from '../config/config.js';
+import { ConfigError, type RootConfig } from '../config/config.js';
 import type { Environment } from '../config/credentials.js';
 import { chosenStaging, parseDestination, spellDestination } from '../config/destination/destination.js';
 import { libraryConfig } from '../config/destination/library-config.js';
@@ -34,6 +34,7 @@ export async function describeRoot(
   env: Environment,
   buildApp: BuildStores,
   notify: (notice: object) => void = ignore,
+  onResolved: (roots: readonly RootConfig[]) => void = ignore,
 ): Promise<object> {
   const { destination: written, staging, store, list } = questionSchema.parse(question);
   const warnings: unknown[] = [];
@@ -53,6 +54,7 @@ export async function describeRoot(
       return { files: fileList(spellDestination(destination, written), files), warnings };
     }
     const { roots } = await resolveStagings(config, { buildApp, logger, destination });
+    onResolved(roots);
     const main = config.stores.get('main');
     // The URIs below are canonical, so they no longer name an OSS endpoint.
     const named =

@@ -4,9 +4,11 @@ import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
 import { SystemClock } from '../adapters/system/clock.js';
+import type { BuildApp } from '../cli/app.js';
 import type { CommandDeps } from '../cli/command.js';
 import { type ExitCode, exitCodes } from '../cli/exit-codes.js';
 import { runCli } from '../cli/run.js';
+import type { RootConfig } from '../config/config.js';
 import type { Environment } from '../config/credentials.js';
 import { describeRoot } from '../staging/describe-root.js';
 
@@ -38,18 +40,21 @@ export async function runForPython(deps: CommandDeps): Promise<ExitCode> {
   globalThis.console = new Console(process.stderr);
   const lines = createInterface(process.stdin);
   const stopped = new Promise<void>((resolve) => lines.once('close', resolve));
+  let resolved: readonly RootConfig[] = [];
   let daemon: Promise<ExitCode> | undefined;
   let cancelIdleTimer: (() => void) | undefined;
   const handle = async (request: Request): Promise<void> => {
     cancelIdleTimer?.();
     switch (request.kind) {
       case 'question':
-        reply(await answer(request, deps));
+        reply(await answer(request, deps, (roots) => (resolved = roots)));
         if (daemon === undefined) cancelIdleTimer = new SystemClock().after(idleMs, () => lines.close());
         break;
       case 'serve':
         reply({});
-        daemon = serve(request, deps, stopped).finally(() => lines.close());
+        daemon = serve(request, { ...deps, buildApp: afterSearch(resolved, deps.buildApp) }, stopped).finally(
+          () => lines.close(),
+        );
         break;
       case 'stop':
         lines.close();
@@ -62,9 +67,13 @@ export async function runForPython(deps: CommandDeps): Promise<ExitCode> {
 }
 
 /** Returns `null` after an unexpected error, which must not end the daemon of other jobs. */
-async function answer(question: Question, { io, buildApp }: CommandDeps): Promise<object | null> {
+async function answer(
+  question: Question,
+  { io, buildApp }: CommandDeps,
+  onResolved: (roots: readonly RootConfig[]) => void,
+): Promise<object | null> {
   try {
-    return await describeRoot(question, { ...io.env, ...question.variables }, buildApp, reply);
+    return await describeRoot(question, { ...io.env, ...question.variables }, buildApp, reply, onResolved);
   } catch (error) {
     io.stderr.write(`${inspect(error)}\n`);
     return null;
@@ -90,6 +99,17 @@ function serve(
       return deps.onStopSignal(callback);
     },
   });
+}
+
+/**
+ * Tells the store check which roots a search has just reached, which saves it a round. The search's list of absent
+ * staging roots is not passed on, because it would go stale during the daemon's life.
+ */
+function afterSearch(resolved: readonly RootConfig[], buildApp: BuildApp): BuildApp {
+  const reached = resolved.filter((root) => root.absentStagings !== undefined).map((root) => root.uri);
+  const mark = (root: RootConfig): RootConfig =>
+    reached.includes(root.uri) ? { ...root, absentStagings: [] } : root;
+  return ({ config, ...deps }) => buildApp({ ...deps, config: { ...config, roots: config.roots.map(mark) } });
 }
 
 function reply(message: object | null): void {
