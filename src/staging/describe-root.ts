@@ -62,6 +62,9 @@ export async function describeRoot(
     return {
       destination: spellDestination(destination, written),
       store: { ...derived.stores.main, ...named },
+      isSearchRefused:
+        destination.key !== '' &&
+        roots.some((root) => root.searchesStaging === true && root.absentStagings === undefined),
       roots: roots.map((root) => ({
         uri: root.uri,
         staging: formatUri(root.staging),

@@ -91,6 +91,17 @@ def test_pyarrow_does_not_replace_a_file_that_appeared_since_its_last_write(
     assert lake.read(destination)["day=1/part-0.csv"] == b"old"
 
 
+def test_pyarrow_looks_for_each_file_if_the_table_cannot_be_listed(
+    lake: Lake, destination: str
+) -> None:
+    lake.write(destination, {"day=1/part-0.csv": b"old"})
+    with commitbridge.job(destination) as job:
+        lake.faults.answer = lambda _, path: (400, "Invalid") if "max-keys=1000" in path else None
+        with pytest.raises(pa.ArrowInvalid, match="has a file of that name"):
+            write_days(job, range(1, 2))
+        lake.faults.answer = lambda *_: None
+
+
 def test_a_failed_listing_fails_both_pyarrow_and_the_commit(lake: Lake, destination: str) -> None:
     lake.write(destination, {"day=1/old": b""})
     with pytest.raises(PermissionError), commitbridge.job(destination) as job:

@@ -83,8 +83,9 @@ def test_a_program_starts_one_process_for_jobs_in_several_tables(
 
 def test_a_killed_daemon_is_replaced_for_the_next_job(tmp_path: Path) -> None:
     program = """
-import sys, psutil, commitbridge
+import signal, sys, psutil, commitbridge
 
+signal.signal(signal.SIGPIPE, signal.SIG_DFL)
 for name in "ab":
     with commitbridge.job(sys.argv[1]) as job:
         job.open(name).close()
@@ -94,6 +95,32 @@ for name in "ab":
 """
     run(program, tmp_path)
     assert files_in(tmp_path) == {"a": b"", "b": b""}
+
+
+ON_TERMINAL = """
+import fcntl, os, signal, sys, termios, commitbridge
+
+os.setsid()
+signal.signal(signal.SIGHUP, signal.SIG_IGN)
+fcntl.ioctl(os.openpty()[1], termios.TIOCSCTTY, 0)
+commitbridge.job(sys.argv[1], storage_options={"profile": "mfa"}).commit()
+"""
+
+
+def test_a_credential_helper_can_prompt_on_the_terminal(
+    lake: Lake, destination: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    keys = {"AccessKeyId": lake.store.access_key, "SecretAccessKey": lake.store.secret_key}
+    (tmp_path / "keys").write_text(json.dumps({"Version": 1, **keys}))
+    (tmp_path / "helper").write_text("cat cache || { echo Code: >/dev/tty && tee cache <keys; }")
+    (tmp_path / "config").write_text(
+        f"[profile mfa]\nregion = {lake.store.region}\ncredential_process = sh helper\n"
+    )
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("COMMITBRIDGE_ENDPOINTS")
+    monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
+    run(ON_TERMINAL, destination)
+    assert lake.read(destination) == {"_SUCCESS": b""}
 
 
 def test_jobs_with_different_settings_for_one_bucket_do_not_share_a_daemon(

@@ -60,6 +60,26 @@ def test_eight_parts_at_once_pass_through_the_daemon(
     assert waves.most == 8
 
 
+def test_uploads_continue_if_no_more_threads_can_start(monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(thread: threading.Thread) -> None:
+        raise RuntimeError("can't start new thread")
+
+    transfers, released = Transfers(), threading.Event()
+    transfers.submit(1, lambda: released.wait(240))
+    with monkeypatch.context() as patch:
+        patch.setattr(threading.Thread, "start", refuse)
+        queued = transfers.submit(1, lambda: "sent")
+    released.set()
+    assert queued.result() == "sent"
+
+
+def test_idle_connections_are_kept_for_two_hosts_only() -> None:
+    http = Transfers().http
+    for port in range(1, 5):
+        http.connection_from_host("127.0.0.1", port)  # This opens no connection.
+    assert len(http.pools) == 2
+
+
 def with_spares(count: int) -> Transfers:
     transfers = Transfers()
     for _ in range(count):

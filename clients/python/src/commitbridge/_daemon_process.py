@@ -112,6 +112,8 @@ class DaemonProcess:
     # files that the next three methods use, which makes them raise ValueError.
 
     def _send(self, request: str) -> None:
+        if not self.is_running:  # The write would kill a program that does not ignore SIGPIPE.
+            return
         with suppress(BrokenPipeError, ValueError):
             self._requests.write(f"{request}\n".encode())
             self._requests.flush()

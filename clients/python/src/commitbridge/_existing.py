@@ -64,6 +64,7 @@ class ExistingFiles:
         self.is_repeated_run = False
         """Whether an earlier run was published. Its changes must not fail this run's writes."""
         self.is_on_disk = destination.startswith("file:")
+        self.try_first_page = client.try_first_page
         self._client = client
         self._destination = destination
         self._storage_options = storage_options or {}

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Callable, Iterator
-from itertools import islice
+from collections.abc import Callable
 
-from commitbridge._errors import AccessDeniedError
+from commitbridge._errors import CommitbridgeError
 from commitbridge._existing import parents
-from commitbridge.v1.job_service_pb2 import ListedFile
+from commitbridge.v1.job_service_pb2 import ListFilesResponse
 
 MAX_FILES = 1_000
 """The size of one page. A larger destination is not listed."""
@@ -20,10 +19,10 @@ MAX_AGE_SECONDS = 5.0
 class RecentListing:
     """PyArrow opens at most 8 files at once, so a request for each would delay it for seconds."""
 
-    def __init__(self, list_all: Callable[[], Iterator[ListedFile]]) -> None:
-        self._list_all = list_all
+    def __init__(self, try_page: Callable[[int], ListFilesResponse]) -> None:
+        self._try_page = try_page
         self._paths: set[str] | None = set()
-        """None once the destination has turned out to be too large, or its listing was denied."""
+        """None once the destination has turned out to be too large, or its listing has failed."""
         self._expiry = 0.0
         self._lock = threading.Lock()
 
@@ -40,9 +39,9 @@ class RecentListing:
 
     def _list(self) -> set[str] | None:
         try:
-            paths = [file.path for file in islice(self._list_all(), MAX_FILES)]
-        except AccessDeniedError:  # The job may have rights on its own partitions only.
+            page = self._try_page(MAX_FILES)
+        except CommitbridgeError:  # The cause may be a file or a partition that the job never uses.
             return None
-        if len(paths) == MAX_FILES:
+        if page.next_page_token:
             return None
-        return {each for path in paths for each in (path, *parents(path))}
+        return {each for file in page.files for each in (file.path, *parents(file.path))}

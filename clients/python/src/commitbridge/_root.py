@@ -93,11 +93,7 @@ def list_without_daemon(
     settings = store_settings(text, storage_options, store)
     question, variables = _question(text, chosen, settings, list=True)
     # A long list would keep the daemon of running jobs busy, and would enlarge its heap.
-    process = DaemonProcess(variables, is_detached=False)
-    try:
-        answer = _retry(partial(process.ask, question))
-    finally:
-        process.stop()
+    answer = _ask_attached(question, variables)
     _log_warnings(answer)
     return [file["uri"] for file in answer["files"]]
 
@@ -153,7 +149,28 @@ def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: fl
 
 
 def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False) -> Any:
-    return _retry(partial(processes().ask, question, variables, is_local=is_local))
+    answer = _retry(partial(processes().ask, question, variables, is_local=is_local))
+    if answer["isSearchRefused"] and _has_terminal():
+        # A credential helper may have to prompt for a code. The daemon then uses what it caches.
+        return _ask_attached(question, variables)
+    return answer
+
+
+def _ask_attached(question: str, variables: Mapping[str, str]) -> Any:
+    """Asks a new process, which shares the program's terminal."""
+    process = DaemonProcess(variables, is_detached=False)
+    try:
+        return _retry(partial(process.ask, question))
+    finally:
+        process.stop()
+
+
+def _has_terminal() -> bool:
+    try:
+        os.close(os.open("/dev/tty", os.O_RDONLY))
+    except OSError:
+        return False
+    return True
 
 
 def _retry(ask: Callable[[Notify], Any]) -> Any:

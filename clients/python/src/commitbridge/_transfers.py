@@ -28,11 +28,13 @@ class Transfers:
 
     def __init__(self) -> None:
         self._threads = ThreadPoolExecutor(PARTS_AT_ONCE, "commitbridge-upload")
+        self._has_thread = False
         self._capacity = threading.Condition()
         self._bytes = 0
         self._spares: list[bytearray] = []
         self.streaming = threading.Semaphore(STREAMED_AT_ONCE)
         self.http = urllib3.PoolManager(
+            num_pools=2,  # Each host keeps its idle sockets, and macOS allows 256 open files.
             maxsize=PARTS_AT_ONCE,
             retries=False,
             ssl_context=store_context(),
@@ -52,17 +54,37 @@ class Transfers:
             while sum(map(len, self._spares[:-1])) > max(0, BYTES_AT_ONCE - self._bytes):
                 del self._spares[0]
 
-        def run() -> _Result:
+        future: Future[_Result] = Future()
+
+        def run() -> None:
+            if not future.set_running_or_notify_cancel():
+                return
             try:
-                return work()
-            finally:
-                self._release(size)
+                try:
+                    result = work()
+                finally:
+                    self._release(size)
+            except BaseException as error:
+                future.set_exception(error)
+            else:
+                future.set_result(result)
 
         try:
-            return self._threads.submit(run)
+            self._enqueue(run)
         except BaseException:
-            self._release(size)
+            if future.cancel():
+                self._release(size)
             raise
+        return future
+
+    def _enqueue(self, run: Callable[[], None]) -> None:
+        try:
+            self._threads.submit(run)
+            self._has_thread = True
+        except RuntimeError as error:
+            # The executor queues the work before it adds a thread, so an existing one will run it.
+            if not self._has_thread or "can't start new thread" not in str(error):
+                raise
 
     def keep(self, stored: bytearray) -> None:
         """Keeps a buffer for reuse, because new memory costs a page fault for every 4 KiB."""

@@ -29,7 +29,7 @@ class View:
     """
 
     def __init__(self, existing: ExistingFiles) -> None:
-        self.recent_listing = RecentListing(existing.list_all)
+        self.recent_listing = RecentListing(existing.try_first_page)
         self._existing = existing
         self._files: dict[str, OutputFile] = {}
         self._directories: dict[str, set[str]] = {"": set()}
