@@ -137,6 +137,43 @@ describe('a rollback of inline files', () => {
   );
 });
 
+describe('after a commit that succeeded with a retry', () => {
+  async function overwriteWithTimeout(failing: StoreCall['op'], options: MemoryDaemonOptions = {}) {
+    await (await table.job(['a'], append)).job.commit();
+    const { job, daemon } = await table.job(['b'], replace, { on: await start({ retry: true, ...options }) });
+    let tries = 0;
+    daemon.faults.watch(({ op }) =>
+      op === failing && ++tries === 1 ? { fail: 'before', kind: 'timeout' } : undefined,
+    );
+    await job.commit();
+    expect(tries).toBeGreaterThan(1);
+    return daemon;
+  }
+
+  // The first try could delete or replace a file of the next job.
+  it.each(['delete', 'sendPut'] as const)(
+    'the next overwrite outwaits an unanswered %s, even if its daemon has stopped',
+    async (op) => {
+      await (await overwriteWithTimeout(op)).app.close();
+      const next = await table.job(['a'], replace);
+      next.job.commit().catch(() => undefined);
+      await expect.poll(() => waitsOf(next.daemon)).toMatch(forRequests);
+      expect(table.names()).toEqual(['b']);
+    },
+  );
+
+  it('the daemon leaves the queue when the unanswered request has expired', async () => {
+    await overwriteWithTimeout('delete', { requestBoundMs: 300 });
+    await expect.poll(() => table.queued()).toEqual([]);
+  });
+
+  it('the next overwrite does not wait for a Complete, which takes effect only once', async () => {
+    await overwriteWithTimeout('complete');
+    await (await table.job(['a'], replace)).job.commit();
+    expect(table.names()).toEqual(['a']);
+  });
+});
+
 describe('a commit waits for no timer', () => {
   it('after a daemon with queued commits has shut down', async () => {
     const resume = await (await table.job(['a1', 'a2'], replace)).commitHalf();

@@ -44,6 +44,7 @@ const sender = Symbol('sender');
 /** A write that is signed already. Only this file can send it. */
 export type Signed = Readonly<Record<typeof sender, Send>>;
 
+type Kind = 'write' | 'complete';
 type Recovery = 'retry' | 'done';
 
 export interface Fenced<T> {
@@ -76,7 +77,8 @@ export class Fence {
   #renewed = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
   #inFlight = 0;
-  #unansweredMs = -Infinity;
+  /** When a request of each kind last went unanswered. */
+  readonly #unansweredMs = { write: -Infinity, complete: -Infinity };
 
   /** @param writeIntents is omitted by a rollback outside the commit queue, which announces its DELETEs instead. */
   constructor(
@@ -86,8 +88,12 @@ export class Fence {
 
   /** True if a request is in flight, or went unanswered so recently that it may still take effect. */
   get mayLand(): boolean {
-    const { clock, options } = this.ctx;
-    return this.#inFlight > 0 || clock.monotonicMs() < this.#unansweredMs + options.requestBoundMs;
+    return this.#inFlight > 0 || this.landsWithinMs('write') > 0 || this.landsWithinMs('complete') > 0;
+  }
+
+  /** Unlike a Complete, an unanswered write can take effect even after its retry has succeeded. */
+  landsWithinMs(kind: Kind): number {
+    return this.#unansweredMs[kind] + this.ctx.options.requestBoundMs - this.ctx.clock.monotonicMs();
   }
 
   /** Sends the writes of all items, in as many rounds as they need. Returns false if a check has failed. */
@@ -123,7 +129,11 @@ export class Fence {
     store: FencedStore,
     ...[upload, parts, options, call]: Parameters<ObjectStore['complete']>
   ): Promise<PutResult> {
-    return this.#track((tracked) => unfenced(store).complete(upload, parts, options, tracked), call);
+    return this.#track(
+      'complete',
+      (tracked) => unfenced(store).complete(upload, parts, options, tracked),
+      call,
+    );
   }
 
   async signAndRenew(write: FencedWrite): Promise<Signed> {
@@ -181,7 +191,7 @@ export class Fence {
   ): Promise<Recovery> {
     if ((await how.isNeeded?.(each.item, round)) === false) return 'done';
     try {
-      for (const write of each.writes) await this.#track(write[sender]);
+      for (const write of each.writes) await this.#track('write', write[sender]);
       return 'done';
     } catch (error) {
       if (mayHaveExpired(error)) {
@@ -193,25 +203,24 @@ export class Fence {
     }
   }
 
-  #track<T>(send: (call: CallOptions) => Promise<T>, call?: CallOptions): Promise<T> {
+  #track<T>(kind: Kind, send: (call: CallOptions) => Promise<T>, call?: CallOptions): Promise<T> {
     const onRepeat: CallOptions['onRepeat'] = (error) => {
-      this.#noteFailure(error);
+      this.#noteFailure(kind, error);
       call?.onRepeat?.(error);
+    };
+    const onEnd = (resultOrError: unknown): void => {
+      this.#noteFailure(kind, resultOrError);
+      this.#inFlight--;
     };
     const sent = send({ ...call, onRepeat });
     this.#inFlight++;
-    sent.then(this.#ended, this.#ended);
+    sent.then(onEnd, onEnd);
     return sent;
   }
 
-  readonly #ended = (resultOrError: unknown): void => {
-    this.#noteFailure(resultOrError);
-    this.#inFlight--;
-  };
-
   /** A 5xx counts as unanswered, because it may come from a gateway whose server is still working on the request. */
-  #noteFailure(error: unknown): void {
+  #noteFailure(kind: Kind, error: unknown): void {
     if (isStoreError(error, 'unavailable', 'timeout', 'cancelled'))
-      this.#unansweredMs = this.ctx.clock.monotonicMs();
+      this.#unansweredMs[kind] = this.ctx.clock.monotonicMs();
   }
 }

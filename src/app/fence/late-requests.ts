@@ -24,7 +24,7 @@ function isOnLocalDisk({ host }: QueueContext, { uri, staging }: Root): boolean 
 
 /**
  * The calls of a job that may have a request in flight, or may still send one. A call falls quiet only if `Fence.mayLand`
- * is false. But one that ends its job removes its intent at once, so nobody outwaits a try that it has had to repeat.
+ * is false. One that finishes its job keeps its intent for `Fence.landsWithinMs`.
  */
 export function sendingCalls(ctx: QueueContext, root: Root, job: QueuedJob): QueuedCall[] {
   const writesLocally = (): boolean =>

@@ -35,7 +35,7 @@ type State =
   | 'announced' // the call has only an intent, which it may withdraw
   | 'queued' // the job has a ticket, so the intent must stay until the job has ended
   | 'publishing' // the call may be changing the destination
-  | 'done' // the job is done, and the call has no request in flight
+  | 'done' // the job is done, and the call sends nothing more
   | 'left'; // the call renews its intent no more
 
 /** The queue as one call sees it. */
@@ -188,6 +188,7 @@ export class CommitQueue {
   /** Leaves the queue after the job is done, if that needs no listing. Returns the keys that the caller must delete. */
   async vacate(): Promise<string[]> {
     if (this.isRepair || this.#listedCalls !== 1 || !this.ctx.options.cleanup) return [];
+    if (this.fence.landsWithinMs('write') > 0) return [];
     await this.#stop();
     return [...this.#keys, this.#ticketKey];
   }
@@ -198,6 +199,8 @@ export class CommitQueue {
     await this.#stop();
     if (state === 'announced') return this.#delete(this.#keys);
     if (state !== 'done' && !(await this.#wasCancelled())) return this.fallQuiet();
+    const lateMs = state === 'done' ? this.fence.landsWithinMs('write') : 0;
+    if (lateMs > 0) await this.ctx.clock.sleep(lateMs, this.ctx.background.closing);
     if (this.#listedCalls === 1) return this.#delete([...this.#keys, this.#ticketKey]);
     await this.#delete(this.#keys);
     await this.#removeOtherCalls();
