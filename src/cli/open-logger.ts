@@ -20,7 +20,7 @@ export function openQuietLogger(config: Config, io: CliIo): WinstonLogger {
 }
 
 /**
- * For `publish` and `ls`. A warning without fields, or with only `why`, is a sentence for the user. It is printed in the
+ * For `publish` and `ls`. A warning without fields, or with only `why`, is a message for the user. It is printed in the
  * command's words, and as plain text like the command's errors, unless the user asked for a format or for silence.
  */
 export function openClientLogger(

@@ -6,7 +6,7 @@
  * - Renew: the call's intent in the commit queue is then at most {@link leaseMs} older than the signature.
  * - Check: a new request shows that the write is still allowed. For a replaced file, that is published.ts.
  * - Send: the store client may repeat the request with the same signature. Any other retry is signed and checked again.
- * - Wait: whoever follows the job lets all writes that passed a check arrive or expire (late-requests.ts).
+ * - Wait: the next job or the rollback lets all writes that passed a check arrive or expire (late-requests.ts).
  *
  * A daemon that stalls before the check fails it. One that stalls after the check has signed before the job ended, so
  * the later job outwaits its signature. If the store cannot presign, only the ETag protects against that second stall.
