@@ -14,13 +14,13 @@ describe('deploy/config.example.yaml', () => {
 describe('renderConfigDocs', () => {
   it('the generated configuration reference shows each key’s type, default and description', () => {
     expect(renderConfigDocs()).toContain(
-      '| `log.level` | debug \\| info \\| warn \\| error | `info` | Minimum level to log. |',
+      '- **`log.level`** (debug | info | warn | error; default `info`). Minimum level to log.',
     );
   });
 
   it('the generated configuration reference includes the nested keys of stores and roots', () => {
     const text = renderConfigDocs();
-    expect(text).toContain('| `stores.NAME.credentials.secretAccessKeyFile` |');
-    expect(text).toContain('| `roots[].staging` |');
+    expect(text).toContain('- **`stores.NAME.credentials.secretAccessKeyFile`** (');
+    expect(text).toContain('- **`roots[].staging`** (');
   });
 });
