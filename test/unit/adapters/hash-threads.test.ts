@@ -1,27 +1,23 @@
-import { createHash, hash, randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi, type MockInstance } from 'vitest';
 import { hashPart } from '../../../src/adapters/system/hash-threads.js';
 import { S3ObjectStore } from '../../../src/adapters/s3/s3-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
 import { startScriptedServer } from './scripted-server.js';
-
-vi.mock('node:crypto', async (original) => {
-  const crypto = await original<{ hash: typeof hash }>();
-  return { ...crypto, hash: vi.fn(crypto.hash) };
-});
 
 const mebibyte = 1024 * 1024;
 const bytes = randomBytes(9 * mebibyte);
 const part = bytes.subarray(0, mebibyte);
 const upload = { bucket: 'bucket', key: 'k', uploadId: 'u' };
 const digestOf = (algorithm: string, body: Buffer) => createHash(algorithm).update(body).digest();
-const largeHashesOnMainThread = () =>
-  vi.mocked(hash).mock.calls.filter(([, body]) => Buffer.byteLength(body) >= mebibyte).length;
+let posted: MockInstance<Worker['postMessage']>;
+const bytesGivenToThreads = () =>
+  posted.mock.calls.reduce((sum, [piece]) => sum + (piece as { bytes: number }).bytes, 0);
 
 beforeEach(() => {
-  vi.mocked(hash).mockClear();
+  posted = vi.spyOn(Worker.prototype, 'postMessage');
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -37,23 +33,21 @@ it('more concurrent parts than threads each get their own digest', async () => {
   const digests = await Promise.all(cases.map(([algorithm, body]) => hashPart(algorithm, body)));
 
   expect(digests).toEqual(cases.map(([algorithm, body]) => digestOf(algorithm, body)));
-  expect(largeHashesOnMainThread()).toBe(0);
+  expect(bytesGivenToThreads()).toBe(sizes.filter((size) => size >= mebibyte).reduce((a, b) => a + b));
 });
 
-it('if threads die, the main thread hashes their parts, and later parts get new threads', async () => {
-  const broken = vi.spyOn(Worker.prototype, 'postMessage');
-  broken.mockImplementationOnce(function (this: Worker) {
+it('if a thread dies, its part is still hashed, and the next part gets another thread', async () => {
+  posted.mockImplementationOnce(function (this: Worker) {
     this.postMessage({ algorithm: 'unknown', isFirst: true });
   });
 
   expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
   expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
-  expect(largeHashesOnMainThread()).toBe(1);
+  expect(new Set(posted.mock.contexts).size).toBe(2);
 });
 
 it('an idle thread ends, and is not used again', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
-  const posted = vi.spyOn(Worker.prototype, 'postMessage');
   await hashPart('md5', part);
   const exited = once(posted.mock.contexts[0] as Worker, 'exit');
 
@@ -65,7 +59,6 @@ it('an idle thread ends, and is not used again', async () => {
 });
 
 it('a thread reserves little address space, which a scheduler may limit', async () => {
-  const posted = vi.spyOn(Worker.prototype, 'postMessage');
   await hashPart('md5', part);
   expect((posted.mock.contexts[0] as Worker).resourceLimits?.codeRangeSizeMb).toBe(8);
 });
@@ -79,7 +72,7 @@ it('over plain HTTP, a part carries its MD5 and its SHA-256', async () => {
     'content-md5': digestOf('md5', part).toString('base64'),
     'x-amz-content-sha256': digestOf('sha256', part).toString('hex'),
   });
-  expect(largeHashesOnMainThread()).toBe(0);
+  expect(bytesGivenToThreads()).toBe(2 * part.length);
 });
 
 // The buffer may hold another part by then, and the checksum would match those bytes.
