@@ -29,6 +29,5 @@ export const entries: Readonly<Record<string, Entry>> = {
     benchmark: 'data',
     args: '--rounds 3 --planes direct,direct_unchecked,s3a,stream,disk',
   },
-  scale: { title: 'A commit at S3’s rate limits', benchmark: 'scale', args: '--files 50000' },
-  heap: { title: 'The daemon’s heap after many jobs', benchmark: 'heap', args: '' },
+  scale: { title: 'A commit at S3’s rate limits', benchmark: 'scale', args: '--files 30000' },
 };
