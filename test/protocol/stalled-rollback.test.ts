@@ -65,6 +65,27 @@ it('a rollback waits while a DELETE of another call is in flight, and no longer'
   expect(await waiting).toEqual({ published: false });
 });
 
+it.each(['before', 'after'] as const)(
+  'a rollback outwaits a DELETE that timed out %s its effect, although its retry was answered',
+  async (fail) => {
+    const { client, memory, faults } = await startMemoryDaemon({ completeConcurrency: 1 });
+    const job = new TestJob(client, memory);
+    await publishHalf(job, faults);
+    const other = await startMemoryDaemon({ memory, retry: true, requestBoundMs: 3_600_000 });
+    let tries = 0;
+    other.faults.watch((call) => (isDelete(call) && ++tries === 1 ? { fail, kind: 'timeout' } : undefined));
+    job
+      .through(other.client)
+      .abort()
+      .catch(() => undefined);
+    await expect
+      .poll(() => other.logs.map(({ message }) => message))
+      .toContain('rollback waits for requests');
+    expect(job.visible()).toEqual({});
+    expect(job.fact('outcome.json')).toMatchObject({ outcome: 'rollback' });
+  },
+);
+
 it.each([
   ['announces its DELETEs on a network disk', false, 1],
   ['announces nothing on a local disk', true, 0],

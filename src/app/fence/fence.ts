@@ -96,6 +96,10 @@ export class Fence {
     return this.#unansweredMs[kind] + this.ctx.options.requestBoundMs - this.ctx.clock.monotonicMs();
   }
 
+  hasUnansweredWriteSince(monotonicMs: number): boolean {
+    return this.#unansweredMs.write >= monotonicMs;
+  }
+
   /** Sends the writes of all items, in as many rounds as they need. Returns false if a check has failed. */
   async sendAll<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
     const { concurrency = 1, limit, throttle } = how;

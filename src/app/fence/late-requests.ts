@@ -13,7 +13,7 @@ import { listAll } from '../support/list-all.js';
 import { allDone } from '../support/map-limit.js';
 import { isRefusal } from '../support/refusals.js';
 import { fallback, ignoring } from '../support/store-errors.js';
-import { leaseMs } from './fence.js';
+import { leaseMs, type Fence } from './fence.js';
 
 /** A network can deliver the request of a dead process. A local disk cannot. */
 function isOnLocalDisk({ host }: QueueContext, { uri, staging }: Root): boolean {
@@ -161,8 +161,10 @@ const namePrefix = 'rollback';
 export async function announcingDeletes(
   ctx: QueueContext,
   deciding: JobAttempt,
+  fence: Fence,
   work: (announce: () => Promise<unknown>) => Promise<void>,
 ): Promise<void> {
+  const startMs = ctx.clock.monotonicMs();
   let announced: Promise<string | undefined> | undefined;
   const write = async (): Promise<string | undefined> => {
     if (isOnLocalDisk(ctx, deciding.root)) return undefined;
@@ -171,6 +173,8 @@ export async function announcingDeletes(
     return deciding.writeLedgerSegment(name, 0, []).catch(fallback(isRefusal, undefined));
   };
   const withdraw = async (): Promise<void> => {
+    // The first try of a DELETE can take effect after its retry has been answered.
+    if (fence.hasUnansweredWriteSince(startMs)) return;
     const key = await announced;
     if (key !== undefined) await deciding.records.delete(key).catch(ignoring());
   };

@@ -141,7 +141,7 @@ export class Rollback {
 
   /** Deletes the objects at the winners' final keys that are provably this job's. */
   removeOutputs(winners: EachWinner, observe: ObserveKey = () => undefined): Promise<void> {
-    return announcingDeletes(this.ctx, this.deciding, (announce) =>
+    return announcingDeletes(this.ctx, this.deciding, this.fence, (announce) =>
       this.#visitOutputs(winners, (file) => this.#deleteOwn(file, announce), observe),
     );
   }

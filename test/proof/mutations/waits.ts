@@ -11,6 +11,16 @@ export const waitMutations: readonly Mutation[] = [
     tryFirst: ['restart without recovery, in publication, as little as a store may'],
   },
   {
+    name: 'waits: a rollback forgets the first try of a DELETE',
+    edits: [edit(lateRequests, 'if (fence.hasUnansweredWriteSince(startMs)) return;', '')],
+    tryFirst: ['waits, a rollback retries a DELETE'],
+  },
+  {
+    name: 'waits: a commit forgets the first try of a DELETE',
+    edits: [edit('app/fence/fence.ts', 'this.#noteFailure(kind, error);', '')],
+    tryFirst: ['waits, an overwrite retries a DELETE'],
+  },
+  {
     name: 'waits: a call with an unanswered request falls quiet',
     edits: [edit(queue, 'if (this.fence.mayLand || ', 'if (')],
     tryFirst: ['waits, a PUT outlives its call'],

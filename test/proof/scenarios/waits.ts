@@ -61,6 +61,22 @@ function abortDuringSlowPut(
 
 const timeout = (): Promise<never> => Promise.reject(new StoreError('timeout', 'no response'));
 
+/** Each DELETE of the first daemon times out and is retried. Its first try arrives {@link slowMs} later. */
+function repeatDeletes({ world }: Stage): void {
+  const daemon = world.daemon();
+  const store = unfenced(daemon.context.roots.all[0]!.store);
+  const send = store.sendDelete.bind(store);
+  store.sendDelete = (prepared, call) => {
+    if (daemon.isDead) return send(prepared, call);
+    world
+      .pass(slowMs)
+      .then(() => world.raw.sendDelete(prepared))
+      .catch(() => undefined);
+    call?.onRepeat?.(new StoreError('timeout', 'no response'));
+    return send(prepared, call);
+  };
+}
+
 export const waitScenarios: readonly Scenario[] = [
   abortDuringSlowPut(
     { name: 'waits, a PUT outlives its call', about: 'a rollback waits for a PUT that was never answered' },
@@ -85,6 +101,38 @@ export const waitScenarios: readonly Scenario[] = [
         call?.isUrgent === true && call.withinMs !== undefined ? timeout() : put(object, body, options, call);
     },
   ),
+  sharedTable({
+    name: 'waits, an overwrite retries a DELETE',
+    about: 'the next job publishes the same name only after the first try has arrived',
+    capabilities: { conditionalDelete: false },
+    old: ['out/same'],
+    jobs: [
+      { token: 'a', mode: 'replace', files: ['a'] },
+      { token: 'b', mode: 'replace', isInline: true, files: ['same'] },
+    ],
+    async commit(stage, a, b) {
+      repeatDeletes(stage);
+      await a.commit();
+      await b.commit();
+      await stage.world.pass(slowMs);
+    },
+  }),
+  sharedTable({
+    name: 'waits, a rollback retries a DELETE',
+    about: 'a rerun publishes the same name only after the first try has arrived',
+    capabilities: { conditionalDelete: false },
+    completeMs: 1_000,
+    jobs: [
+      { token: 'a', mode: 'fail', files: ['same', 'x', 'y', 'z'] },
+      { token: 'b', mode: 'replace', isInline: true, files: ['same'] },
+    ],
+    async commit(stage, a, b) {
+      repeatDeletes(stage);
+      await Promise.all([a.commit(), stage.world.pass(1_500).then(() => a.abort())]);
+      await b.commit();
+      await stage.world.pass(slowMs);
+    },
+  }),
   sharedTable({
     name: 'waits, two jobs on one host',
     about:
