@@ -19,7 +19,7 @@ const chosen = (only === 'page' ? [] : only.split(',')).map((name) => {
     throw new Error(`--only takes page or ${Object.keys(entries).join(', ')}, not '${name}'.`);
   return { name, entry };
 });
-updatePage();
+if (only === 'page') updatePage();
 for (const { name, entry } of chosen)
   await record(name, { ...entry, args: `${entry.args} ${moreArgs}`.trim() });
 

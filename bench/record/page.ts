@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { markdownTable } from './markdown.js';
 import { sparkSummary } from './readme.js';
@@ -22,9 +22,7 @@ export function resultFile(name: string): string {
 
 /** Returns the path and the up-to-date text of each file that shows stored results. */
 export function currentFiles(): (readonly [path: string, text: string])[] {
-  const sections = Object.entries(entries)
-    .filter(([name]) => existsSync(resultFile(name)))
-    .map(([name, entry]) => section(entry, recordingOf(name)));
+  const sections = Object.entries(entries).map(([name, entry]) => section(entry, recordingOf(name)));
   return [
     filled('docs/reference/performance.md', sections.join('\n')),
     filled('README.md', sparkSummary(recordingOf('spark').result)),
