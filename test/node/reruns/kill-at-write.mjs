@@ -3,7 +3,7 @@
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 
-const { KILL_AT_WRITE, KILL_DAEMON, _COMMITBRIDGE_DRIVER_PID } = process.env;
+const { KILL_AT_WRITE, KILL_DAEMON } = process.env;
 let writes = 0;
 for (const name of ['link', 'rename', 'unlink']) {
   const change = fs[name];
@@ -13,7 +13,7 @@ for (const name of ['link', 'rename', 'unlink']) {
       target,
     );
     if (isStep && (writes > 0 || target.includes('.intent.')) && ++writes === Number(KILL_AT_WRITE)) {
-      if (_COMMITBRIDGE_DRIVER_PID !== undefined) process.kill(Number(_COMMITBRIDGE_DRIVER_PID), 'SIGKILL');
+      if (process.argv.includes('internal-python')) process.kill(process.ppid, 'SIGKILL');
       if (KILL_DAEMON === 'true') process.kill(process.pid, 'SIGKILL');
     }
     return change(...paths);
