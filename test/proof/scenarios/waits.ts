@@ -113,6 +113,8 @@ export const waitScenarios: readonly Scenario[] = [
     async commit(stage, a, b) {
       repeatDeletes(stage);
       await a.commit();
+      // The next job polls while it waits, and each poll is a crash point. So it begins as late as the race allows.
+      await stage.world.pass(slowMs - 1_000);
       await b.commit();
       await stage.world.pass(slowMs);
     },
