@@ -4,7 +4,6 @@ import type { CompletedPart, StoreCapabilities } from '../../ports/object-store.
 import { StoreError } from '../../ports/object-store.js';
 import type { MemoryStoreOptions } from './memory-options.js';
 import { SortedMap } from './sorted-map.js';
-import { compareUtf8 } from '../../core/text/utf8.js';
 
 /** What a client stores with an object in addition to its bytes. */
 export interface Description {
@@ -37,13 +36,16 @@ export interface StoredUpload extends Description {
   state: { readonly is: 'open' } | { readonly is: 'aborted' } | { readonly is: 'completed'; etag: string };
 }
 
+/** Sorts uploads by key and then by ID, as S3 lists them. */
+export function uploadKey(key: string, uploadId: string): string {
+  return `${key}\0${uploadId}`;
+}
+
 /** The state of one bucket. All methods are synchronous, so each one is atomic. */
 export class MemoryBucket {
-  readonly objects = new SortedMap<string, StoredObject>(compareUtf8);
-  /** All uploads, including ended ones. They are sorted by key and then by ID, as S3 lists them. */
-  readonly uploads = new SortedMap<readonly [string, string], StoredUpload>(
-    (a, b) => compareUtf8(a[0], b[0]) || compareUtf8(a[1], b[1]),
-  );
+  readonly objects = new SortedMap<StoredObject>();
+  /** All uploads, including ended ones. They are stored under {@link uploadKey}. */
+  readonly uploads = new SortedMap<StoredUpload>();
 
   /** The rank of the last write or delete of each key. It stays empty without `startOrder`. */
   readonly #ranks = new Map<string, number>();
@@ -81,7 +83,7 @@ export class MemoryBucket {
   }
 
   openUpload(key: string, uploadId: string): StoredUpload {
-    const upload = this.uploads.get([key, uploadId]);
+    const upload = this.uploads.get(uploadKey(key, uploadId));
     if (upload?.state.is !== 'open') throw noSuchUpload(uploadId);
     return upload;
   }
@@ -93,7 +95,7 @@ export class MemoryBucket {
     ifNoneMatch: '*' | undefined,
     lastModifiedMs: number,
   ): string {
-    const upload = this.uploads.get([key, uploadId]);
+    const upload = this.uploads.get(uploadKey(key, uploadId));
     const existing = this.objects.get(key);
     // Like S3, check the condition before the upload's state. A retry of a successful conditional Complete thus gets a
     // 412.

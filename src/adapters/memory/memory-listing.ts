@@ -1,6 +1,6 @@
 import type { ListPageOptions, ObjectPage, UploadPage, UploadPageOptions } from '../../ports/object-store.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
-import { MemoryBucket } from './memory-bucket.js';
+import { MemoryBucket, uploadKey } from './memory-bucket.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
 
 const MAX_PAGE = 1_000;
@@ -18,7 +18,7 @@ export function listObjects(bucket: MemoryBucket, prefix: string, page: ListPage
   const resumed = page.continuation !== undefined;
   let last = after ?? '';
   const start = after !== undefined && compareUtf8(after, prefix) > 0 ? after : prefix;
-  for (const [key, object] of bucket.objects.from(start)) {
+  for (const [key, object] of bucket.objects.entriesFrom(start)) {
     if (!key.startsWith(prefix)) break;
     if (after !== undefined && compareUtf8(key, after) <= 0) continue;
     const folded = foldedPrefix(key, prefix, page.delimiter);
@@ -40,10 +40,10 @@ export function listUploads(bucket: MemoryBucket, prefix: string, page: UploadPa
   const limit = pageSize(page.maxUploads);
   const uploads: UploadPage['uploads'][number][] = [];
   const [afterKey, afterId] = page.continuation === undefined ? [] : decodeContinuation(page.continuation);
-  const after = afterKey === undefined ? undefined : ([afterKey, afterId ?? ''] as const);
-  for (const [at, upload] of bucket.uploads.from(after ?? [prefix, ''])) {
+  const after = afterKey === undefined ? undefined : uploadKey(afterKey, afterId ?? '');
+  for (const [at, upload] of bucket.uploads.entriesFrom(after ?? prefix)) {
     if (!upload.key.startsWith(prefix)) break;
-    if (at[0] === after?.[0] && at[1] === after[1]) continue;
+    if (at === after) continue;
     if (!MemoryBucket.isListed(upload)) continue;
     const last = uploads.at(-1);
     if (last !== undefined && uploads.length === limit) {

@@ -31,7 +31,7 @@ export abstract class MemoryState {
    */
   objects(bucket?: string): ObjectSnapshot[] {
     return this.snapshot(bucket, (name, { objects }) =>
-      [...objects.from()].map(([key, stored]) => ({
+      [...objects.entriesFrom('')].map(([key, stored]) => ({
         ...headOf(stored),
         bucket: name,
         key,
@@ -44,7 +44,7 @@ export abstract class MemoryState {
 
   /** Like {@link objects}, but makes no copies. It is meant for tests that check the store after every request. */
   *entries(bucket: string): Generator<readonly [string, Readonly<StoredObject>]> {
-    yield* this.bucket(bucket).objects.from();
+    yield* this.bucket(bucket).objects.entriesFrom('');
   }
 
   /** Returns the object that is currently stored at a key, without counting as a request. */
@@ -55,7 +55,7 @@ export abstract class MemoryState {
   /** All uploads that a listing would show. */
   uploads(bucket?: string): UploadSnapshot[] {
     return this.snapshot(bucket, (name, { uploads }) =>
-      [...uploads.from()]
+      [...uploads.entriesFrom('')]
         .map(([, upload]) => upload)
         .filter((upload) => MemoryBucket.isListed(upload))
         .map(({ key, uploadId, initiatedMs, metadata, parts, state }) => ({

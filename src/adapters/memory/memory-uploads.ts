@@ -20,7 +20,7 @@ import { checkKey, checkPartNumber } from '../requests/check-request.js';
 import { checksumHeaders } from '../requests/checksum-headers.js';
 import { requireCapability } from '../requests/require-capability.js';
 import { SystemClock } from '../system/clock.js';
-import { MemoryBucket, invalidParts, md5Etag, noSuchUpload } from './memory-bucket.js';
+import { MemoryBucket, uploadKey, invalidParts, md5Etag, noSuchUpload } from './memory-bucket.js';
 import { listUploads, pageSize } from './memory-listing.js';
 import { descriptionOf, partInfos } from './memory-shapes.js';
 import type { MemoryStoreOptions } from './memory-options.js';
@@ -46,7 +46,7 @@ export abstract class MemoryUploads extends MemoryState {
       checkKey(this.capabilities, object.key);
       const description = descriptionOf(options);
       const uploadId = this.options.nextUploadId?.() ?? this.countUpload();
-      bucket.uploads.set([object.key, uploadId], {
+      bucket.uploads.set(uploadKey(object.key, uploadId), {
         key: object.key,
         uploadId,
         initiatedMs: this.clock.nowMs(),
@@ -73,7 +73,7 @@ export abstract class MemoryUploads extends MemoryState {
     });
     await this.options.partPause?.(ref);
     return this.effect(call, () => {
-      const upload = this.bucket(ref.bucket).uploads.get([ref.key, ref.uploadId]);
+      const upload = this.bucket(ref.bucket).uploads.get(uploadKey(ref.key, ref.uploadId));
       const lands = upload?.state.is === 'open' || (upload?.state.is === 'aborted' && this.lateParts);
       if (upload === undefined || !lands) throw noSuchUpload(ref.uploadId);
       const etag = md5Etag(copy);
@@ -93,7 +93,7 @@ export abstract class MemoryUploads extends MemoryState {
       const bucket = this.bucket(ref.bucket);
       const isDatedByStart = this.options.datesUploadsBy === 'initiate';
       const dateMs = isDatedByStart
-        ? bucket.uploads.get([ref.key, ref.uploadId])?.initiatedMs
+        ? bucket.uploads.get(uploadKey(ref.key, ref.uploadId))?.initiatedMs
         : this.clock.nowMs();
       return { etag: bucket.complete(ref.key, ref.uploadId, parts, options.ifNoneMatch, dateMs ?? 0) };
     });
@@ -101,7 +101,7 @@ export abstract class MemoryUploads extends MemoryState {
 
   abort(ref: UploadRef, call?: CallOptions): Promise<'aborted' | 'absent'> {
     return this.effect(call, () => {
-      const upload = this.bucket(ref.bucket).uploads.get([ref.key, ref.uploadId]);
+      const upload = this.bucket(ref.bucket).uploads.get(uploadKey(ref.key, ref.uploadId));
       if (upload === undefined || !MemoryBucket.isListed(upload)) return 'absent';
       upload.state = { is: 'aborted' };
       upload.parts.clear();
@@ -123,7 +123,7 @@ export abstract class MemoryUploads extends MemoryState {
 
   listParts(ref: UploadRef, page: PartPageOptions, call?: CallOptions): Promise<PartPage> {
     return this.effect(call, () => {
-      const upload = this.bucket(ref.bucket).uploads.get([ref.key, ref.uploadId]);
+      const upload = this.bucket(ref.bucket).uploads.get(uploadKey(ref.key, ref.uploadId));
       if (upload === undefined || !MemoryBucket.isListed(upload)) throw noSuchUpload(ref.uploadId);
       const after = page.continuation === undefined ? 0 : Number(decodeContinuation(page.continuation)[0]);
       const left = partInfos(upload.parts).filter((part) => part.partNumber > after);

@@ -1,56 +1,70 @@
-/** A map that iterates in key order. Listings use it to read one page without scanning the whole bucket. */
-export class SortedMap<K, V> {
-  private readonly keys: K[] = [];
-  private readonly values: V[] = [];
+import { compareUtf8 } from '../../core/text/utf8.js';
 
-  constructor(private readonly compare: (a: K, b: K) => number) {}
+const blockLimit = 512;
 
-  get(key: K): V | undefined {
-    const at = this.firstAtOrAfter(key);
-    return this.has(at, key) ? this.values[at] : undefined;
+/** A map that can be iterated in key order, starting at any key. Keys are stored in blocks to keep insertions cheap. */
+export class SortedMap<V> {
+  private readonly values = new Map<string, V>();
+  private readonly blocks: string[][] = [[]];
+
+  get size(): number {
+    return this.values.size;
   }
 
-  set(key: K, value: V): void {
-    const at = this.firstAtOrAfter(key);
-    if (this.has(at, key)) {
-      this.values[at] = value;
-      return;
-    }
-    this.keys.splice(at, 0, key);
-    this.values.splice(at, 0, value);
+  get(key: string): V | undefined {
+    return this.values.get(key);
   }
 
-  delete(key: K): boolean {
-    const at = this.firstAtOrAfter(key);
-    if (!this.has(at, key)) return false;
-    this.keys.splice(at, 1);
-    this.values.splice(at, 1);
+  set(key: string, value: V): void {
+    if (!this.values.has(key)) this.insert(key);
+    this.values.set(key, value);
+  }
+
+  delete(key: string): boolean {
+    if (!this.values.delete(key)) return false;
+    const block = this.blockOf(key);
+    const keys = this.blocks[block]!;
+    keys.splice(position(keys, key), 1);
+    if (keys.length === 0 && this.blocks.length > 1) this.blocks.splice(block, 1);
     return true;
   }
 
-  /**
-   * Iterates from `key` (inclusive), or from the start if no key is given. The map must not change during the
-   * iteration.
-   */
-  *from(key?: K): Generator<readonly [K, V]> {
-    const start = key === undefined ? 0 : this.firstAtOrAfter(key);
-    for (let at = start; at < this.keys.length; at += 1) {
-      yield [this.keys[at] as K, this.values[at] as V];
+  /** Iterates over the entries whose key is `from` or later. The map must not change meanwhile. */
+  *entriesFrom(from: string): Generator<readonly [string, V]> {
+    let block = this.blockOf(from);
+    let at = position(this.blocks[block]!, from);
+    for (; block < this.blocks.length; block++, at = 0) {
+      const keys = this.blocks[block]!;
+      for (; at < keys.length; at++) yield [keys[at]!, this.values.get(keys[at]!)!];
     }
   }
 
-  private has(at: number, key: K): boolean {
-    return at < this.keys.length && this.compare(this.keys[at] as K, key) === 0;
+  private insert(key: string): void {
+    const block = this.blockOf(key);
+    const keys = this.blocks[block]!;
+    keys.splice(position(keys, key), 0, key);
+    if (keys.length > blockLimit) this.blocks.splice(block + 1, 0, keys.splice(blockLimit / 2));
   }
 
-  private firstAtOrAfter(key: K): number {
-    let low = 0;
-    let high = this.keys.length;
+  /** The last block that begins at or before the key. */
+  private blockOf(key: string): number {
+    let [low, high] = [0, this.blocks.length - 1];
     while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.compare(this.keys[middle] as K, key) < 0) low = middle + 1;
-      else high = middle;
+      const middle = Math.ceil((low + high) / 2);
+      if (compareUtf8(this.blocks[middle]![0]!, key) <= 0) low = middle;
+      else high = middle - 1;
     }
     return low;
   }
+}
+
+/** Returns the index of the first key that is not less than `key`. */
+function position(keys: readonly string[], key: string): number {
+  let [low, high] = [0, keys.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (compareUtf8(keys[middle]!, key) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

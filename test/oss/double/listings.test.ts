@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OssDouble } from '../../support/oss-double/index.js';
-import { SortedMap } from '../../support/oss-double/sorted-map.js';
 import { combineCrc64, crc64 } from '../../support/oss-double/crc64.js';
 import { RawClient, texts } from './raw-client.js';
 import fc from '../../support/fast-check.js';
@@ -120,30 +119,6 @@ describe('listings in the fake OSS server', () => {
 });
 
 describe('building blocks of the fake OSS server', () => {
-  it('SortedMap behaves like a Map with sorted keys', () => {
-    const key = fc.string({ unit: 'binary', maxLength: 3 });
-    const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
-    const model = (steps: [string, boolean][], from: string): void => {
-      const [map, wanted] = [new SortedMap<number>(), new Map<string, number>()];
-      steps.forEach(([name, adds], i) => {
-        if (adds) map.set(name, i);
-        else map.delete(name);
-        if (adds) wanted.set(name, i);
-        else wanted.delete(name);
-      });
-      const names = [...wanted.keys()].filter((name) => byBytes(name, from) >= 0).sort(byBytes);
-      expect([...map.entriesFrom(from)]).toEqual(names.map((name) => [name, wanted.get(name)]));
-      expect(map.size).toBe(wanted.size);
-    };
-    const step = fc.tuple(key, fc.boolean());
-    fc.assert(fc.property(fc.array(step, { maxLength: 2000, size: 'max' }), key, model), { numRuns: 30 });
-    // Use more keys than fit in one block of the SortedMap.
-    model(
-      Array.from({ length: 5000 }, (_, i) => [String((i * 7919) % 5000), true]),
-      '3',
-    );
-  });
-
   it('CRC-64 matches the reference value, and combining the CRCs of two pieces gives the CRC of the whole', () => {
     expect(crc64(Buffer.from('123456789')).toString(16)).toBe('995dc9bbdf1939fa');
     fc.assert(

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { SortedMap } from '../../../src/adapters/memory/sorted-map.js';
 import { fileImmutable } from './oss-error.js';
-import { SortedMap } from './sorted-map.js';
 import type { StoredObject } from './stored-object.js';
 import type { Upload } from './upload.js';
 

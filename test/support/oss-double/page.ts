@@ -1,4 +1,4 @@
-import { compareUtf8 } from './sorted-map.js';
+import { compareUtf8 } from '../../../src/core/text/utf8.js';
 
 /** An entry of a listing: either one name, or a common prefix for all names that share it up to the delimiter. */
 export type PageItem<V> = { name: string; value: V } | { commonPrefix: string };

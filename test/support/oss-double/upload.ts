@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { SortedMap } from '../../../src/adapters/memory/sorted-map.js';
 import type { Bucket } from './bucket.js';
-import { SortedMap } from './sorted-map.js';
 import type { Content, ObjectHeaders } from './stored-object.js';
 
 export interface Part extends Content {
