@@ -19,7 +19,7 @@ const initialDoublings = 3;
  * Chooses part sizes for a file whose final length is unknown.
  *
  * The first part is small, and each of the next three doubles in size. After that, the size doubles once per
- * run of parts, so that the store's part limit is enough for its largest object. (In HADOOP-16900, a file
+ * run of parts, so that the store's part limit is enough for terabytes. (In HADOOP-16900, a file
  * with more than 10,000 parts was silently truncated.)
  *
  * If the store requires equal parts, every part has eight times the first size: by default 64 MiB, which
@@ -41,9 +41,12 @@ export class PartPlan {
     const startBytes = isAsked ? askedPartBytes : ownBytes;
     this.#first = clamp(startBytes, limits.minPartBytes, limits.maxPartBytes);
     this.#initialDoublings = areEqual ? 0 : initialDoublings;
+    // On OSS, the largest object consists only of the largest parts. A plan that aimed at that size
+    // would make clients buffer gigabytes for an ordinary file.
+    const wantedBytes = Math.min(limits.maxObjectBytes, (limits.maxParts * limits.maxPartBytes) / 2);
     this.#runLength = areEqual
       ? limits.maxParts
-      : (runLengths.find((length) => this.#maxFileBytes(length) >= limits.maxObjectBytes) ?? 1);
+      : (runLengths.find((length) => this.#maxFileBytes(length) >= wantedBytes) ?? 1);
   }
 
   /** The size in bytes of part `partNumber`, counted from 1. The last part of a file may be smaller. */

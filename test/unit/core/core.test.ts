@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { GCS_CAPABILITIES } from '../../../src/adapters/gcs/gcs-options.js';
+import { OSS_CAPABILITIES } from '../../../src/adapters/oss/oss-options.js';
+import { S3_CAPABILITIES } from '../../../src/adapters/s3/s3-options.js';
 import { canonicalJson } from '../../../src/core/records/canonical-json.js';
 import { signHandle, verifyHandle, type HandleClaims } from '../../../src/core/task/handle.js';
 import {
@@ -220,6 +223,16 @@ describe('PartPlan', () => {
     const plan = new PartPlan(s3, 8 * MiB);
     const sizes = [1, 2, 3, 4, 5, 6, 1_000, 1_001].map((part) => plan.sizeOf(part) / MiB);
     expect(sizes).toEqual([8, 16, 32, 64, 64, 64, 64, 128]);
+  });
+
+  it.each([
+    ['S3', S3_CAPABILITIES, 5],
+    ['Cloud Storage', GCS_CAPABILITIES, 5],
+    ['OSS', OSS_CAPABILITIES, 35],
+  ])('parts on %s stay at 64 MiB for 30 GiB, and still allow a file of terabytes', (_, limits, tebibytes) => {
+    const plan = new PartPlan(limits);
+    expect([1, 2, 3, 4, 5, 500].map((part) => plan.sizeOf(part) / MiB)).toEqual([8, 16, 32, 64, 64, 64]);
+    expect(reach(plan) / MiB ** 2).toBeGreaterThan(tebibytes);
   });
 
   it('every part is 64 MiB if the store requires parts of equal size', () => {
