@@ -135,7 +135,7 @@ export class Roots {
     if (root !== undefined) return root;
     throw new CommitterError(
       'OUTSIDE_ROOTS',
-      `${formatUri(uri)} is not inside any configured root: add one to \`roots\` in the daemon's configuration`,
+      `${formatUri(uri)} is not inside any configured root: add one to \`roots\` in the daemon's configuration, or give \`serve\` a root that contains this path`,
     );
   }
 
