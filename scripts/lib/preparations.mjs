@@ -50,8 +50,10 @@ export const preparations = {
   'other-jdks': withJar('other-jdks'),
   'table-formats': withJar('table-formats'),
   hadoop: { ...withJar('hadoop', 'mapreduce'), isPerVersion: true },
-  // Hadoop includes YARN. The runner gives such a suite more CPU and a private network.
+  // Hadoop includes YARN. The runner gives such a suite a private network.
   yarn: fetching([]),
+  // For a suite that misses its timeouts if it shares the CPU, such as one with a dozen JVMs or gigabytes of data.
+  'two-cores': fetching([]),
   formats: { ...fetching(maven, 'formats'), after: ['hadoop'], isPerVersion: true },
   engines: { ...fetching(maven, 'engines'), after: ['hadoop'] },
   release: {

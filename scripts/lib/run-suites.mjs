@@ -99,8 +99,7 @@ function hasJvms({ needs }) {
 /** @type {(suite: Suite) => Record<string, number>} */
 function resourcesOf({ tests, needs }) {
   if (tests === runJava) return { maven: 1 };
-  // YARN starts a dozen JVMs at once, so on two cores it would make every other suite miss its timeouts.
-  if (needs.includes('yarn')) return { clusters: 2, suites: 3 };
+  if (needs.includes('two-cores')) return { clusters: 2, suites: 3 };
   return hasJvms({ needs }) ? { clusters: 1 } : { suites: 1 };
 }
 

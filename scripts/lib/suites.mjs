@@ -31,7 +31,7 @@ const s3 = ['daemon', 's3proxy', 'versitygw'];
 const spark = ['daemon', 's3proxy', 'spark'];
 const hive = ['daemon', 's3proxy', 'hive'];
 const hadoop = ['daemon', 's3proxy', 'hadoop'];
-const yarn = [...hadoop, 'yarn'];
+const yarn = [...hadoop, 'yarn', 'two-cores'];
 const matrix = [...s3, 'matrix'];
 const pyspark = [...s3, 'pip-spark', 'releases'];
 const python = [...s3, 'azurite', 'python-package'];
@@ -99,9 +99,10 @@ const table = [
   ['ci', 'page',                      ['page/'],                                   ['daemon', 'chromium']],
   ['ci', 'observer',                  ['support/'],                                s3],
 
-  ['release', 'servers',              ['servers/'],                                [...spark, 's3-servers']],
   ['release', 'spark/oldest',         [...wholeMatrix, ...inMatrix('hadoop-cloud.')], [...matrix, 'hive'], oldest],
   ['release', 'spark/newest',         [...wholeMatrix, ...inMatrix('unknown-spark.')], [...matrix, 'hive']],
+  ['release', 'servers/ozone',        ['servers/ozone'],                           [...spark, 's3-servers']],
+  ['release', 'servers/others',       ['servers/'],                                [...spark, 's3-servers']],
   ['release', 'differential/oldest',  inMatrix('differential.'),                   hive, oldest],
   ['release', 'differential/hive4',   inMatrix('differential.'),                   hive, hive4],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
@@ -133,6 +134,7 @@ const table = [
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],
   ['release', 'oss/clients',          ['oss/clients/'],                            ['oss-clients']],
+  ['release', 'e2e/memory',           ['e2e/spark/memory.'],                       [...s3, 'spark', 'two-cores']],
   ['release', 'yarn/newest',          ['e2e/mapreduce/yarn'],                      yarn],
   ['release', 'yarn/pig',             ['e2e/engines/pig-on-yarn.'],                [...yarn, 'engines']],
 
