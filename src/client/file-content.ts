@@ -129,7 +129,7 @@ export class FileContent {
     if (count <= maxParts) return;
     throw failure(
       'LIMIT_EXCEEDED',
-      `${this.#request.uri} is larger than ${maxParts} parts of ${partBytes} bytes: pass size or partBytes when you open it. Parts over 64 MiB need a daemon and S3`,
+      `${this.#request.uri} is larger than ${maxParts} parts of ${partBytes} bytes: pass size or partBytes when you open it. Parts over 64 MiB need a daemon, and S3, OSS or Cloud Storage`,
     );
   }
 

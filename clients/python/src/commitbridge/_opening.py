@@ -82,7 +82,8 @@ class OpensFiles(ABC):
             newline: as for the built-in `open`.
             content_type: the Content-Type of the object.
             part_bytes: the size of all parts of the upload, which bounds the memory of an open
-                file. The file is then limited to 10,000 parts. By default it is limited to 5 TiB.
+                file. On S3, the file is then limited to 10,000 parts instead of 5 TiB. On Azure and
+                disks, it is limited to 50,000 parts, which is 390 GiB by default.
         """
         access, text = parse_mode(mode, encoding, errors, newline)
         attempt = self._attempt()
