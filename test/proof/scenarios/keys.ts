@@ -76,7 +76,11 @@ function inDoubt(why: string, prepare: (stage: Stage) => Promise<void>): Scenari
         await driver.commit();
         await driver.abort();
       }
-      if (driver.failure?.reason !== 'KEY_IN_DOUBT') stage.checks.violate('the key is not in doubt');
+      const { reason, message = '' } = driver.failure ?? {};
+      // A refused commit aborts its job. If a fault hides that answer, the retry finds the abort and quotes its cause.
+      const isRetried = reason === 'JOB_ABORTED' && stage.world.injector.triggered.length > 0;
+      if ((reason !== 'KEY_IN_DOUBT' && !isRetried) || !message.includes('used the idempotency key'))
+        stage.checks.violate(`the key is not in doubt: ${reason ?? 'OK'} ${message}`);
     },
   };
 }
