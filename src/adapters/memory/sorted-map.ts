@@ -23,7 +23,7 @@ export class SortedMap<V> {
   delete(key: string): boolean {
     if (!this.values.delete(key)) return false;
     const block = this.blockOf(key);
-    const keys = this.blocks[block]!;
+    const keys = this.blocks[block] ?? [];
     keys.splice(position(keys, key), 1);
     if (keys.length === 0 && this.blocks.length > 1) this.blocks.splice(block, 1);
     return true;
@@ -32,16 +32,16 @@ export class SortedMap<V> {
   /** Iterates over the entries whose key is `from` or later. The map must not change meanwhile. */
   *entriesFrom(from: string): Generator<readonly [string, V]> {
     let block = this.blockOf(from);
-    let at = position(this.blocks[block]!, from);
+    let at = position(this.blocks[block] ?? [], from);
     for (; block < this.blocks.length; block++, at = 0) {
-      const keys = this.blocks[block]!;
-      for (; at < keys.length; at++) yield [keys[at]!, this.values.get(keys[at]!)!];
+      const keys = this.blocks[block] ?? [];
+      for (const key of keys.slice(at)) yield [key, this.values.get(key) as V];
     }
   }
 
   private insert(key: string): void {
     const block = this.blockOf(key);
-    const keys = this.blocks[block]!;
+    const keys = this.blocks[block] ?? [];
     keys.splice(position(keys, key), 0, key);
     if (keys.length > blockLimit) this.blocks.splice(block + 1, 0, keys.splice(blockLimit / 2));
   }
@@ -51,7 +51,7 @@ export class SortedMap<V> {
     let [low, high] = [0, this.blocks.length - 1];
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      if (compareUtf8(this.blocks[middle]![0]!, key) <= 0) low = middle;
+      if (compareUtf8(this.blocks[middle]?.[0] ?? '', key) <= 0) low = middle;
       else high = middle - 1;
     }
     return low;
@@ -63,7 +63,7 @@ function position(keys: readonly string[], key: string): number {
   let [low, high] = [0, keys.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (compareUtf8(keys[middle]!, key) < 0) low = middle + 1;
+    if (compareUtf8(keys[middle] ?? '', key) < 0) low = middle + 1;
     else high = middle;
   }
   return low;
