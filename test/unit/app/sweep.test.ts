@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import { SystemClock } from '../../../src/adapters/system/clock.js';
 import type { AppContext } from '../../../src/app/app.js';
 import { abortLosers } from '../../../src/app/cleanup/sweep.js';
 import { processLateRecords } from '../../../src/app/gc/late-records.js';
@@ -55,6 +56,7 @@ async function closeFiles(count: number) {
     await job.createClosedFile({ token, attempt, file: { ...upload, lengthBytes: 1, etags: ['e'] } });
   }
   const ctx = {
+    clock: new SystemClock(),
     roots: new Roots([root]),
     ledger: { uploadsOf: () => [] },
     written: new WrittenRecords(0),
