@@ -73,7 +73,13 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
     async (table, cache, conf) => {
       const write = { ...save, table, path: uri(`cached-${table}`), partition_by: 'p', conf };
       await stage().run({ ...write, query: 'select 1 id, 1 p' });
-      await stage().run({ do: 'sql', statements: [cache], conf });
+      const caching = { do: 'sql' as const, statements: [cache], conf };
+      if (spark.startsWith('3.3.') && table !== 'filtered') {
+        // This version's file index does not keep the options that a consistent read needs.
+        expect(await stage().fails(caching)).toContain('consistent-reads does not support this version');
+        return;
+      }
+      await stage().run(caching);
       await stage().run({ ...write, query: 'select 2 id, 3 added, 1 p' });
       expect(await stage().sql(`select * from ${table} where p = 1`)).toEqual(['[2,3,1]']);
     },
