@@ -3,7 +3,9 @@
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 
-const { KILL_AT_WRITE, KILL_DAEMON } = process.env;
+const { KILL_AT_WRITE, KILL_DAEMON, _COMMITBRIDGE_DRIVER_PID } = process.env;
+// Python is its daemon's parent, and Spark's plugin names the driver. `publish` has no separate driver.
+const driver = process.argv.includes('internal-python') ? process.ppid : _COMMITBRIDGE_DRIVER_PID;
 let writes = 0;
 for (const name of ['link', 'rename', 'unlink']) {
   const change = fs[name];
@@ -13,7 +15,7 @@ for (const name of ['link', 'rename', 'unlink']) {
       target,
     );
     if (isStep && (writes > 0 || target.includes('.intent.')) && ++writes === Number(KILL_AT_WRITE)) {
-      if (process.argv.includes('internal-python')) process.kill(process.ppid, 'SIGKILL');
+      if (driver !== undefined) process.kill(Number(driver), 'SIGKILL');
       if (KILL_DAEMON === 'true') process.kill(process.pid, 'SIGKILL');
     }
     return change(...paths);
