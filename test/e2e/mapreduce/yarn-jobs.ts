@@ -45,7 +45,9 @@ export const yarnJobs: YarnJob[] = [
 
       const directory = 'jar';
       const program = await stage.startWrite('mapreduce', directory, maps(1));
-      const gate = new Gate(stage.observer, { kind: ['part', 'put'], key: new RegExp(`^${directory}/`) });
+      // If this is the daemon's first job, a probe uploads a part to the directory before any task has started.
+      const taskFile = new RegExp(`^${directory}/.*part-m-00000$`);
+      const gate = new Gate(stage.observer, { kind: ['part', 'put'], key: taskFile });
       await gate.reached;
       const containers = await stage.cluster.containers(await program.jobId());
       gate.open();
