@@ -9,7 +9,7 @@ import {
   TestJob,
   type MemoryDaemon,
 } from '../support/memory-daemon/index.js';
-import { SharedTable } from '../support/memory-daemon/shared-table.js';
+import { ReadyJob, SharedTable } from '../support/memory-daemon/shared-table.js';
 
 const replace = { conflictMode: 'CONFLICT_MODE_REPLACE' } as const;
 const symlink = '_symlink_format_manifest/manifest';
@@ -97,14 +97,13 @@ it('a retry after an expired signature does not count toward the retry limit for
 });
 
 it('the manifests list no file of a half-published job', async () => {
-  const half = await prepare(['a', 'b']);
-  daemon.faults.watch(({ op, key }) =>
-    op === 'complete' && key === 'table/b' ? { fail: 'before' } : undefined,
-  );
-  await expectError(half.commit(), 'STORE_UNAVAILABLE');
+  // The commit is held instead of failed, because the next job may wait for a failed commit and roll it back.
+  const finish = await new ReadyJob(daemon, await prepare(['a', 'b'])).commitHalf();
   await commit(['c']);
   expect(peek('a')).toBeDefined();
   expectNamed('c');
+  await finish();
+  expectNamed('a', 'b', 'c');
 });
 
 it('a job that is finished after a later overwrite does not add its deleted files to the manifests', async () => {
