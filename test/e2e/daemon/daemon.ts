@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
@@ -56,8 +56,11 @@ export class Sandbox {
     return join(this.dir, name);
   }
 
+  /** Replaces the file atomically. A running daemon could otherwise read it between the truncation and the write. */
   async write(name: string, text: string): Promise<string> {
-    await writeFile(this.path(name), text);
+    const temporary = this.path(`${name}.tmp`);
+    await writeFile(temporary, text);
+    await rename(temporary, this.path(name));
     return this.path(name);
   }
 

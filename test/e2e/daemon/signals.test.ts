@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { Metadata } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -18,22 +18,26 @@ it('SIGHUP makes the daemon reload tokens and certificates and validate its conf
   const tls = { cert: 'test/e2e/daemon/tls/server.pem', key: 'test/e2e/daemon/tls/server.key' };
   const socket = `unix://${sandbox.path('cb.sock')}`;
   const daemon = await sandbox.serve({ listen: ['127.0.0.1:0', socket], auth: { tokensFile }, tls });
+  const client = new TestClient(socket);
+  const metadata = new Metadata();
+  metadata.set('authorization', `Bearer ${token}`);
+
   daemon.signal('SIGHUP');
   await daemon.waitForLog('tokens reloaded');
   await daemon.waitForLog('certificates reloaded');
+  // The handler reads the configuration after that log line, and must not see the next edit. It is synchronous, so it
+  // has ended once the daemon responds.
+  expect((await client.serverInfo(metadata)).error).toBeUndefined();
 
   const config = await readFile(sandbox.path('config.yaml'), 'utf8');
-  await writeFile(sandbox.path('config.yaml'), `${config}\nreflection: false\n`);
+  await sandbox.write('config.yaml', `${config}\nreflection: false\n`);
   daemon.signal('SIGHUP');
   await daemon.waitForLog('configuration has changed: restart the daemon to use it');
-  await writeFile(sandbox.path('config.yaml'), `${config}\nreflexion: false\n`);
+  await sandbox.write('config.yaml', `${config}\nreflexion: false\n`);
   daemon.signal('SIGHUP');
   const { why } = await daemon.waitForLog('configuration is invalid: the daemon would not start with it');
   expect(why).toContain('reflexion');
 
-  const client = new TestClient(socket);
-  const metadata = new Metadata();
-  metadata.set('authorization', `Bearer ${token}`);
   expect((await client.serverInfo(metadata)).error).toBeUndefined();
   client.close();
   expect(daemon.logs.filter(({ message }) => message === 'signal')).toHaveLength(3);
