@@ -144,15 +144,16 @@ describe('multipart uploads in the fake OSS server', () => {
   it('the fake OSS server finishes completing an upload even if the client disconnects', async () => {
     const id = await client.initiate('k');
     const [part] = [await etagOf(id, 1)];
-    double.latencyMs = 100;
+    const hold = double.holdDuring({ kind: 'complete' });
     const body = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${part[1]}</ETag></Part></CompleteMultipartUpload>`;
     const request = client.open('POST', `k?uploadId=${id}`, { body });
     request.end(body);
-    await double.seen({ kind: 'complete' });
-    await new Promise((resolve) => setTimeout(resolve, 30));
+    await hold.held;
     request.destroy();
+    // This round trip also lets the server notice the closed connection.
+    expect((await client.send('HEAD', 'k')).status).toBe(404);
+    hold.release();
     await double.idle(150);
-    double.latencyMs = 0;
     expect((await client.send('HEAD', 'k')).status).toBe(200);
     expect(double.select({ kind: 'complete' })[0]).toMatchObject({ status: 200, outcome: 'sender_gone' });
   });
