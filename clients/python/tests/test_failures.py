@@ -20,8 +20,10 @@ LARGE = b"0123456789abcdef" * 2_000_000
 
 @pytest.mark.parametrize("moment", get_args(Moment))
 def test_every_rpc_is_retried_after_a_transient_error(
-    lake: Lake, destination: str, tmp_path: Path, moment: Moment
+    lake: Lake, destination: str, tmp_path: Path, moment: Moment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # During a slow call, the client also polls GetCommitStatus, which it never retries.
+    monkeypatch.setattr("commitbridge._waits._INTERVAL_SECONDS", 3600)
     daemon = FaultyDaemon(tmp_path, lake.daemon.endpoint, moment)
     with commitbridge.job(destination, success_marker=False, daemon=daemon.endpoint) as job:
         with pytest.raises(ZeroDivisionError), job.task(1).attempt() as attempt:
