@@ -17,6 +17,7 @@ import {
 } from './support/servers/index.js';
 import { installCeph } from './support/servers/ceph.js';
 import { installGarage } from './support/servers/garage.js';
+import { installNginx } from './support/servers/nginx.js';
 import { installOzone } from './support/servers/ozone.js';
 import { installSeaweedFs } from './support/servers/seaweedfs.js';
 import { installSwift } from './support/servers/swift.js';
@@ -57,6 +58,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   },
   'platform-tools': installPlatformTools,
   promtool: installPromtool,
+  nginx: installNginx,
   spark: installSparkJars,
   'oss-clients': installOssClients,
   'python-package': () =>

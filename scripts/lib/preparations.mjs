@@ -34,6 +34,7 @@ export const preparations = {
   azurite: fetching([], 'azurite'),
   promtool: fetching([], 'promtool'),
   'platform-tools': fetching([], 'platform-tools'),
+  nginx: fetching([], 'nginx'),
   chromium: { tools: [], make: installChromium },
   checkstyle: fetching(maven, 'checkstyle'),
   'python-package': fetching(['python'], 'python-package'),
