@@ -58,13 +58,18 @@ async function untilSuccess(
   stage.checks.violate(`${maxRuns} runs have failed: ${stage.drivers.at(-1)?.failure?.message ?? ''}`);
 }
 
-/** A scheduler that writes the same rows in every run, under new names. `options` has its idempotency key. */
+/**
+ * A scheduler that writes the same rows in every run, under new names. `options` has its idempotency key.
+ *
+ * @param expected the rows that the table must hold after a successful run.
+ */
 export function rerunWithKey(
   stage: Stage,
   options: Partial<JobOptions>,
   rows: readonly string[],
+  expected = rows,
 ): Promise<void> {
-  return untilSuccess(stage, rows, () => runOnce(stage, { options }, rows));
+  return untilSuccess(stage, expected, () => runOnce(stage, { options }, rows));
 }
 
 export interface ReadingUser {

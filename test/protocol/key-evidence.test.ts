@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { forgetKey } from '../../src/app/operator/forget-key.js';
+import { parseUri } from '../../src/core/uri.js';
 import { CrashedTable } from '../support/memory-daemon/crashed-table.js';
 import { bucket, closeAllDaemons, expectError, TestJob } from '../support/memory-daemon/index.js';
 import { append, fail, replace } from '../support/memory-daemon/shared-table.js';
@@ -100,6 +102,32 @@ describe('late input', () => {
     expect(await run({}, replace)).toMatchObject(repeated);
     await expectError(run({ a: 'a' }, replace), 'KEY_IN_DOUBT', /wrote no data.*forget-key/);
     expect(table.shared.names()).toEqual(['later']);
+  });
+
+  it.each([
+    ['an empty overwrite', () => run({}, replace)],
+    ['an overwrite with an empty file', () => run({ empty: '' }, replace)],
+    ['an overwrite without rows', () => runWithoutRows(replace)],
+    ['an empty run in the mode fail', () => run({}, fail)],
+  ])('is published after %s of a new table, whose rerun keeps later appends', async (_name, runEmpty) => {
+    await runEmpty();
+    await table.commit(['later']);
+    expect(await runEmpty()).toMatchObject(repeated);
+    expect(table.shared.names()).toContain('later');
+    await run({ a: 'a' }, replace);
+    expect(await runEmpty()).toMatchObject(repeated);
+    expect(table.shared.names()).toEqual(['a']);
+  });
+
+  it('may be empty again after its key is freed', async () => {
+    await run({}, replace);
+    await table.commit(['later']);
+    const destination = parseUri(table.uri, 'destination');
+    expect(await forgetKey(table.daemon.app.context, 'monday', destination)).toMatchObject({
+      forgotten: true,
+    });
+    await run({}, replace);
+    expect(table.shared.names()).toEqual([]);
   });
 
   async function runWithoutRows(options: JobOptions): Promise<unknown> {

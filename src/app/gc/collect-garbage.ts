@@ -5,7 +5,7 @@ import { isStoreError, type ListedObject } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
 import { listQueue } from '../queue/list-queue.js';
 import { storeNowMs } from '../records/store-clock.js';
-import { ExpiredRerunRecords } from './expire-rerun-records.js';
+import { collectorOf, ExpiredRerunRecords } from './expire-rerun-records.js';
 import { removeLeftoverEntries } from '../repair/repair-job.js';
 import { stagedJobs } from '../records/staged-jobs.js';
 import { abortProbeUploads, type ProbeUpload } from './probe-uploads.js';
@@ -93,7 +93,7 @@ export async function collectGarbage(
     );
     await run.removeProbes(probes);
     await run.removeChanges();
-    if (!options.dryRun) await expired.remove(ctx);
+    if (!options.dryRun) await expired.remove(ctx, collectorOf(ctx, options, scope), options.stop);
     if (!options.dryRun) await removeStateDirectories(ctx, root);
     const abortedProbes = (await early) ?? abortProbes;
     pushAll(probeUploads, await abortedProbes());

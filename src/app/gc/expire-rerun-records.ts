@@ -1,13 +1,23 @@
-import { isRerunRecord, rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
-import type { ListedObject } from '../../ports/object-store.js';
+import { mayExpire, type Collector } from '../../core/job/key-retention.js';
+import { isReceiptKey, parseNoteKey, rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
+import { ignoreUnreadable } from '../../core/records/codec.js';
+import { decodeReceipt, type KeyRetention } from '../../core/records/receipt.js';
+import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
+import type { CallSignal } from '../../ports/call-signal.js';
+import type { ListedObject, ObjectBody } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
 import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { eachLimit } from '../support/map-limit.js';
+import { ignoring } from '../support/store-errors.js';
+import type { GcOptions } from './gc-options.js';
 
-/** Picks the old receipts and notes from gc's listing of a staging root, and deletes them. */
+/** Receipts that must stay pile up, and each costs a GET. An automatic run stops after it has read this many of them. */
+const maxKeptReceipts = 1_000;
+
+/** Picks the old receipts and notes from gc's listing of a staging root, and deletes those that have expired. */
 export class ExpiredRerunRecords {
-  readonly #keys: string[] = [];
+  readonly #old: Pick<ListedObject, 'key' | 'lastModifiedMs'>[] = [];
   readonly #notAfterMs: number;
 
   /** @param nowMs the store's time */
@@ -19,17 +29,56 @@ export class ExpiredRerunRecords {
   }
 
   consider({ key, lastModifiedMs }: ListedObject): void {
-    if (lastModifiedMs <= this.#notAfterMs && isRerunRecord(this.root.staging.key, key)) this.#keys.push(key);
+    if (lastModifiedMs > this.#notAfterMs) return;
+    const { staging } = this.root;
+    if (isReceiptKey(staging.key, key) || parseNoteKey(staging.key, key) !== undefined)
+      this.#old.push({ key, lastModifiedMs });
   }
 
-  async remove(ctx: PublicationContext): Promise<void> {
-    const { store, staging } = this.root;
-    await eachLimit(this.#keys, ctx.options.recordConcurrency, async (key) => {
-      // Another gc may have deleted the receipt since the listing, and a new job may have used the key.
-      const object = { bucket: staging.bucket, key };
-      const found = await store.head(object);
-      if (found !== undefined && found.lastModifiedMs <= this.#notAfterMs)
-        await new RecordStore(this.root).deleteUnchanged(object.key, found.etag);
+  async remove(ctx: PublicationContext, collector: Collector, stop: CallSignal | undefined): Promise<void> {
+    // Newest first, because earlier runs have already read the older ones.
+    this.#old.sort((a, b) => b.lastModifiedMs - a.lastModifiedMs);
+    let kept = 0;
+    await eachLimit(this.#old, ctx.options.recordConcurrency, async ({ key }) => {
+      stop?.throwIfAborted();
+      if (kept >= maxKeptReceipts && collector.kind !== 'command') return;
+      if (!(await this.#removeIfExpired(key, collector))) kept++;
     });
+  }
+
+  async #removeIfExpired(key: string, collector: Collector): Promise<boolean> {
+    const { store, staging } = this.root;
+    // Another team's record may be encrypted with that team's key.
+    const found = await store.get({ bucket: staging.bucket, key }).catch(ignoring('access-denied'));
+    // Another gc may have deleted the receipt since the listing, and a new job may have used the key.
+    if (found === undefined || found.lastModifiedMs > this.#notAfterMs) return false;
+    if (isReceiptKey(staging.key, key) && !mayExpire(retentionIn(found, key), collector)) return false;
+    return new RecordStore(this.root).deleteUnchanged(key, found.etag);
+  }
+}
+
+/** @param scope the directory that the run is limited to */
+export function collectorOf(
+  { roots, options }: PublicationContext,
+  { isAutomatic }: GcOptions,
+  scope: StoreUri | undefined,
+): Collector {
+  const ownKind = options.isPrivate === true ? 'program' : 'daemon';
+  return {
+    kind: isAutomatic === true ? ownKind : 'command',
+    automaticGc: options.retention?.automaticGc ?? true,
+    covers(destination) {
+      const uri = parseUri(destination, 'destination');
+      return roots.rootOf(uri) !== undefined && (scope === undefined || isWithin(scope, uri));
+    },
+  };
+}
+
+function retentionIn({ body }: ObjectBody, key: string): KeyRetention | undefined {
+  try {
+    return decodeReceipt(body, key).retention;
+  } catch (error) {
+    ignoreUnreadable(error);
+    return undefined;
   }
 }

@@ -1,6 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import { checkIdempotencyKey } from '../../core/job/idempotency-key.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
+import { keyOfEmptyRuns } from '../../core/job/key-use.js';
 import { receiptKey } from '../../core/layout/rerun-layout.js';
 import { haveSameKey } from '../../core/queue/order.js';
 import { ignoreUnreadable } from '../../core/records/codec.js';
@@ -41,7 +42,7 @@ export async function forgetKey(ctx: JobContext, key: string, uri: StoreUri): Pr
   checkIdempotencyKey(key);
   const target = { root: ctx.roots.requireRoot(uri), destination: uri };
   const destination = formatUri(uri);
-  const found = await findReceipts(ctx, target, key);
+  const found = await findReceipts(ctx, target, [key, keyOfEmptyRuns(key)]);
   for (const root of stagingRoots([target.root])) await refuseOpenCommit(ctx, { ...target, root }, key);
   const usedBy = found[0]?.receipt?.token;
   // The line comes first, so that a crash cannot lose it.
@@ -72,10 +73,14 @@ interface FoundReceipt {
 }
 
 /** An original from another mount point comes before its copy, without which a repeated command could not find it. */
-async function findReceipts(ctx: JobContext, target: Target, key: string): Promise<FoundReceipt[]> {
+async function findReceipts(
+  ctx: JobContext,
+  target: Target,
+  keys: readonly string[],
+): Promise<FoundReceipt[]> {
   const readAll = async (places: readonly ReceiptPlace[]): Promise<FoundReceipt[]> =>
     (await mapLimit(places, ctx.options.recordConcurrency, read)).filter((each) => each !== undefined);
-  const places = receiptPlaces(target, key);
+  const places = keys.flatMap((key) => receiptPlaces(target, key));
   const found = await readAll(places);
   const originals = found
     .flatMap(({ root, receipt }) => (receipt?.copyOf === undefined ? [] : { root, hash: receipt.copyOf }))

@@ -1,5 +1,10 @@
 import { CommitterError } from '../../core/errors.js';
-import { dataDirectories, maxReceiptDirectories } from '../../core/job/key-use.js';
+import {
+  addsNothing,
+  dataDirectories,
+  keyOfEmptyRuns,
+  maxReceiptDirectories,
+} from '../../core/job/key-use.js';
 import type { Change } from '../../core/records/change-record.js';
 import type { Receipt } from '../../core/records/receipt.js';
 import { formatUri, quote, type StoreUri } from '../../core/uri.js';
@@ -26,8 +31,12 @@ export async function findPublisher(
   target: Target,
   { key, writeName, added }: Run,
 ): Promise<string | undefined> {
-  const receipt = key === undefined ? undefined : await readReceipt(ctx, target, key);
-  if (key === undefined || receipt === undefined) return undefined;
+  if (key === undefined) return undefined;
+  const receipt = await readReceipt(ctx, target, key);
+  if (receipt === undefined) {
+    if (added === undefined || !addsNothing(added)) return undefined;
+    return (await readReceipt(ctx, target, keyOfEmptyRuns(key)))?.token;
+  }
   const destination = formatUri(target.destination);
   const used = `job ${receipt.token} used the idempotency key ${quote(key)} for ${destination} at ${receipt.at}`;
   if (writeName !== undefined && receipt.writeName !== undefined && writeName !== receipt.writeName) {

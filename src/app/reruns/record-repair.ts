@@ -1,3 +1,4 @@
+import { retentionOfKey } from '../../core/job/key-retention.js';
 import { areaOf } from '../../core/layout/change-layout.js';
 import { noteKey } from '../../core/layout/rerun-layout.js';
 import { everywhere, ticketKey } from '../../core/queue/layout.js';
@@ -54,6 +55,14 @@ export async function recordRepair(
   );
 
   const hashes = job === undefined ? ticket?.value : keyHashesOf(job, job.record.options.idempotencyKey);
-  if (result === 'left' && hashes?.keyHash !== undefined && (job === undefined || (await mayRemain(job))))
-    await writeReceipt(ctx, root, hashes, { token, result, hasData: false, at: isoNow(ctx.clock) });
+  if (result === 'left' && hashes?.keyHash !== undefined && (job === undefined || (await mayRemain(job)))) {
+    const retention = job && retentionOfKey(job.record);
+    await writeReceipt(ctx, root, hashes, {
+      token,
+      result,
+      hasData: false,
+      retention,
+      at: isoNow(ctx.clock),
+    });
+  }
 }

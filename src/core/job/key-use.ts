@@ -1,7 +1,7 @@
 import { isDataFile } from '../destination/data-objects.js';
 import type { Change } from '../records/change-record.js';
 import type { CommitDecision } from '../records/decision.js';
-import { forbidsOverwrites, type JobRecord } from '../records/job-record.js';
+import { forbidsOverwrites, isExclusive, type JobRecord } from '../records/job-record.js';
 import type { Plan } from '../records/plan.js';
 import type { Receipt } from '../records/receipt.js';
 import { successMarkerName } from '../records/success-marker.js';
@@ -12,8 +12,30 @@ import { formatUri, isWithin, parentKey, parseUri, type StoreUri } from '../uri.
 /** Bounds the size of a receipt, and the listings of a repeated run. */
 export const maxReceiptDirectories = 1_000;
 
-/** False if the job changed no data. Its input may have been late, and running it again repeats no row. */
-export function usesKey({ options }: JobRecord, decision: CommitDecision, { deletions }: Plan): boolean {
+/**
+ * The key that stops only runs without data. No user can choose it, because it has a control character. Its receipt is
+ * a separate object, so that a later run with data can still write its own receipt exactly once.
+ */
+export function keyOfEmptyRuns(key: string): string {
+  return `${key}\nempty`;
+}
+
+/** Returns the key that a published job has used up, if there is one. */
+export function usedKey(record: JobRecord, decision: CommitDecision, plan: Plan): string | undefined {
+  const key = record.options.idempotencyKey;
+  if (key === undefined || changesData(record, decision, plan)) return key;
+  // The rerun of an overwrite that found nothing to delete would delete what other jobs have appended since.
+  return isExclusive(record) ? keyOfEmptyRuns(key) : undefined;
+}
+
+/** True if a run adds no file, or only files of zero bytes. */
+export function addsNothing(added: Iterable<Change>): boolean {
+  for (const change of added) if ('add' in change && change.size !== 0) return false;
+  return true;
+}
+
+/** If this is false, the job's input may have been late, and a run with data repeats no row. */
+function changesData({ options }: JobRecord, decision: CommitDecision, { deletions }: Plan): boolean {
   if ((decision.bytes > 0 && decision.hasNoRows !== true) || decision.overwrites > 0) return true;
   // Without a receipt, the rerun would conflict with the job's empty files.
   if (decision.files > 0 && forbidsOverwrites(options)) return true;

@@ -12,7 +12,7 @@ import { notesDirectory, receiptsDirectory } from './staging-layout.js';
  *     .repairs/in-<area>/<token>.<jobAttempt>.<commit>
  */
 
-/** `gc` keeps receipts and notes for this long, whatever the TTL of job state is. */
+/** `gc` keeps receipts and notes at least this long, whatever the TTL of job state is. */
 export const rerunRecordLifeMs = 30 * 86_400_000;
 
 /**
@@ -61,9 +61,8 @@ export function parseNoteKey(stagingKey: string, key: string): NoteName | undefi
   return isToken(token) ? { area, token, jobAttempt: Number(number) } : undefined;
 }
 
-export function isRerunRecord(stagingKey: string, key: string): boolean {
-  const isReceipt = /^[0-9a-f]{64}$/.test(below(receiptKey(stagingKey, ''), key));
-  return isReceipt || parseNoteKey(stagingKey, key) !== undefined;
+export function isReceiptKey(stagingKey: string, key: string): boolean {
+  return /^[0-9a-f]{64}$/.test(below(receiptKey(stagingKey, ''), key));
 }
 
 function below(prefix: string, key: string): string {

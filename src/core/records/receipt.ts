@@ -3,6 +3,11 @@ import { decodeJson, encodeJson } from './codec.js';
 
 const results = ['published', 'committed-manually', 'left'] as const;
 
+/** Whether automatic `gc` may expire a key. If not, the destination tells whose `gc` command may do so. */
+export type KeyRetention =
+  | { readonly automaticGc: true }
+  | { readonly automaticGc: false; readonly destination: string };
+
 /**
  * Names the job that has used an idempotency key. It is written once, and outlives the job's state. The optional fields have
  * no format number, because an older daemon must still honour the receipt. It ignores them.
@@ -20,6 +25,7 @@ export interface Receipt {
   readonly writeName?: string | undefined;
   /** Set in the second copy of a receipt on a disk. It is the hash that names the first. */
   readonly copyOf?: string | undefined;
+  readonly retention?: KeyRetention | undefined;
   readonly at: string;
 }
 
@@ -36,6 +42,12 @@ const schema = z.object({
   isEmpty: z.literal(true).optional(),
   writeName: z.string().optional(),
   copyOf: keyHashSchema.optional(),
+  retention: z
+    .discriminatedUnion('automaticGc', [
+      z.object({ automaticGc: z.literal(true) }),
+      z.object({ automaticGc: z.literal(false), destination: z.string() }),
+    ])
+    .optional(),
   at: z.string(),
 });
 

@@ -84,7 +84,12 @@ export const rerunMutations: readonly Mutation[] = [
   mutation(
     'a run without changes uses its key',
     'key, the input is late',
-    edit(tell, 'usesKey(record, decision, plan)', 'true'),
+    edit(keyUse, '|| changesData(record, decision, plan)', '|| true'),
+  ),
+  mutation(
+    'an overwrite without changes is repeated',
+    'key, an empty overwrite runs again',
+    edit(keyUse, 'return isExclusive(record)', 'return false'),
   ),
   mutation(
     'a run with rows repeats an empty one',

@@ -168,6 +168,15 @@ export const keyScenarios: readonly Scenario[] = [
     prepare: (stage) => rerunWithKey(stage, append, []),
     run: (stage) => rerunWithKey(stage, append, rows),
   },
+  {
+    name: 'key, an empty overwrite runs again',
+    about: 'the rerun of an overwrite that changed nothing keeps a later append',
+    async prepare(stage) {
+      await rerunWithKey(stage, overwrite, []);
+      await rerunWithKey(stage, {}, rows);
+    },
+    run: (stage) => rerunWithKey(stage, overwrite, [], rows),
+  },
   nothingLeft('a file is visible'),
   nothingLeft('it is published'),
   {

@@ -59,7 +59,7 @@ export interface MemoryDaemonOptions {
   /** The memory limit for pendingsets. With 0, every record is read again during publication. */
   readonly heldBytes?: number;
   readonly patienceMs?: number;
-  readonly retention?: Retention;
+  readonly retention?: Retention | undefined;
   readonly recovery?: Partial<RecoveryOptions>;
   /** {@link requestBoundMs} by default. */
   readonly requestBoundMs?: number;

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseToken } from '../../../src/core/ids.js';
-import { evidenceOf } from '../../../src/core/job/key-use.js';
+import { evidenceOf, keyOfEmptyRuns } from '../../../src/core/job/key-use.js';
 import { areaOf } from '../../../src/core/layout/change-layout.js';
 import {
   hashOfKey,
   hashOfKeyOnVolume,
-  isRerunRecord,
+  isReceiptKey,
   noteKey,
   parseNoteKey,
   receiptKey,
@@ -58,6 +58,10 @@ describeRecord('receipt-directories', decodeReceipt, encodeReceipt, {
   copyOf: keyHash,
 });
 describeRecord('receipt-empty', decodeReceipt, encodeReceipt, { isEmpty: true });
+describeRecord('receipt-expiring', decodeReceipt, encodeReceipt, { retention: { automaticGc: true } });
+describeRecord('receipt-kept', decodeReceipt, encodeReceipt, {
+  retention: { automaticGc: false, destination: 's3://lake/t' },
+});
 describeRecord('decision', decodeDecision, encodeDecision, { decision: 'abort', committedBy: 'job-0' });
 for (const result of ['published', 'committed-manually', 'left'])
   describeRecord(`receipt-${result}`, decodeReceipt, encodeReceipt, { token: 'job-0', result });
@@ -72,10 +76,12 @@ it('receipts and notes have their golden keys, and gc takes no other key for one
     receiptKey(staging, keyHash),
     receiptKey(staging, hashOfKey({ ...table, scheme: 'gs' }, idempotencyKey, 's3')),
     noteKey(staging, name, '2026-01-02T03:04:05.678Z'),
+    receiptKey(staging, hashOfKey(table, keyOfEmptyRuns(idempotencyKey))),
   ]).toEqual(keys);
   expect(parseNoteKey(staging, keys[2]!)).toEqual(name);
   const others = [...keys.map((key) => `${key}.tmp`), keys[2]!.replace('.repairs', '.changes')];
-  expect([...keys, ...others].filter((key) => isRerunRecord(staging, key))).toEqual(keys);
+  const isRecord = (key: string): boolean => isReceiptKey(staging, key) || !!parseNoteKey(staging, key);
+  expect([...keys, ...others].filter(isRecord)).toEqual(keys);
 });
 
 it('writers that reach one bucket under different schemes share their keys', () => {
