@@ -171,7 +171,7 @@ describe('a waiting commit', () => {
     const overwrite = await b.commitUntilWaiting();
     const status = (): Promise<unknown> => b.daemon.client.getCommitStatus({ job: b.job.ref });
     const explanation = `Waiting for job ${a.job.token}, which commits to the same place and came first. The wait ends with that commit.`;
-    expect(await status()).toEqual({ waitsFor: a.job.token, explanation });
+    expect(await status()).toMatchObject({ waitsFor: a.job.token, explanation });
     expect(b.daemon.logs.map(({ fields }) => fields)).toContainEqual({
       job: b.job.token,
       waits_for: a.job.token,
@@ -184,7 +184,7 @@ describe('a waiting commit', () => {
     expect(await first.app.admin.show(a.job.token)).not.toHaveProperty('waitsFor');
     await resume();
     await overwrite.done;
-    expect(await status()).toEqual({ waitsFor: '', explanation: '' });
+    expect(await status()).toEqual({ waitsFor: '', explanation: '', progress: null });
   });
 
   it('a waiting commit ends if its job is aborted, and leaves the queue', async () => {

@@ -266,6 +266,79 @@ func (AbortScope) EnumDescriptor() ([]byte, []int) {
 	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{3}
 }
 
+// The steps of a commit. Later steps have higher numbers, and some may be skipped.
+type CommitStep int32
+
+const (
+	// Not used.
+	CommitStep_COMMIT_STEP_UNSPECIFIED CommitStep = 0
+	// The daemon reads which files the tasks have written.
+	CommitStep_COMMIT_STEP_READING_TASKS CommitStep = 1
+	// The commit waits for other jobs.
+	CommitStep_COMMIT_STEP_WAITING CommitStep = 2
+	// The daemon lists the destination and plans the commit.
+	CommitStep_COMMIT_STEP_PLANNING CommitStep = 3
+	// The job is decided, and its files become visible.
+	CommitStep_COMMIT_STEP_PUBLISHING CommitStep = 4
+	// The daemon deletes the files that the job replaces.
+	CommitStep_COMMIT_STEP_DELETING CommitStep = 5
+	// The daemon writes the success marker and cleans up.
+	CommitStep_COMMIT_STEP_FINISHING CommitStep = 6
+	// The commit has failed, and the daemon removes its files.
+	CommitStep_COMMIT_STEP_ROLLING_BACK CommitStep = 7
+)
+
+// Enum value maps for CommitStep.
+var (
+	CommitStep_name = map[int32]string{
+		0: "COMMIT_STEP_UNSPECIFIED",
+		1: "COMMIT_STEP_READING_TASKS",
+		2: "COMMIT_STEP_WAITING",
+		3: "COMMIT_STEP_PLANNING",
+		4: "COMMIT_STEP_PUBLISHING",
+		5: "COMMIT_STEP_DELETING",
+		6: "COMMIT_STEP_FINISHING",
+		7: "COMMIT_STEP_ROLLING_BACK",
+	}
+	CommitStep_value = map[string]int32{
+		"COMMIT_STEP_UNSPECIFIED":   0,
+		"COMMIT_STEP_READING_TASKS": 1,
+		"COMMIT_STEP_WAITING":       2,
+		"COMMIT_STEP_PLANNING":      3,
+		"COMMIT_STEP_PUBLISHING":    4,
+		"COMMIT_STEP_DELETING":      5,
+		"COMMIT_STEP_FINISHING":     6,
+		"COMMIT_STEP_ROLLING_BACK":  7,
+	}
+)
+
+func (x CommitStep) Enum() *CommitStep {
+	p := new(CommitStep)
+	*p = x
+	return p
+}
+
+func (x CommitStep) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CommitStep) Descriptor() protoreflect.EnumDescriptor {
+	return file_commitbridge_v1_job_service_proto_enumTypes[4].Descriptor()
+}
+
+func (CommitStep) Type() protoreflect.EnumType {
+	return &file_commitbridge_v1_job_service_proto_enumTypes[4]
+}
+
+func (x CommitStep) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CommitStep.Descriptor instead.
+func (CommitStep) EnumDescriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{4}
+}
+
 // The options of a job, fixed by SetupJob.
 type JobOptions struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2364,7 +2437,9 @@ type GetCommitStatusResponse struct {
 	// long. It also covers the waits of SetupJob and AbortJob, and it stays the
 	// same during one wait. It is empty if the job does not wait, or if the
 	// daemon predates this field.
-	Explanation   string `protobuf:"bytes,2,opt,name=explanation,proto3" json:"explanation,omitempty"`
+	Explanation string `protobuf:"bytes,2,opt,name=explanation,proto3" json:"explanation,omitempty"`
+	// Absent if this daemon is not committing the job, or predates this field.
+	Progress      *CommitProgress `protobuf:"bytes,3,opt,name=progress,proto3" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2413,6 +2488,88 @@ func (x *GetCommitStatusResponse) GetExplanation() string {
 	return ""
 }
 
+func (x *GetCommitStatusResponse) GetProgress() *CommitProgress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+// How far one daemon is with a commit. After a retry, several daemons may work
+// on it. A client SHOULD ignore a response whose `step` and `files_done` are
+// behind those of an earlier one.
+type CommitProgress struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The step that is running.
+	Step CommitStep `protobuf:"varint,1,opt,name=step,proto3,enum=commitbridge.v1.CommitStep" json:"step,omitempty"`
+	// The files that the step has dealt with.
+	FilesDone int64 `protobuf:"varint,2,opt,name=files_done,json=filesDone,proto3" json:"files_done,omitempty"`
+	// The files that the step has to deal with, or 0 if that is not known.
+	FilesTotal int64 `protobuf:"varint,3,opt,name=files_total,json=filesTotal,proto3" json:"files_total,omitempty"`
+	// The same for the user, such as `publishing files, 120 of 600`.
+	Description   string `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CommitProgress) Reset() {
+	*x = CommitProgress{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CommitProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CommitProgress) ProtoMessage() {}
+
+func (x *CommitProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CommitProgress.ProtoReflect.Descriptor instead.
+func (*CommitProgress) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *CommitProgress) GetStep() CommitStep {
+	if x != nil {
+		return x.Step
+	}
+	return CommitStep_COMMIT_STEP_UNSPECIFIED
+}
+
+func (x *CommitProgress) GetFilesDone() int64 {
+	if x != nil {
+		return x.FilesDone
+	}
+	return 0
+}
+
+func (x *CommitProgress) GetFilesTotal() int64 {
+	if x != nil {
+		return x.FilesTotal
+	}
+	return 0
+}
+
+func (x *CommitProgress) GetDescription() string {
+	if x != nil {
+		return x.Description
+	}
+	return ""
+}
+
 // The request of AbortJob.
 type AbortJobRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2422,14 +2579,19 @@ type AbortJobRequest struct {
 	Scope AbortScope `protobuf:"varint,2,opt,name=scope,proto3,enum=commitbridge.v1.AbortScope" json:"scope,omitempty"`
 	// OPTIONAL. The reason that operators see, such as `FAILED` or `KILLED`; at
 	// most 1,024 bytes.
-	Reason        string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	// OPTIONAL. Cancels a commit: if the decision to commit is already recorded,
+	// the call changes nothing and returns `decided`. A daemon that predates this
+	// field rolls such a commit back. It cannot be combined with
+	// ABORT_SCOPE_EARLIER_ATTEMPTS.
+	OnlyIfUndecided bool `protobuf:"varint,4,opt,name=only_if_undecided,json=onlyIfUndecided,proto3" json:"only_if_undecided,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2441,7 +2603,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2454,7 +2616,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -2478,18 +2640,28 @@ func (x *AbortJobRequest) GetReason() string {
 	return ""
 }
 
+func (x *AbortJobRequest) GetOnlyIfUndecided() bool {
+	if x != nil {
+		return x.OnlyIfUndecided
+	}
+	return false
+}
+
 // The response of AbortJob.
 type AbortJobResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// True if the job was already published, so its output stays.
-	Published     bool `protobuf:"varint,1,opt,name=published,proto3" json:"published,omitempty"`
+	Published bool `protobuf:"varint,1,opt,name=published,proto3" json:"published,omitempty"`
+	// Set to true if `only_if_undecided` came too late. CommitJob tells how the
+	// job ends.
+	Decided       *bool `protobuf:"varint,2,opt,name=decided,proto3,oneof" json:"decided,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2501,7 +2673,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2514,12 +2686,19 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
 	if x != nil {
 		return x.Published
+	}
+	return false
+}
+
+func (x *AbortJobResponse) GetDecided() bool {
+	if x != nil && x.Decided != nil {
+		return *x.Decided
 	}
 	return false
 }
@@ -2535,7 +2714,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2547,7 +2726,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2560,7 +2739,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -2581,7 +2760,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2593,7 +2772,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2606,7 +2785,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -2627,7 +2806,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2639,7 +2818,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2652,7 +2831,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -2673,7 +2852,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2685,7 +2864,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2698,7 +2877,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -2724,7 +2903,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2736,7 +2915,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2749,7 +2928,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -2782,7 +2961,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2794,7 +2973,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2807,7 +2986,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 // The request of ListFiles.
@@ -2832,7 +3011,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +3023,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +3036,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -2909,7 +3088,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2921,7 +3100,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2934,7 +3113,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -2973,7 +3152,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2985,7 +3164,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2998,7 +3177,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -3059,7 +3238,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3071,7 +3250,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3084,7 +3263,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -3124,7 +3303,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3136,7 +3315,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3149,7 +3328,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 // The request of DescribeDeletions.
@@ -3163,7 +3342,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3175,7 +3354,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3188,7 +3367,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -3215,7 +3394,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3227,7 +3406,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3240,7 +3419,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -3284,7 +3463,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3296,7 +3475,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3309,7 +3488,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -3337,7 +3516,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3349,7 +3528,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3362,7 +3541,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -3387,7 +3566,7 @@ type ListCommittedFilesRequest struct {
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3399,7 +3578,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3412,7 +3591,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -3448,7 +3627,7 @@ type ListCommittedFilesResponse struct {
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3460,7 +3639,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3473,7 +3652,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -3515,7 +3694,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3527,7 +3706,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3540,7 +3719,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -3583,7 +3762,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3595,7 +3774,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3608,7 +3787,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -3627,7 +3806,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3639,7 +3818,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +3831,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -3809,16 +3988,28 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\x126\n" +
 	"\achanges\x18\a \x01(\v2\x1c.commitbridge.v1.FileChangesR\achanges\"C\n" +
 	"\x16GetCommitStatusRequest\x12)\n" +
-	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"X\n" +
+	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"\x95\x01\n" +
 	"\x17GetCommitStatusResponse\x12\x1b\n" +
 	"\twaits_for\x18\x01 \x01(\tR\bwaitsFor\x12 \n" +
-	"\vexplanation\x18\x02 \x01(\tR\vexplanation\"\x87\x01\n" +
+	"\vexplanation\x18\x02 \x01(\tR\vexplanation\x12;\n" +
+	"\bprogress\x18\x03 \x01(\v2\x1f.commitbridge.v1.CommitProgressR\bprogress\"\xa3\x01\n" +
+	"\x0eCommitProgress\x12/\n" +
+	"\x04step\x18\x01 \x01(\x0e2\x1b.commitbridge.v1.CommitStepR\x04step\x12\x1d\n" +
+	"\n" +
+	"files_done\x18\x02 \x01(\x03R\tfilesDone\x12\x1f\n" +
+	"\vfiles_total\x18\x03 \x01(\x03R\n" +
+	"filesTotal\x12 \n" +
+	"\vdescription\x18\x04 \x01(\tR\vdescription\"\xb3\x01\n" +
 	"\x0fAbortJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x121\n" +
 	"\x05scope\x18\x02 \x01(\x0e2\x1b.commitbridge.v1.AbortScopeR\x05scope\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"0\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12*\n" +
+	"\x11only_if_undecided\x18\x04 \x01(\bR\x0fonlyIfUndecided\"[\n" +
 	"\x10AbortJobResponse\x12\x1c\n" +
-	"\tpublished\x18\x01 \x01(\bR\tpublished\"I\n" +
+	"\tpublished\x18\x01 \x01(\bR\tpublished\x12\x1d\n" +
+	"\adecided\x18\x02 \x01(\bH\x00R\adecided\x88\x01\x01B\n" +
+	"\n" +
+	"\b_decided\"I\n" +
 	"\x1cIsCommitJobRepeatableRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\"?\n" +
 	"\x1dIsCommitJobRepeatableResponse\x12\x1e\n" +
@@ -3908,7 +4099,17 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"AbortScope\x12\x1b\n" +
 	"\x17ABORT_SCOPE_UNSPECIFIED\x10\x00\x12)\n" +
 	"%ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS\x10\x01\x12 \n" +
-	"\x1cABORT_SCOPE_EARLIER_ATTEMPTS\x10\x022\xf7\r\n" +
+	"\x1cABORT_SCOPE_EARLIER_ATTEMPTS\x10\x02*\xea\x01\n" +
+	"\n" +
+	"CommitStep\x12\x1b\n" +
+	"\x17COMMIT_STEP_UNSPECIFIED\x10\x00\x12\x1d\n" +
+	"\x19COMMIT_STEP_READING_TASKS\x10\x01\x12\x17\n" +
+	"\x13COMMIT_STEP_WAITING\x10\x02\x12\x18\n" +
+	"\x14COMMIT_STEP_PLANNING\x10\x03\x12\x1a\n" +
+	"\x16COMMIT_STEP_PUBLISHING\x10\x04\x12\x18\n" +
+	"\x14COMMIT_STEP_DELETING\x10\x05\x12\x19\n" +
+	"\x15COMMIT_STEP_FINISHING\x10\x06\x12\x1c\n" +
+	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xf7\r\n" +
 	"\n" +
 	"JobService\x12O\n" +
 	"\bSetupJob\x12 .commitbridge.v1.SetupJobRequest\x1a!.commitbridge.v1.SetupJobResponse\x12R\n" +
@@ -3944,165 +4145,169 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 	return file_commitbridge_v1_job_service_proto_rawDescData
 }
 
-var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
 	(TaskRecords)(0),                         // 2: commitbridge.v1.TaskRecords
 	(AbortScope)(0),                          // 3: commitbridge.v1.AbortScope
-	(*JobOptions)(nil),                       // 4: commitbridge.v1.JobOptions
-	(*Protection)(nil),                       // 5: commitbridge.v1.Protection
-	(*ObjectAttributes)(nil),                 // 6: commitbridge.v1.ObjectAttributes
-	(*KeyValue)(nil),                         // 7: commitbridge.v1.KeyValue
-	(*ReadAge)(nil),                          // 8: commitbridge.v1.ReadAge
-	(*SetupJobRequest)(nil),                  // 9: commitbridge.v1.SetupJobRequest
-	(*SetupJobResponse)(nil),                 // 10: commitbridge.v1.SetupJobResponse
-	(*SetupTaskRequest)(nil),                 // 11: commitbridge.v1.SetupTaskRequest
-	(*SetupTaskResponse)(nil),                // 12: commitbridge.v1.SetupTaskResponse
-	(*NeedsTaskCommitRequest)(nil),           // 13: commitbridge.v1.NeedsTaskCommitRequest
-	(*NeedsTaskCommitResponse)(nil),          // 14: commitbridge.v1.NeedsTaskCommitResponse
-	(*CommitTaskRequest)(nil),                // 15: commitbridge.v1.CommitTaskRequest
-	(*CommitTaskHeader)(nil),                 // 16: commitbridge.v1.CommitTaskHeader
-	(*ClosedFiles)(nil),                      // 17: commitbridge.v1.ClosedFiles
-	(*CommitTaskResponse)(nil),               // 18: commitbridge.v1.CommitTaskResponse
-	(*AbortTaskRequest)(nil),                 // 19: commitbridge.v1.AbortTaskRequest
-	(*AbortTaskResponse)(nil),                // 20: commitbridge.v1.AbortTaskResponse
-	(*CommitJobRequest)(nil),                 // 21: commitbridge.v1.CommitJobRequest
-	(*ExactWinners)(nil),                     // 22: commitbridge.v1.ExactWinners
-	(*CommitJobResponse)(nil),                // 23: commitbridge.v1.CommitJobResponse
-	(*FileChanges)(nil),                      // 24: commitbridge.v1.FileChanges
-	(*PublishedPaths)(nil),                   // 25: commitbridge.v1.PublishedPaths
-	(*CommitJobWithPendingsetsRequest)(nil),  // 26: commitbridge.v1.CommitJobWithPendingsetsRequest
-	(*CommitJobHeader)(nil),                  // 27: commitbridge.v1.CommitJobHeader
-	(*Pendingsets)(nil),                      // 28: commitbridge.v1.Pendingsets
-	(*CommitJobWithPendingsetsResponse)(nil), // 29: commitbridge.v1.CommitJobWithPendingsetsResponse
-	(*GetCommitStatusRequest)(nil),           // 30: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 31: commitbridge.v1.GetCommitStatusResponse
-	(*AbortJobRequest)(nil),                  // 32: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 33: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 34: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 35: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 36: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 37: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 38: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 39: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 40: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 41: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 42: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 43: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 44: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 45: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 46: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 47: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 48: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 49: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 50: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 51: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 52: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 53: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 54: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 55: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 56: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 57: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 58: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 59: google.protobuf.Timestamp
+	(CommitStep)(0),                          // 4: commitbridge.v1.CommitStep
+	(*JobOptions)(nil),                       // 5: commitbridge.v1.JobOptions
+	(*Protection)(nil),                       // 6: commitbridge.v1.Protection
+	(*ObjectAttributes)(nil),                 // 7: commitbridge.v1.ObjectAttributes
+	(*KeyValue)(nil),                         // 8: commitbridge.v1.KeyValue
+	(*ReadAge)(nil),                          // 9: commitbridge.v1.ReadAge
+	(*SetupJobRequest)(nil),                  // 10: commitbridge.v1.SetupJobRequest
+	(*SetupJobResponse)(nil),                 // 11: commitbridge.v1.SetupJobResponse
+	(*SetupTaskRequest)(nil),                 // 12: commitbridge.v1.SetupTaskRequest
+	(*SetupTaskResponse)(nil),                // 13: commitbridge.v1.SetupTaskResponse
+	(*NeedsTaskCommitRequest)(nil),           // 14: commitbridge.v1.NeedsTaskCommitRequest
+	(*NeedsTaskCommitResponse)(nil),          // 15: commitbridge.v1.NeedsTaskCommitResponse
+	(*CommitTaskRequest)(nil),                // 16: commitbridge.v1.CommitTaskRequest
+	(*CommitTaskHeader)(nil),                 // 17: commitbridge.v1.CommitTaskHeader
+	(*ClosedFiles)(nil),                      // 18: commitbridge.v1.ClosedFiles
+	(*CommitTaskResponse)(nil),               // 19: commitbridge.v1.CommitTaskResponse
+	(*AbortTaskRequest)(nil),                 // 20: commitbridge.v1.AbortTaskRequest
+	(*AbortTaskResponse)(nil),                // 21: commitbridge.v1.AbortTaskResponse
+	(*CommitJobRequest)(nil),                 // 22: commitbridge.v1.CommitJobRequest
+	(*ExactWinners)(nil),                     // 23: commitbridge.v1.ExactWinners
+	(*CommitJobResponse)(nil),                // 24: commitbridge.v1.CommitJobResponse
+	(*FileChanges)(nil),                      // 25: commitbridge.v1.FileChanges
+	(*PublishedPaths)(nil),                   // 26: commitbridge.v1.PublishedPaths
+	(*CommitJobWithPendingsetsRequest)(nil),  // 27: commitbridge.v1.CommitJobWithPendingsetsRequest
+	(*CommitJobHeader)(nil),                  // 28: commitbridge.v1.CommitJobHeader
+	(*Pendingsets)(nil),                      // 29: commitbridge.v1.Pendingsets
+	(*CommitJobWithPendingsetsResponse)(nil), // 30: commitbridge.v1.CommitJobWithPendingsetsResponse
+	(*GetCommitStatusRequest)(nil),           // 31: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 32: commitbridge.v1.GetCommitStatusResponse
+	(*CommitProgress)(nil),                   // 33: commitbridge.v1.CommitProgress
+	(*AbortJobRequest)(nil),                  // 34: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 35: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 36: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 37: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 38: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 39: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 40: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 41: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 42: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 43: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 44: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 45: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 46: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 47: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 48: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 49: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 50: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 51: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 52: commitbridge.v1.ListCommittedFilesResponse
+	(*CommittedFile)(nil),                    // 53: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 54: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 55: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 56: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 57: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 58: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 59: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 60: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 61: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
 	1,  // 1: commitbridge.v1.JobOptions.conflict_scope:type_name -> commitbridge.v1.ConflictScope
 	2,  // 2: commitbridge.v1.JobOptions.task_records:type_name -> commitbridge.v1.TaskRecords
-	6,  // 3: commitbridge.v1.JobOptions.object_attributes:type_name -> commitbridge.v1.ObjectAttributes
-	5,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
-	7,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
-	7,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	54, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
-	4,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
-	8,  // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	54, // 10: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	55, // 11: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	56, // 12: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	54, // 13: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	55, // 14: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	16, // 15: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
-	17, // 16: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	54, // 17: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	55, // 18: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	57, // 19: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	54, // 20: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	55, // 21: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	58, // 22: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	54, // 23: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
-	22, // 24: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
-	8,  // 25: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	55, // 26: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	24, // 27: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
-	25, // 28: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
-	27, // 29: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
-	28, // 30: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	54, // 31: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	8,  // 32: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	55, // 33: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	24, // 34: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
-	54, // 35: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	54, // 36: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	3,  // 37: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	54, // 38: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	54, // 39: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	54, // 40: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	55, // 41: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	54, // 42: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	42, // 43: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	59, // 44: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	54, // 45: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	54, // 46: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 47: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 48: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	54, // 49: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	51, // 50: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	59, // 51: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	54, // 52: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	9,  // 53: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	11, // 54: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	13, // 55: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	15, // 56: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	19, // 57: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	21, // 58: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	26, // 59: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	30, // 60: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	32, // 61: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	34, // 62: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	36, // 63: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	38, // 64: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	40, // 65: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	43, // 66: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	45, // 67: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	47, // 68: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	49, // 69: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	52, // 70: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	10, // 71: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	12, // 72: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	14, // 73: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	18, // 74: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	20, // 75: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	23, // 76: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	29, // 77: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	31, // 78: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	33, // 79: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	35, // 80: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	37, // 81: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	39, // 82: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	41, // 83: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	44, // 84: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	46, // 85: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	48, // 86: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	50, // 87: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	53, // 88: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	71, // [71:89] is the sub-list for method output_type
-	53, // [53:71] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	7,  // 3: commitbridge.v1.JobOptions.object_attributes:type_name -> commitbridge.v1.ObjectAttributes
+	6,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
+	8,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
+	8,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
+	56, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	5,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
+	9,  // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
+	56, // 10: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 11: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	58, // 12: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	56, // 13: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 14: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	17, // 15: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
+	18, // 16: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
+	56, // 17: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	57, // 18: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	59, // 19: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	56, // 20: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 21: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	60, // 22: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	56, // 23: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	23, // 24: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
+	9,  // 25: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
+	57, // 26: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	25, // 27: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
+	26, // 28: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
+	28, // 29: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
+	29, // 30: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	56, // 31: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	9,  // 32: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
+	57, // 33: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	25, // 34: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
+	56, // 35: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	33, // 36: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
+	4,  // 37: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
+	56, // 38: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	3,  // 39: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	56, // 40: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	56, // 41: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	56, // 42: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 43: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	56, // 44: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	44, // 45: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	61, // 46: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	56, // 47: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	56, // 48: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 49: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 50: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	56, // 51: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	53, // 52: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	61, // 53: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	56, // 54: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	10, // 55: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	12, // 56: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	14, // 57: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	16, // 58: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	20, // 59: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	22, // 60: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	27, // 61: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	31, // 62: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	34, // 63: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	36, // 64: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	38, // 65: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	40, // 66: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	42, // 67: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	45, // 68: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	47, // 69: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	49, // 70: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	51, // 71: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	54, // 72: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	11, // 73: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	13, // 74: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	15, // 75: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	19, // 76: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	21, // 77: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	24, // 78: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	30, // 79: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	32, // 80: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	35, // 81: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	37, // 82: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	39, // 83: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	41, // 84: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	43, // 85: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	46, // 86: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	48, // 87: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	50, // 88: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	52, // 89: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	55, // 90: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	73, // [73:91] is the sub-list for method output_type
+	55, // [55:73] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -4120,13 +4325,14 @@ func file_commitbridge_v1_job_service_proto_init() {
 		(*CommitJobWithPendingsetsRequest_Header)(nil),
 		(*CommitJobWithPendingsetsRequest_Batch)(nil),
 	}
+	file_commitbridge_v1_job_service_proto_msgTypes[30].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
-			NumEnums:      4,
-			NumMessages:   50,
+			NumEnums:      5,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -179,9 +179,11 @@ type JobServiceClient interface {
 	// and STALE_READ. A call with `read_age` waits for all earlier commits in the
 	// destination.
 	//
-	// If every caller has disconnected or reached its deadline, a commit that is
-	// not decided yet stops. The job keeps its position in the queue for a retry.
-	// A decided commit continues without a caller.
+	// A commit is decided only while a caller waits for it. If a proxy cuts the
+	// call, the work goes on for a retry with the same winners, which may reach
+	// any daemon. Without such a retry, an undecided commit stops, and the job
+	// keeps its position in the queue. A decided commit continues without a
+	// caller.
 	//
 	// Idempotency: the call can be retried at any time and on any daemon, and
 	// continues where the previous call stopped. A retry after success succeeds.
@@ -244,8 +246,9 @@ type JobServiceClient interface {
 	//	FAILED_PRECONDITION UNSUPPORTED: the job was set up without
 	//	  TASK_RECORDS_DRIVER; call CommitJob instead.
 	CommitJobWithPendingsets(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsResponse], error)
-	// Tells what a running commit is waiting for. Only the daemon that runs the
-	// commit knows, so a client sends this call over the same connection.
+	// Tells how far a running commit is, and what it is waiting for. Only a daemon
+	// that runs the commit knows, so a client sends this call over the same
+	// connection. Behind a load balancer, some responses are empty.
 	//
 	// Idempotency: read-only.
 	//
@@ -266,8 +269,8 @@ type JobServiceClient interface {
 	// an unknown job it succeeds and records the abort, so that a late SetupJob
 	// is rejected.
 	//
-	// Visibility: after success with `published = false`, none of the job's files
-	// are visible.
+	// Visibility: after success with neither `published` nor `decided`, none of the
+	// job's files are visible.
 	//
 	// Errors:
 	//
@@ -756,9 +759,11 @@ type JobServiceServer interface {
 	// and STALE_READ. A call with `read_age` waits for all earlier commits in the
 	// destination.
 	//
-	// If every caller has disconnected or reached its deadline, a commit that is
-	// not decided yet stops. The job keeps its position in the queue for a retry.
-	// A decided commit continues without a caller.
+	// A commit is decided only while a caller waits for it. If a proxy cuts the
+	// call, the work goes on for a retry with the same winners, which may reach
+	// any daemon. Without such a retry, an undecided commit stops, and the job
+	// keeps its position in the queue. A decided commit continues without a
+	// caller.
 	//
 	// Idempotency: the call can be retried at any time and on any daemon, and
 	// continues where the previous call stopped. A retry after success succeeds.
@@ -821,8 +826,9 @@ type JobServiceServer interface {
 	//	FAILED_PRECONDITION UNSUPPORTED: the job was set up without
 	//	  TASK_RECORDS_DRIVER; call CommitJob instead.
 	CommitJobWithPendingsets(grpc.ClientStreamingServer[CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsResponse]) error
-	// Tells what a running commit is waiting for. Only the daemon that runs the
-	// commit knows, so a client sends this call over the same connection.
+	// Tells how far a running commit is, and what it is waiting for. Only a daemon
+	// that runs the commit knows, so a client sends this call over the same
+	// connection. Behind a load balancer, some responses are empty.
 	//
 	// Idempotency: read-only.
 	//
@@ -843,8 +849,8 @@ type JobServiceServer interface {
 	// an unknown job it succeeds and records the abort, so that a late SetupJob
 	// is rejected.
 	//
-	// Visibility: after success with `published = false`, none of the job's files
-	// are visible.
+	// Visibility: after success with neither `published` nor `decided`, none of the
+	// job's files are visible.
 	//
 	// Errors:
 	//

@@ -274,7 +274,7 @@ impl Job {
         let reason = reason.chars().take(250).collect();
         let request = AbortJobRequest { job: Some(self.job.clone()), reason, ..Default::default() };
         let answer = self.connection.call("JobService/AbortJob", &[request], JOB).await;
-        let AbortJobResponse { published } =
+        let AbortJobResponse { published, .. } =
             answer.inspect_err(|error| self.outcome.learn_from(error)).map_err(|error| self.explain(&error))?;
         self.outcome.learn(if published { Outcome::Published } else { Outcome::NotPublished });
         Ok(!published)

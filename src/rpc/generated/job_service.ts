@@ -14,6 +14,7 @@ import type { CommitJobRequest as _commitbridge_v1_CommitJobRequest, CommitJobRe
 import type { CommitJobResponse as _commitbridge_v1_CommitJobResponse, CommitJobResponse__Output as _commitbridge_v1_CommitJobResponse__Output } from './commitbridge/v1/CommitJobResponse.js';
 import type { CommitJobWithPendingsetsRequest as _commitbridge_v1_CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsRequest__Output as _commitbridge_v1_CommitJobWithPendingsetsRequest__Output } from './commitbridge/v1/CommitJobWithPendingsetsRequest.js';
 import type { CommitJobWithPendingsetsResponse as _commitbridge_v1_CommitJobWithPendingsetsResponse, CommitJobWithPendingsetsResponse__Output as _commitbridge_v1_CommitJobWithPendingsetsResponse__Output } from './commitbridge/v1/CommitJobWithPendingsetsResponse.js';
+import type { CommitProgress as _commitbridge_v1_CommitProgress, CommitProgress__Output as _commitbridge_v1_CommitProgress__Output } from './commitbridge/v1/CommitProgress.js';
 import type { CommitTaskHeader as _commitbridge_v1_CommitTaskHeader, CommitTaskHeader__Output as _commitbridge_v1_CommitTaskHeader__Output } from './commitbridge/v1/CommitTaskHeader.js';
 import type { CommitTaskRequest as _commitbridge_v1_CommitTaskRequest, CommitTaskRequest__Output as _commitbridge_v1_CommitTaskRequest__Output } from './commitbridge/v1/CommitTaskRequest.js';
 import type { CommitTaskResponse as _commitbridge_v1_CommitTaskResponse, CommitTaskResponse__Output as _commitbridge_v1_CommitTaskResponse__Output } from './commitbridge/v1/CommitTaskResponse.js';
@@ -84,6 +85,8 @@ export interface ProtoGrpcType {
       CommitJobResponse: MessageTypeDefinition<_commitbridge_v1_CommitJobResponse, _commitbridge_v1_CommitJobResponse__Output>
       CommitJobWithPendingsetsRequest: MessageTypeDefinition<_commitbridge_v1_CommitJobWithPendingsetsRequest, _commitbridge_v1_CommitJobWithPendingsetsRequest__Output>
       CommitJobWithPendingsetsResponse: MessageTypeDefinition<_commitbridge_v1_CommitJobWithPendingsetsResponse, _commitbridge_v1_CommitJobWithPendingsetsResponse__Output>
+      CommitProgress: MessageTypeDefinition<_commitbridge_v1_CommitProgress, _commitbridge_v1_CommitProgress__Output>
+      CommitStep: EnumTypeDefinition
       CommitTaskHeader: MessageTypeDefinition<_commitbridge_v1_CommitTaskHeader, _commitbridge_v1_CommitTaskHeader__Output>
       CommitTaskRequest: MessageTypeDefinition<_commitbridge_v1_CommitTaskRequest, _commitbridge_v1_CommitTaskRequest__Output>
       CommitTaskResponse: MessageTypeDefinition<_commitbridge_v1_CommitTaskResponse, _commitbridge_v1_CommitTaskResponse__Output>

@@ -34,6 +34,17 @@ class AbortScope(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ABORT_SCOPE_UNSPECIFIED: _ClassVar[AbortScope]
     ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS: _ClassVar[AbortScope]
     ABORT_SCOPE_EARLIER_ATTEMPTS: _ClassVar[AbortScope]
+
+class CommitStep(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    COMMIT_STEP_UNSPECIFIED: _ClassVar[CommitStep]
+    COMMIT_STEP_READING_TASKS: _ClassVar[CommitStep]
+    COMMIT_STEP_WAITING: _ClassVar[CommitStep]
+    COMMIT_STEP_PLANNING: _ClassVar[CommitStep]
+    COMMIT_STEP_PUBLISHING: _ClassVar[CommitStep]
+    COMMIT_STEP_DELETING: _ClassVar[CommitStep]
+    COMMIT_STEP_FINISHING: _ClassVar[CommitStep]
+    COMMIT_STEP_ROLLING_BACK: _ClassVar[CommitStep]
 CONFLICT_MODE_UNSPECIFIED: ConflictMode
 CONFLICT_MODE_APPEND: ConflictMode
 CONFLICT_MODE_FAIL: ConflictMode
@@ -49,6 +60,14 @@ TASK_RECORDS_DRIVER: TaskRecords
 ABORT_SCOPE_UNSPECIFIED: AbortScope
 ABORT_SCOPE_THIS_AND_EARLIER_ATTEMPTS: AbortScope
 ABORT_SCOPE_EARLIER_ATTEMPTS: AbortScope
+COMMIT_STEP_UNSPECIFIED: CommitStep
+COMMIT_STEP_READING_TASKS: CommitStep
+COMMIT_STEP_WAITING: CommitStep
+COMMIT_STEP_PLANNING: CommitStep
+COMMIT_STEP_PUBLISHING: CommitStep
+COMMIT_STEP_DELETING: CommitStep
+COMMIT_STEP_FINISHING: CommitStep
+COMMIT_STEP_ROLLING_BACK: CommitStep
 
 class JobOptions(_message.Message):
     __slots__ = ("conflict_mode", "conflict_scope", "skip_success_marker", "conflict_paths", "allow_other_locations", "task_records", "publish_manifest", "replace_hidden", "create_destination", "empty_success_marker", "object_attributes", "single_file", "idempotency_key", "protection")
@@ -363,28 +382,46 @@ class GetCommitStatusRequest(_message.Message):
     def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ...) -> None: ...
 
 class GetCommitStatusResponse(_message.Message):
-    __slots__ = ("waits_for", "explanation")
+    __slots__ = ("waits_for", "explanation", "progress")
     WAITS_FOR_FIELD_NUMBER: _ClassVar[int]
     EXPLANATION_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
     waits_for: str
     explanation: str
-    def __init__(self, waits_for: _Optional[str] = ..., explanation: _Optional[str] = ...) -> None: ...
+    progress: CommitProgress
+    def __init__(self, waits_for: _Optional[str] = ..., explanation: _Optional[str] = ..., progress: _Optional[_Union[CommitProgress, _Mapping]] = ...) -> None: ...
+
+class CommitProgress(_message.Message):
+    __slots__ = ("step", "files_done", "files_total", "description")
+    STEP_FIELD_NUMBER: _ClassVar[int]
+    FILES_DONE_FIELD_NUMBER: _ClassVar[int]
+    FILES_TOTAL_FIELD_NUMBER: _ClassVar[int]
+    DESCRIPTION_FIELD_NUMBER: _ClassVar[int]
+    step: CommitStep
+    files_done: int
+    files_total: int
+    description: str
+    def __init__(self, step: _Optional[_Union[CommitStep, str]] = ..., files_done: _Optional[int] = ..., files_total: _Optional[int] = ..., description: _Optional[str] = ...) -> None: ...
 
 class AbortJobRequest(_message.Message):
-    __slots__ = ("job", "scope", "reason")
+    __slots__ = ("job", "scope", "reason", "only_if_undecided")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SCOPE_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    ONLY_IF_UNDECIDED_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     scope: AbortScope
     reason: str
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., scope: _Optional[_Union[AbortScope, str]] = ..., reason: _Optional[str] = ...) -> None: ...
+    only_if_undecided: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., scope: _Optional[_Union[AbortScope, str]] = ..., reason: _Optional[str] = ..., only_if_undecided: bool = ...) -> None: ...
 
 class AbortJobResponse(_message.Message):
-    __slots__ = ("published",)
+    __slots__ = ("published", "decided")
     PUBLISHED_FIELD_NUMBER: _ClassVar[int]
+    DECIDED_FIELD_NUMBER: _ClassVar[int]
     published: bool
-    def __init__(self, published: bool = ...) -> None: ...
+    decided: bool
+    def __init__(self, published: bool = ..., decided: bool = ...) -> None: ...
 
 class IsCommitJobRepeatableRequest(_message.Message):
     __slots__ = ("job",)

@@ -7,10 +7,12 @@ export interface AbortJobRequest {
   'job'?: (_commitbridge_v1_JobRef | null);
   'scope'?: (_commitbridge_v1_AbortScope);
   'reason'?: (string);
+  'onlyIfUndecided'?: (boolean);
 }
 
 export interface AbortJobRequest__Output {
   'job': (_commitbridge_v1_JobRef__Output | null);
   'scope': (_commitbridge_v1_AbortScope__Output);
   'reason': (string);
+  'onlyIfUndecided': (boolean);
 }

@@ -3,8 +3,12 @@
 
 export interface AbortJobResponse {
   'published'?: (boolean);
+  'decided'?: (boolean);
+  '_decided'?: "decided";
 }
 
 export interface AbortJobResponse__Output {
   'published': (boolean);
+  'decided'?: (boolean);
+  '_decided'?: "decided";
 }
