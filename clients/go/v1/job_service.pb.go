@@ -856,6 +856,62 @@ func (x *ReadAge) GetLevelsAbove() uint32 {
 	return 0
 }
 
+// A directory whose files a client has deleted, with all its subdirectories.
+type OwnDeletion struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The directory's URI.
+	Directory string `protobuf:"bytes,1,opt,name=directory,proto3" json:"directory,omitempty"`
+	// The milliseconds since the deletion, on a monotonic clock. It must not be
+	// negative. A client MUST compute it again for each retry.
+	AgeMillis     int64 `protobuf:"varint,2,opt,name=age_millis,json=ageMillis,proto3" json:"age_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OwnDeletion) Reset() {
+	*x = OwnDeletion{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OwnDeletion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OwnDeletion) ProtoMessage() {}
+
+func (x *OwnDeletion) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OwnDeletion.ProtoReflect.Descriptor instead.
+func (*OwnDeletion) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *OwnDeletion) GetDirectory() string {
+	if x != nil {
+		return x.Directory
+	}
+	return ""
+}
+
+func (x *OwnDeletion) GetAgeMillis() int64 {
+	if x != nil {
+		return x.AgeMillis
+	}
+	return 0
+}
+
 // The request of SetupJob.
 type SetupJobRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -891,14 +947,19 @@ type SetupJobRequest struct {
 	// if other writes may get the same idempotency key by accident. A rerun must
 	// have the same name. If a job with another name has used the key, this job
 	// fails with KEY_IN_DOUBT. Names are compared only if both jobs have one.
-	WriteName     string `protobuf:"bytes,8,opt,name=write_name,json=writeName,proto3" json:"write_name,omitempty"`
+	WriteName string `protobuf:"bytes,8,opt,name=write_name,json=writeName,proto3" json:"write_name,omitempty"`
+	// OPTIONAL, with `options.idempotency_key`; at most 10,000. If these deletions
+	// removed data that was published with the key, this job publishes that data
+	// again. A client that sets this field MUST honour `kept_directories`. It
+	// SHOULD call RepairDestination first, so that a dead first run has ended.
+	OwnDeletions  []*OwnDeletion `protobuf:"bytes,9,rep,name=own_deletions,json=ownDeletions,proto3" json:"own_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetupJobRequest) Reset() {
 	*x = SetupJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -910,7 +971,7 @@ func (x *SetupJobRequest) String() string {
 func (*SetupJobRequest) ProtoMessage() {}
 
 func (x *SetupJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[5]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -923,7 +984,7 @@ func (x *SetupJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupJobRequest.ProtoReflect.Descriptor instead.
 func (*SetupJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{5}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SetupJobRequest) GetJob() *JobRef {
@@ -982,6 +1043,13 @@ func (x *SetupJobRequest) GetWriteName() string {
 	return ""
 }
 
+func (x *SetupJobRequest) GetOwnDeletions() []*OwnDeletion {
+	if x != nil {
+		return x.OwnDeletions
+	}
+	return nil
+}
+
 // The response of SetupJob.
 type SetupJobResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -999,14 +1067,18 @@ type SetupJobResponse struct {
 	// commit may still return `already_committed`.
 	AlreadyCommitted bool `protobuf:"varint,4,opt,name=already_committed,json=alreadyCommitted,proto3" json:"already_committed,omitempty"`
 	// With `already_committed`, the token of the job that was published.
-	CommittedBy   string `protobuf:"bytes,5,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	CommittedBy string `protobuf:"bytes,5,opt,name=committed_by,json=committedBy,proto3" json:"committed_by,omitempty"`
+	// If `own_deletions` removed only a part of the first run's data, these are
+	// the URIs of the directories that still have theirs. The job MUST NOT commit
+	// a file directly in one of them, or its rows would appear twice.
+	KeptDirectories []string `protobuf:"bytes,6,rep,name=kept_directories,json=keptDirectories,proto3" json:"kept_directories,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *SetupJobResponse) Reset() {
 	*x = SetupJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1018,7 +1090,7 @@ func (x *SetupJobResponse) String() string {
 func (*SetupJobResponse) ProtoMessage() {}
 
 func (x *SetupJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[6]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1031,7 +1103,7 @@ func (x *SetupJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupJobResponse.ProtoReflect.Descriptor instead.
 func (*SetupJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{6}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SetupJobResponse) GetToken() string {
@@ -1069,6 +1141,13 @@ func (x *SetupJobResponse) GetCommittedBy() string {
 	return ""
 }
 
+func (x *SetupJobResponse) GetKeptDirectories() []string {
+	if x != nil {
+		return x.KeptDirectories
+	}
+	return nil
+}
+
 // The request of SetupTask.
 type SetupTaskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1082,7 +1161,7 @@ type SetupTaskRequest struct {
 
 func (x *SetupTaskRequest) Reset() {
 	*x = SetupTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[7]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1094,7 +1173,7 @@ func (x *SetupTaskRequest) String() string {
 func (*SetupTaskRequest) ProtoMessage() {}
 
 func (x *SetupTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[7]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1107,7 +1186,7 @@ func (x *SetupTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupTaskRequest.ProtoReflect.Descriptor instead.
 func (*SetupTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{7}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SetupTaskRequest) GetJob() *JobRef {
@@ -1143,7 +1222,7 @@ type SetupTaskResponse struct {
 
 func (x *SetupTaskResponse) Reset() {
 	*x = SetupTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[8]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1155,7 +1234,7 @@ func (x *SetupTaskResponse) String() string {
 func (*SetupTaskResponse) ProtoMessage() {}
 
 func (x *SetupTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[8]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1168,7 +1247,7 @@ func (x *SetupTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupTaskResponse.ProtoReflect.Descriptor instead.
 func (*SetupTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{8}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SetupTaskResponse) GetToken() string {
@@ -1218,7 +1297,7 @@ type NeedsTaskCommitRequest struct {
 
 func (x *NeedsTaskCommitRequest) Reset() {
 	*x = NeedsTaskCommitRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[9]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1230,7 +1309,7 @@ func (x *NeedsTaskCommitRequest) String() string {
 func (*NeedsTaskCommitRequest) ProtoMessage() {}
 
 func (x *NeedsTaskCommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[9]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1243,7 +1322,7 @@ func (x *NeedsTaskCommitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NeedsTaskCommitRequest.ProtoReflect.Descriptor instead.
 func (*NeedsTaskCommitRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{9}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *NeedsTaskCommitRequest) GetJob() *JobRef {
@@ -1278,7 +1357,7 @@ type NeedsTaskCommitResponse struct {
 
 func (x *NeedsTaskCommitResponse) Reset() {
 	*x = NeedsTaskCommitResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[10]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1290,7 +1369,7 @@ func (x *NeedsTaskCommitResponse) String() string {
 func (*NeedsTaskCommitResponse) ProtoMessage() {}
 
 func (x *NeedsTaskCommitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[10]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1303,7 +1382,7 @@ func (x *NeedsTaskCommitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NeedsTaskCommitResponse.ProtoReflect.Descriptor instead.
 func (*NeedsTaskCommitResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{10}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *NeedsTaskCommitResponse) GetNeedsTaskCommit() bool {
@@ -1329,7 +1408,7 @@ type CommitTaskRequest struct {
 
 func (x *CommitTaskRequest) Reset() {
 	*x = CommitTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[11]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1341,7 +1420,7 @@ func (x *CommitTaskRequest) String() string {
 func (*CommitTaskRequest) ProtoMessage() {}
 
 func (x *CommitTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[11]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1354,7 +1433,7 @@ func (x *CommitTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitTaskRequest.ProtoReflect.Descriptor instead.
 func (*CommitTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{11}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CommitTaskRequest) GetMessage() isCommitTaskRequest_Message {
@@ -1421,7 +1500,7 @@ type CommitTaskHeader struct {
 
 func (x *CommitTaskHeader) Reset() {
 	*x = CommitTaskHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[12]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1433,7 +1512,7 @@ func (x *CommitTaskHeader) String() string {
 func (*CommitTaskHeader) ProtoMessage() {}
 
 func (x *CommitTaskHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[12]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1446,7 +1525,7 @@ func (x *CommitTaskHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitTaskHeader.ProtoReflect.Descriptor instead.
 func (*CommitTaskHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{12}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CommitTaskHeader) GetJob() *JobRef {
@@ -1488,7 +1567,7 @@ type ClosedFiles struct {
 
 func (x *ClosedFiles) Reset() {
 	*x = ClosedFiles{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[13]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1500,7 +1579,7 @@ func (x *ClosedFiles) String() string {
 func (*ClosedFiles) ProtoMessage() {}
 
 func (x *ClosedFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[13]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1513,7 +1592,7 @@ func (x *ClosedFiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClosedFiles.ProtoReflect.Descriptor instead.
 func (*ClosedFiles) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{13}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ClosedFiles) GetFiles() []*ClosedFile {
@@ -1540,7 +1619,7 @@ type CommitTaskResponse struct {
 
 func (x *CommitTaskResponse) Reset() {
 	*x = CommitTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[14]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1552,7 +1631,7 @@ func (x *CommitTaskResponse) String() string {
 func (*CommitTaskResponse) ProtoMessage() {}
 
 func (x *CommitTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[14]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1565,7 +1644,7 @@ func (x *CommitTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitTaskResponse.ProtoReflect.Descriptor instead.
 func (*CommitTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{14}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CommitTaskResponse) GetFiles() int64 {
@@ -1604,7 +1683,7 @@ type AbortTaskRequest struct {
 
 func (x *AbortTaskRequest) Reset() {
 	*x = AbortTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[15]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1695,7 @@ func (x *AbortTaskRequest) String() string {
 func (*AbortTaskRequest) ProtoMessage() {}
 
 func (x *AbortTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[15]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1708,7 @@ func (x *AbortTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortTaskRequest.ProtoReflect.Descriptor instead.
 func (*AbortTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{15}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AbortTaskRequest) GetJob() *JobRef {
@@ -1662,7 +1741,7 @@ type AbortTaskResponse struct {
 
 func (x *AbortTaskResponse) Reset() {
 	*x = AbortTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[16]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1674,7 +1753,7 @@ func (x *AbortTaskResponse) String() string {
 func (*AbortTaskResponse) ProtoMessage() {}
 
 func (x *AbortTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[16]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1687,7 +1766,7 @@ func (x *AbortTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortTaskResponse.ProtoReflect.Descriptor instead.
 func (*AbortTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{16}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{17}
 }
 
 // The request of CommitJob.
@@ -1713,7 +1792,7 @@ type CommitJobRequest struct {
 
 func (x *CommitJobRequest) Reset() {
 	*x = CommitJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[17]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1725,7 +1804,7 @@ func (x *CommitJobRequest) String() string {
 func (*CommitJobRequest) ProtoMessage() {}
 
 func (x *CommitJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[17]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1738,7 +1817,7 @@ func (x *CommitJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobRequest.ProtoReflect.Descriptor instead.
 func (*CommitJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{17}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *CommitJobRequest) GetJob() *JobRef {
@@ -1787,7 +1866,7 @@ type ExactWinners struct {
 
 func (x *ExactWinners) Reset() {
 	*x = ExactWinners{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[18]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1799,7 +1878,7 @@ func (x *ExactWinners) String() string {
 func (*ExactWinners) ProtoMessage() {}
 
 func (x *ExactWinners) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[18]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1812,7 +1891,7 @@ func (x *ExactWinners) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExactWinners.ProtoReflect.Descriptor instead.
 func (*ExactWinners) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{18}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ExactWinners) GetAttempts() []*TaskAttemptRef {
@@ -1853,7 +1932,7 @@ type CommitJobResponse struct {
 
 func (x *CommitJobResponse) Reset() {
 	*x = CommitJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1865,7 +1944,7 @@ func (x *CommitJobResponse) String() string {
 func (*CommitJobResponse) ProtoMessage() {}
 
 func (x *CommitJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1878,7 +1957,7 @@ func (x *CommitJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{19}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CommitJobResponse) GetFiles() int64 {
@@ -1953,7 +2032,7 @@ type FileChanges struct {
 
 func (x *FileChanges) Reset() {
 	*x = FileChanges{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1965,7 +2044,7 @@ func (x *FileChanges) String() string {
 func (*FileChanges) ProtoMessage() {}
 
 func (x *FileChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1978,7 +2057,7 @@ func (x *FileChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileChanges.ProtoReflect.Descriptor instead.
 func (*FileChanges) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *FileChanges) GetAdded() int64 {
@@ -2013,7 +2092,7 @@ type PublishedPaths struct {
 
 func (x *PublishedPaths) Reset() {
 	*x = PublishedPaths{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2025,7 +2104,7 @@ func (x *PublishedPaths) String() string {
 func (*PublishedPaths) ProtoMessage() {}
 
 func (x *PublishedPaths) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2038,7 +2117,7 @@ func (x *PublishedPaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedPaths.ProtoReflect.Descriptor instead.
 func (*PublishedPaths) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PublishedPaths) GetPaths() []string {
@@ -2064,7 +2143,7 @@ type CommitJobWithPendingsetsRequest struct {
 
 func (x *CommitJobWithPendingsetsRequest) Reset() {
 	*x = CommitJobWithPendingsetsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2076,7 +2155,7 @@ func (x *CommitJobWithPendingsetsRequest) String() string {
 func (*CommitJobWithPendingsetsRequest) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2089,7 +2168,7 @@ func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsRequest.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CommitJobWithPendingsetsRequest) GetMessage() isCommitJobWithPendingsetsRequest_Message {
@@ -2158,7 +2237,7 @@ type CommitJobHeader struct {
 
 func (x *CommitJobHeader) Reset() {
 	*x = CommitJobHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2170,7 +2249,7 @@ func (x *CommitJobHeader) String() string {
 func (*CommitJobHeader) ProtoMessage() {}
 
 func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2183,7 +2262,7 @@ func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CommitJobHeader) GetJob() *JobRef {
@@ -2235,7 +2314,7 @@ type Pendingsets struct {
 
 func (x *Pendingsets) Reset() {
 	*x = Pendingsets{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2247,7 +2326,7 @@ func (x *Pendingsets) String() string {
 func (*Pendingsets) ProtoMessage() {}
 
 func (x *Pendingsets) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2260,7 +2339,7 @@ func (x *Pendingsets) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pendingsets.ProtoReflect.Descriptor instead.
 func (*Pendingsets) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Pendingsets) GetPendingsets() [][]byte {
@@ -2304,7 +2383,7 @@ type CommitJobWithPendingsetsResponse struct {
 
 func (x *CommitJobWithPendingsetsResponse) Reset() {
 	*x = CommitJobWithPendingsetsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2316,7 +2395,7 @@ func (x *CommitJobWithPendingsetsResponse) String() string {
 func (*CommitJobWithPendingsetsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2329,7 +2408,7 @@ func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CommitJobWithPendingsetsResponse) GetFiles() int64 {
@@ -2392,7 +2471,7 @@ type GetCommitStatusRequest struct {
 
 func (x *GetCommitStatusRequest) Reset() {
 	*x = GetCommitStatusRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2404,7 +2483,7 @@ func (x *GetCommitStatusRequest) String() string {
 func (*GetCommitStatusRequest) ProtoMessage() {}
 
 func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2417,7 +2496,7 @@ func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetCommitStatusRequest) GetJob() *JobRef {
@@ -2446,7 +2525,7 @@ type GetCommitStatusResponse struct {
 
 func (x *GetCommitStatusResponse) Reset() {
 	*x = GetCommitStatusResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2458,7 +2537,7 @@ func (x *GetCommitStatusResponse) String() string {
 func (*GetCommitStatusResponse) ProtoMessage() {}
 
 func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2471,7 +2550,7 @@ func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
@@ -2514,7 +2593,7 @@ type CommitProgress struct {
 
 func (x *CommitProgress) Reset() {
 	*x = CommitProgress{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2526,7 +2605,7 @@ func (x *CommitProgress) String() string {
 func (*CommitProgress) ProtoMessage() {}
 
 func (x *CommitProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2539,7 +2618,7 @@ func (x *CommitProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitProgress.ProtoReflect.Descriptor instead.
 func (*CommitProgress) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CommitProgress) GetStep() CommitStep {
@@ -2591,7 +2670,7 @@ type AbortJobRequest struct {
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2603,7 +2682,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2616,7 +2695,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -2661,7 +2740,7 @@ type AbortJobResponse struct {
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2673,7 +2752,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2686,7 +2765,7 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
@@ -2714,7 +2793,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2726,7 +2805,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2739,7 +2818,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -2760,7 +2839,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2772,7 +2851,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2785,7 +2864,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -2806,7 +2885,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2818,7 +2897,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2831,7 +2910,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -2852,7 +2931,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2864,7 +2943,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2877,7 +2956,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -2903,7 +2982,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2915,7 +2994,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2928,7 +3007,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -2961,7 +3040,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2973,7 +3052,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2986,7 +3065,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 // The request of ListFiles.
@@ -3011,7 +3090,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3023,7 +3102,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3036,7 +3115,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -3088,7 +3167,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3100,7 +3179,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3113,7 +3192,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -3152,7 +3231,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3243,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3256,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -3238,7 +3317,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3250,7 +3329,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3263,7 +3342,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -3303,7 +3382,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3315,7 +3394,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3328,7 +3407,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 // The request of DescribeDeletions.
@@ -3342,7 +3421,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3354,7 +3433,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3367,7 +3446,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -3394,7 +3473,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3406,7 +3485,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3419,7 +3498,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -3463,7 +3542,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3475,7 +3554,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3488,7 +3567,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -3516,7 +3595,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3528,7 +3607,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3541,7 +3620,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -3566,7 +3645,7 @@ type ListCommittedFilesRequest struct {
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3578,7 +3657,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3591,7 +3670,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -3627,7 +3706,7 @@ type ListCommittedFilesResponse struct {
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3639,7 +3718,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +3731,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -3694,7 +3773,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3706,7 +3785,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3719,7 +3798,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -3762,7 +3841,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3774,7 +3853,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3787,7 +3866,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -3806,7 +3885,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3818,7 +3897,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3831,7 +3910,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -3888,7 +3967,11 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\n" +
 	"consistent\x18\x02 \x01(\bR\n" +
 	"consistent\x12!\n" +
-	"\flevels_above\x18\x03 \x01(\rR\vlevelsAbove\"\xdb\x02\n" +
+	"\flevels_above\x18\x03 \x01(\rR\vlevelsAbove\"J\n" +
+	"\vOwnDeletion\x12\x1c\n" +
+	"\tdirectory\x18\x01 \x01(\tR\tdirectory\x12\x1d\n" +
+	"\n" +
+	"age_millis\x18\x02 \x01(\x03R\tageMillis\"\x9e\x03\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
@@ -3898,13 +3981,15 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x11may_group_records\x18\x06 \x01(\bR\x0fmayGroupRecords\x123\n" +
 	"\bread_age\x18\a \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12\x1d\n" +
 	"\n" +
-	"write_name\x18\b \x01(\tR\twriteName\"\xbd\x01\n" +
+	"write_name\x18\b \x01(\tR\twriteName\x12A\n" +
+	"\rown_deletions\x18\t \x03(\v2\x1c.commitbridge.v1.OwnDeletionR\fownDeletions\"\xe8\x01\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12'\n" +
 	"\x0freplaces_hidden\x18\x02 \x01(\bR\x0ereplacesHidden\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12+\n" +
 	"\x11already_committed\x18\x04 \x01(\bR\x10alreadyCommitted\x12!\n" +
-	"\fcommitted_by\x18\x05 \x01(\tR\vcommittedBy\"x\n" +
+	"\fcommitted_by\x18\x05 \x01(\tR\vcommittedBy\x12)\n" +
+	"\x10kept_directories\x18\x06 \x03(\tR\x0fkeptDirectories\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\xdc\x01\n" +
@@ -4146,7 +4231,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -4158,58 +4243,59 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*ObjectAttributes)(nil),                 // 7: commitbridge.v1.ObjectAttributes
 	(*KeyValue)(nil),                         // 8: commitbridge.v1.KeyValue
 	(*ReadAge)(nil),                          // 9: commitbridge.v1.ReadAge
-	(*SetupJobRequest)(nil),                  // 10: commitbridge.v1.SetupJobRequest
-	(*SetupJobResponse)(nil),                 // 11: commitbridge.v1.SetupJobResponse
-	(*SetupTaskRequest)(nil),                 // 12: commitbridge.v1.SetupTaskRequest
-	(*SetupTaskResponse)(nil),                // 13: commitbridge.v1.SetupTaskResponse
-	(*NeedsTaskCommitRequest)(nil),           // 14: commitbridge.v1.NeedsTaskCommitRequest
-	(*NeedsTaskCommitResponse)(nil),          // 15: commitbridge.v1.NeedsTaskCommitResponse
-	(*CommitTaskRequest)(nil),                // 16: commitbridge.v1.CommitTaskRequest
-	(*CommitTaskHeader)(nil),                 // 17: commitbridge.v1.CommitTaskHeader
-	(*ClosedFiles)(nil),                      // 18: commitbridge.v1.ClosedFiles
-	(*CommitTaskResponse)(nil),               // 19: commitbridge.v1.CommitTaskResponse
-	(*AbortTaskRequest)(nil),                 // 20: commitbridge.v1.AbortTaskRequest
-	(*AbortTaskResponse)(nil),                // 21: commitbridge.v1.AbortTaskResponse
-	(*CommitJobRequest)(nil),                 // 22: commitbridge.v1.CommitJobRequest
-	(*ExactWinners)(nil),                     // 23: commitbridge.v1.ExactWinners
-	(*CommitJobResponse)(nil),                // 24: commitbridge.v1.CommitJobResponse
-	(*FileChanges)(nil),                      // 25: commitbridge.v1.FileChanges
-	(*PublishedPaths)(nil),                   // 26: commitbridge.v1.PublishedPaths
-	(*CommitJobWithPendingsetsRequest)(nil),  // 27: commitbridge.v1.CommitJobWithPendingsetsRequest
-	(*CommitJobHeader)(nil),                  // 28: commitbridge.v1.CommitJobHeader
-	(*Pendingsets)(nil),                      // 29: commitbridge.v1.Pendingsets
-	(*CommitJobWithPendingsetsResponse)(nil), // 30: commitbridge.v1.CommitJobWithPendingsetsResponse
-	(*GetCommitStatusRequest)(nil),           // 31: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 32: commitbridge.v1.GetCommitStatusResponse
-	(*CommitProgress)(nil),                   // 33: commitbridge.v1.CommitProgress
-	(*AbortJobRequest)(nil),                  // 34: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 35: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 36: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 37: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 38: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 39: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 40: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 41: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 42: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 43: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 44: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 45: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 46: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 47: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 48: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 49: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 50: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 51: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 52: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 53: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 54: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 55: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 56: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 57: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 58: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 59: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 60: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 61: google.protobuf.Timestamp
+	(*OwnDeletion)(nil),                      // 10: commitbridge.v1.OwnDeletion
+	(*SetupJobRequest)(nil),                  // 11: commitbridge.v1.SetupJobRequest
+	(*SetupJobResponse)(nil),                 // 12: commitbridge.v1.SetupJobResponse
+	(*SetupTaskRequest)(nil),                 // 13: commitbridge.v1.SetupTaskRequest
+	(*SetupTaskResponse)(nil),                // 14: commitbridge.v1.SetupTaskResponse
+	(*NeedsTaskCommitRequest)(nil),           // 15: commitbridge.v1.NeedsTaskCommitRequest
+	(*NeedsTaskCommitResponse)(nil),          // 16: commitbridge.v1.NeedsTaskCommitResponse
+	(*CommitTaskRequest)(nil),                // 17: commitbridge.v1.CommitTaskRequest
+	(*CommitTaskHeader)(nil),                 // 18: commitbridge.v1.CommitTaskHeader
+	(*ClosedFiles)(nil),                      // 19: commitbridge.v1.ClosedFiles
+	(*CommitTaskResponse)(nil),               // 20: commitbridge.v1.CommitTaskResponse
+	(*AbortTaskRequest)(nil),                 // 21: commitbridge.v1.AbortTaskRequest
+	(*AbortTaskResponse)(nil),                // 22: commitbridge.v1.AbortTaskResponse
+	(*CommitJobRequest)(nil),                 // 23: commitbridge.v1.CommitJobRequest
+	(*ExactWinners)(nil),                     // 24: commitbridge.v1.ExactWinners
+	(*CommitJobResponse)(nil),                // 25: commitbridge.v1.CommitJobResponse
+	(*FileChanges)(nil),                      // 26: commitbridge.v1.FileChanges
+	(*PublishedPaths)(nil),                   // 27: commitbridge.v1.PublishedPaths
+	(*CommitJobWithPendingsetsRequest)(nil),  // 28: commitbridge.v1.CommitJobWithPendingsetsRequest
+	(*CommitJobHeader)(nil),                  // 29: commitbridge.v1.CommitJobHeader
+	(*Pendingsets)(nil),                      // 30: commitbridge.v1.Pendingsets
+	(*CommitJobWithPendingsetsResponse)(nil), // 31: commitbridge.v1.CommitJobWithPendingsetsResponse
+	(*GetCommitStatusRequest)(nil),           // 32: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 33: commitbridge.v1.GetCommitStatusResponse
+	(*CommitProgress)(nil),                   // 34: commitbridge.v1.CommitProgress
+	(*AbortJobRequest)(nil),                  // 35: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 36: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 37: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 38: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 39: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 40: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 41: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 42: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 43: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 44: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 45: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 46: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 47: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 48: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 49: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 50: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 51: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 52: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 53: commitbridge.v1.ListCommittedFilesResponse
+	(*CommittedFile)(nil),                    // 54: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 55: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 56: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 57: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 58: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 59: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 60: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 61: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 62: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -4219,95 +4305,96 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	6,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
 	8,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	8,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	56, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	5,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	9,  // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	56, // 10: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	57, // 11: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	58, // 12: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	56, // 13: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	57, // 14: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	17, // 15: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
-	18, // 16: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	56, // 17: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	57, // 18: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	59, // 19: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	56, // 20: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	57, // 21: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	60, // 22: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	56, // 23: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
-	23, // 24: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
-	9,  // 25: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	57, // 26: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	25, // 27: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
-	26, // 28: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
-	28, // 29: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
-	29, // 30: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	56, // 31: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	9,  // 32: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	57, // 33: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	25, // 34: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
-	56, // 35: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	33, // 36: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
-	4,  // 37: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
-	56, // 38: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	3,  // 39: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	56, // 40: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	56, // 41: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	56, // 42: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	57, // 43: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	56, // 44: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	44, // 45: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	61, // 46: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	56, // 47: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	56, // 48: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 49: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 50: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	56, // 51: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 52: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	61, // 53: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	56, // 54: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	10, // 55: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	12, // 56: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	14, // 57: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	16, // 58: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	20, // 59: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	22, // 60: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	27, // 61: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	31, // 62: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	34, // 63: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	36, // 64: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	38, // 65: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	40, // 66: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	42, // 67: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	45, // 68: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	47, // 69: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	49, // 70: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	51, // 71: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	54, // 72: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	11, // 73: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	13, // 74: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	15, // 75: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	19, // 76: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	21, // 77: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	24, // 78: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	30, // 79: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	32, // 80: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	35, // 81: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	37, // 82: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	39, // 83: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	41, // 84: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	43, // 85: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	46, // 86: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	48, // 87: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	50, // 88: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	52, // 89: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	55, // 90: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	73, // [73:91] is the sub-list for method output_type
-	55, // [55:73] is the sub-list for method input_type
-	55, // [55:55] is the sub-list for extension type_name
-	55, // [55:55] is the sub-list for extension extendee
-	0,  // [0:55] is the sub-list for field type_name
+	10, // 10: commitbridge.v1.SetupJobRequest.own_deletions:type_name -> commitbridge.v1.OwnDeletion
+	57, // 11: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	58, // 12: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	59, // 13: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	57, // 14: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	58, // 15: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	18, // 16: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
+	19, // 17: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
+	57, // 18: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	58, // 19: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	60, // 20: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	57, // 21: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	58, // 22: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	61, // 23: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	57, // 24: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	24, // 25: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
+	9,  // 26: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
+	58, // 27: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	26, // 28: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
+	27, // 29: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
+	29, // 30: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
+	30, // 31: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	57, // 32: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	9,  // 33: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
+	58, // 34: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	26, // 35: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
+	57, // 36: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	34, // 37: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
+	4,  // 38: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
+	57, // 39: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	3,  // 40: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	57, // 41: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 42: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 43: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	58, // 44: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	57, // 45: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	45, // 46: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	62, // 47: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	57, // 48: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 49: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 50: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 51: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	57, // 52: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	54, // 53: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	62, // 54: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	57, // 55: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	11, // 56: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	13, // 57: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	15, // 58: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	17, // 59: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	21, // 60: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	23, // 61: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	28, // 62: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	32, // 63: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	35, // 64: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	37, // 65: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	39, // 66: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	41, // 67: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	43, // 68: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	46, // 69: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	48, // 70: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	50, // 71: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	52, // 72: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	55, // 73: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	12, // 74: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	14, // 75: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	16, // 76: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	20, // 77: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	22, // 78: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	25, // 79: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	31, // 80: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	33, // 81: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	36, // 82: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	38, // 83: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	40, // 84: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	42, // 85: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	44, // 86: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	47, // 87: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	49, // 88: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	51, // 89: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	53, // 90: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	56, // 91: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	74, // [74:92] is the sub-list for method output_type
+	56, // [56:74] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -4317,22 +4404,22 @@ func file_commitbridge_v1_job_service_proto_init() {
 	}
 	file_commitbridge_v1_common_proto_init()
 	file_commitbridge_v1_job_service_proto_msgTypes[0].OneofWrappers = []any{}
-	file_commitbridge_v1_job_service_proto_msgTypes[11].OneofWrappers = []any{
+	file_commitbridge_v1_job_service_proto_msgTypes[12].OneofWrappers = []any{
 		(*CommitTaskRequest_Header)(nil),
 		(*CommitTaskRequest_Files)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[22].OneofWrappers = []any{
+	file_commitbridge_v1_job_service_proto_msgTypes[23].OneofWrappers = []any{
 		(*CommitJobWithPendingsetsRequest_Header)(nil),
 		(*CommitJobWithPendingsetsRequest_Batch)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[30].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[31].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   51,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -50,6 +50,7 @@ import type { ListedFile as _commitbridge_v1_ListedFile, ListedFile__Output as _
 import type { NeedsTaskCommitRequest as _commitbridge_v1_NeedsTaskCommitRequest, NeedsTaskCommitRequest__Output as _commitbridge_v1_NeedsTaskCommitRequest__Output } from './commitbridge/v1/NeedsTaskCommitRequest.js';
 import type { NeedsTaskCommitResponse as _commitbridge_v1_NeedsTaskCommitResponse, NeedsTaskCommitResponse__Output as _commitbridge_v1_NeedsTaskCommitResponse__Output } from './commitbridge/v1/NeedsTaskCommitResponse.js';
 import type { ObjectAttributes as _commitbridge_v1_ObjectAttributes, ObjectAttributes__Output as _commitbridge_v1_ObjectAttributes__Output } from './commitbridge/v1/ObjectAttributes.js';
+import type { OwnDeletion as _commitbridge_v1_OwnDeletion, OwnDeletion__Output as _commitbridge_v1_OwnDeletion__Output } from './commitbridge/v1/OwnDeletion.js';
 import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Output as _commitbridge_v1_PartChecksum__Output } from './commitbridge/v1/PartChecksum.js';
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { Pendingsets as _commitbridge_v1_Pendingsets, Pendingsets__Output as _commitbridge_v1_Pendingsets__Output } from './commitbridge/v1/Pendingsets.js';
@@ -131,6 +132,7 @@ export interface ProtoGrpcType {
       NeedsTaskCommitRequest: MessageTypeDefinition<_commitbridge_v1_NeedsTaskCommitRequest, _commitbridge_v1_NeedsTaskCommitRequest__Output>
       NeedsTaskCommitResponse: MessageTypeDefinition<_commitbridge_v1_NeedsTaskCommitResponse, _commitbridge_v1_NeedsTaskCommitResponse__Output>
       ObjectAttributes: MessageTypeDefinition<_commitbridge_v1_ObjectAttributes, _commitbridge_v1_ObjectAttributes__Output>
+      OwnDeletion: MessageTypeDefinition<_commitbridge_v1_OwnDeletion, _commitbridge_v1_OwnDeletion__Output>
       PartChecksum: MessageTypeDefinition<_commitbridge_v1_PartChecksum, _commitbridge_v1_PartChecksum__Output>
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       Pendingsets: MessageTypeDefinition<_commitbridge_v1_Pendingsets, _commitbridge_v1_Pendingsets__Output>

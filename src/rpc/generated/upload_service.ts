@@ -56,6 +56,7 @@ import type { NeedsTaskCommitResponse as _commitbridge_v1_NeedsTaskCommitRespons
 import type { ObjectAttributes as _commitbridge_v1_ObjectAttributes, ObjectAttributes__Output as _commitbridge_v1_ObjectAttributes__Output } from './commitbridge/v1/ObjectAttributes.js';
 import type { OpenFileRequest as _commitbridge_v1_OpenFileRequest, OpenFileRequest__Output as _commitbridge_v1_OpenFileRequest__Output } from './commitbridge/v1/OpenFileRequest.js';
 import type { OpenFileResponse as _commitbridge_v1_OpenFileResponse, OpenFileResponse__Output as _commitbridge_v1_OpenFileResponse__Output } from './commitbridge/v1/OpenFileResponse.js';
+import type { OwnDeletion as _commitbridge_v1_OwnDeletion, OwnDeletion__Output as _commitbridge_v1_OwnDeletion__Output } from './commitbridge/v1/OwnDeletion.js';
 import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Output as _commitbridge_v1_PartChecksum__Output } from './commitbridge/v1/PartChecksum.js';
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { Pendingsets as _commitbridge_v1_Pendingsets, Pendingsets__Output as _commitbridge_v1_Pendingsets__Output } from './commitbridge/v1/Pendingsets.js';
@@ -149,6 +150,7 @@ export interface ProtoGrpcType {
       ObjectAttributes: MessageTypeDefinition<_commitbridge_v1_ObjectAttributes, _commitbridge_v1_ObjectAttributes__Output>
       OpenFileRequest: MessageTypeDefinition<_commitbridge_v1_OpenFileRequest, _commitbridge_v1_OpenFileRequest__Output>
       OpenFileResponse: MessageTypeDefinition<_commitbridge_v1_OpenFileResponse, _commitbridge_v1_OpenFileResponse__Output>
+      OwnDeletion: MessageTypeDefinition<_commitbridge_v1_OwnDeletion, _commitbridge_v1_OwnDeletion__Output>
       PartChecksum: MessageTypeDefinition<_commitbridge_v1_PartChecksum, _commitbridge_v1_PartChecksum__Output>
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       Pendingsets: MessageTypeDefinition<_commitbridge_v1_Pendingsets, _commitbridge_v1_Pendingsets__Output>

@@ -151,8 +151,16 @@ class ReadAge(_message.Message):
     levels_above: int
     def __init__(self, millis: _Optional[int] = ..., consistent: bool = ..., levels_above: _Optional[int] = ...) -> None: ...
 
+class OwnDeletion(_message.Message):
+    __slots__ = ("directory", "age_millis")
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    directory: str
+    age_millis: int
+    def __init__(self, directory: _Optional[str] = ..., age_millis: _Optional[int] = ...) -> None: ...
+
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
@@ -161,6 +169,7 @@ class SetupJobRequest(_message.Message):
     MAY_GROUP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
     WRITE_NAME_FIELD_NUMBER: _ClassVar[int]
+    OWN_DELETIONS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
     options: JobOptions
@@ -169,21 +178,24 @@ class SetupJobRequest(_message.Message):
     may_group_records: bool
     read_age: ReadAge
     write_name: str
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ...) -> None: ...
+    own_deletions: _containers.RepeatedCompositeFieldContainer[OwnDeletion]
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
-    __slots__ = ("token", "replaces_hidden", "warnings", "already_committed", "committed_by")
+    __slots__ = ("token", "replaces_hidden", "warnings", "already_committed", "committed_by", "kept_directories")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     REPLACES_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     ALREADY_COMMITTED_FIELD_NUMBER: _ClassVar[int]
     COMMITTED_BY_FIELD_NUMBER: _ClassVar[int]
+    KEPT_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     token: str
     replaces_hidden: bool
     warnings: _containers.RepeatedScalarFieldContainer[str]
     already_committed: bool
     committed_by: str
-    def __init__(self, token: _Optional[str] = ..., replaces_hidden: bool = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ...) -> None: ...
+    kept_directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, token: _Optional[str] = ..., replaces_hidden: bool = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., kept_directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class SetupTaskRequest(_message.Message):
     __slots__ = ("job", "attempt")

@@ -7,6 +7,7 @@ export interface SetupJobResponse {
   'warnings'?: (string)[];
   'alreadyCommitted'?: (boolean);
   'committedBy'?: (string);
+  'keptDirectories'?: (string)[];
 }
 
 export interface SetupJobResponse__Output {
@@ -15,4 +16,5 @@ export interface SetupJobResponse__Output {
   'warnings': (string)[];
   'alreadyCommitted': (boolean);
   'committedBy': (string);
+  'keptDirectories': (string)[];
 }
