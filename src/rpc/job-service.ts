@@ -41,6 +41,10 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         mayGroupRecords,
         readAge: decode.readAge(request.readAge),
         writeName: request.writeName === '' ? undefined : decode.shortText(request.writeName, 'write_name'),
+        ownDeletions: request.ownDeletions.map(({ directory, ageMillis }) => ({
+          directory,
+          ageMillis: decode.wholeNumber(ageMillis),
+        })),
         // The last quarter of the caller's time is for the setup itself.
         patienceMs: 0.75 * (Number(call.getDeadline()) - ctx.clock.nowMs()),
         isCancelled: () => call.cancelled && !isAnswered,

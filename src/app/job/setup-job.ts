@@ -1,6 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import { parseSetupId } from '../../core/ids.js';
 import { checkIdempotencyKey } from '../../core/job/idempotency-key.js';
+import { deletionsOf, type OwnDeletion } from '../../core/job/own-deletions.js';
 import { readOf, type ReadAge } from '../../core/job/stale-read.js';
 import {
   forbidsOverwrites,
@@ -23,6 +24,7 @@ import { refuseRepeatedSetup } from '../records/refuse-used-token.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
 import { stagingName, type Root, type Roots } from '../records/roots.js';
 import { Predecessors } from '../repair/repair-first.js';
+import { applyDeletions } from '../reruns/apply-deletions.js';
 import { checkRerun } from '../reruns/check-rerun.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
 import { repairCommand } from '../support/repair-command.js';
@@ -45,6 +47,7 @@ export interface SetupJobInput {
   readonly mayGroupRecords?: boolean | undefined;
   readonly readAge?: ReadAge | undefined;
   readonly writeName?: string | undefined;
+  readonly ownDeletions?: readonly OwnDeletion[] | undefined;
   /** How long the call may wait for the repair of other jobs. */
   readonly patienceMs?: number;
   /** Ends the job's waits for such a repair, in this call and in later ones. */
@@ -55,12 +58,15 @@ export async function setupJob(
   ctx: JobContext,
   input: SetupJobInput,
   principal: string,
-): Promise<{ token: string; replacesHidden: boolean; warnings: string[] } & RerunAnswer> {
+): Promise<
+  { token: string; replacesHidden: boolean; warnings: string[]; keptDirectories: string[] } & RerunAnswer
+> {
   const address = ctx.jobs.address(input.job, principal);
   const setupId = parseSetupId(input.setupId);
   refuseUnsupported(input);
   checkIdempotencyKey(input.options.idempotencyKey);
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
+  const deletions = deletionsOf(input.ownDeletions ?? [], ctx.clock.monotonicMs());
   const options = chooseRecordMode(input.options, address.jobAttempt, input.mayGroupRecords);
   checkReplaceHidden(input.options);
   checkConflictPaths(ctx.roots, address, input.options, principal);
@@ -96,7 +102,7 @@ export async function setupJob(
 
   await endPredecessors(ctx, predecessors, input.options, input.patienceMs);
   const adopts = await supersedeEarlierAttempts(ctx, attempt);
-  const key = options.idempotencyKey;
+  const { key, kept } = await applyDeletions(ctx, address, options, adopts === undefined ? deletions : []);
   const writeName = key === undefined ? undefined : input.writeName;
   // An attempt that adopts a commit would find its own receipt.
   const committedBy =
@@ -112,7 +118,7 @@ export async function setupJob(
     setupId,
     fingerprint: setupFingerprint(destination, input.options, input.description),
     principal,
-    options,
+    options: key === undefined ? options : { ...options, idempotencyKey: key },
     hmacKey: Buffer.from(ctx.random.bytes(32)).toString('base64'),
     adopts,
     committedBy,
@@ -150,6 +156,7 @@ export async function setupJob(
     token,
     replacesHidden: job.record.options.replaceHidden === true,
     warnings,
+    keptDirectories: kept.map(formatUri),
     ...rerunAnswerOf(job.record),
   };
 }

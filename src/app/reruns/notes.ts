@@ -53,6 +53,16 @@ async function repairsIn(ctx: QueueContext, root: Root, directory: StoreUri, rea
   return repairs.flat().filter(({ staleUntilMs }) => read.atMs <= staleUntilMs);
 }
 
+/** Returns the store's time at which a job was published, if a repair has finished that job. */
+export async function findPublishedMs(
+  root: Root,
+  destination: StoreUri,
+  token: string,
+): Promise<number | undefined> {
+  const note = (await listNotes(root, areaOf(destination))).find((each) => each.token === token);
+  return note && (await new RecordStore(root).read(note.key, decodeNote))?.value.publishedMs;
+}
+
 interface ListedNote {
   readonly key: string;
   readonly token: string;

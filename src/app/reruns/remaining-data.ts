@@ -62,7 +62,8 @@ export async function mayHoldRowsOf(
   }
 }
 
-function locate({ roots }: QueueContext, destination: StoreUri, name: string): StoreUri {
+/** @param name a directory as a receipt spells it */
+export function locate({ roots }: QueueContext, destination: StoreUri, name: string): StoreUri {
   if (!isElsewhere(name)) return { ...destination, key: joinKey(destination.key, name) };
   const written = parseUri(name, 'directory');
   // The first run may have reached the bucket under another scheme.
