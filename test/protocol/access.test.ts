@@ -225,37 +225,10 @@ describe('a daemon that shuts down', () => {
     await expect.poll(() => daemon.logs.some(({ fields }) => fields['code'] === 'CANCELLED')).toBe(true);
     const visibleAtShutdown = daemon.drain().then(() => job.visible());
     expect(daemon.logs.at(-1)).toMatchObject({ message: 'drain begun', fields: { running_calls: 1 } });
-    // The daemon rejects calls from the moment that it starts to wait for the running ones.
-    await eventually(() => expectError(job.attempt(1).setup(), 'DRAINING'));
+    // The daemon takes no calls from the moment that it starts to wait for the running ones.
+    await eventually(() => expect(job.attempt(1).setup()).rejects.toThrow(/ECONNREFUSED/));
     expect(daemon.logs.filter(({ message }) => message.startsWith('drain ended'))).toEqual([]);
     release();
     expect(await visibleAtShutdown).toEqual({ a: 'a' });
-  });
-
-  it('during shutdown, the daemon finishes running calls and rejects new ones with DRAINING', async () => {
-    const job = new TestJob(alice, daemon.memory);
-    await job.setup();
-    await job.runTask(0, { a: 'a' });
-    let release: () => void = () => undefined;
-    const until = new Promise<void>((resolve) => (release = resolve));
-    daemon.faults.watch(({ op }) => (op === 'complete' ? { hold: 'before', until } : undefined));
-    const committing = job.commit();
-    await daemon.faults.reached(({ op }) => op === 'complete');
-    const drained = daemon.drain();
-    await expect.poll(() => daemon.logs.some(({ message }) => message === 'drain begun')).toBe(true);
-    // New calls are rejected only after the drain notice has elapsed, so poll.
-    const asked = (): Promise<unknown> =>
-      job
-        .attempt(1)
-        .setup()
-        .then(
-          () => 'answered',
-          (error: unknown) => (error as { reason?: string }).reason,
-        );
-    await expect.poll(asked).toBe('DRAINING');
-    await expectError(job.attempt(1).setup(), 'DRAINING');
-    release();
-    expect(await committing).toMatchObject({ files: '1' });
-    await drained;
   });
 });

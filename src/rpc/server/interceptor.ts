@@ -32,7 +32,6 @@ export interface InterceptorDeps {
   /** The rate-limited log for rejected calls. */
   readonly refusals: BoundedLog;
   readonly tracker: CallTracker;
-  readonly isDraining: () => boolean;
   /** Encodes an error with its details into the trailers. */
   readonly statusOf: (error: CommitterError) => RefusalStatus;
 }
@@ -45,10 +44,7 @@ const inFlightMetric = 'commitbridge_rpcs_in_flight';
 const lifecycle = new Set(['SetupJob', 'CommitJob', 'CommitJobWithPendingsets', 'AbortJob']);
 const broken = new Set<Status>([Status.INTERNAL, Status.UNKNOWN, Status.DATA_LOSS]);
 
-/**
- * Authenticates each call, rejects new calls during shutdown, and logs and measures the result. Health checks bypass
- * all of this.
- */
+/** Authenticates each call, and logs and measures the result. Health checks bypass all of this. */
 export function callInterceptor(policy: AuthPolicy, deps: InterceptorDeps): ServerInterceptor {
   const sendStatus = sendStatusWithDetails(deps);
   return (method, call) => {
@@ -117,7 +113,7 @@ export function callInterceptor(policy: AuthPolicy, deps: InterceptorDeps): Serv
         if (isCommitterError(error)) return error;
         throw error;
       }
-      return deps.isDraining() ? new CommitterError('DRAINING', 'the daemon is shutting down') : undefined;
+      return undefined;
     };
     return new ServerInterceptingCall(call, {
       start: (next) => {

@@ -17,6 +17,7 @@ import { anonymousPrincipal, type AuthPolicy, localPrincipal } from './authentic
 import { bind } from './bind.js';
 import { BoundedLog, hostOf } from './bounded-log.js';
 import { CallTracker } from './call-tracker.js';
+import { Connections } from './connections.js';
 import { widenWindows } from './flow-control.js';
 import { watchHandshakes } from './handshakes.js';
 import { IdentityFiles } from './identity-files.js';
@@ -52,8 +53,8 @@ export interface RunningServer {
   /** The TLS and authentication state. The status page's server shares it. */
   readonly identity: Identity;
   /**
-   * Shuts down gracefully: reports NOT_SERVING, waits for `drain.notice`, rejects new calls, waits up to `drain.grace`
-   * for running calls, and closes. Aborting `hurry` skips the remaining waits.
+   * Shuts down gracefully: reports NOT_SERVING, waits for `drain.notice`, sends new calls elsewhere, waits up to
+   * `drain.grace` for running calls, and closes. Aborting `hurry` skips the remaining waits.
    */
   drain(hurry?: AbortSignal): Promise<void>;
   /** Reloads the tokens and certificates, even if their files appear unchanged. */
@@ -87,9 +88,7 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     new BoundedLog(logger, deps.clock),
   ];
   let isServing = true;
-  let isDraining = false;
-  const interceptorFor = (policy: AuthPolicy) =>
-    callInterceptor(policy, { ...deps, refusals, tracker, isDraining: () => isDraining });
+  const interceptorFor = (policy: AuthPolicy) => callInterceptor(policy, { ...deps, refusals, tracker });
 
   const files = new IdentityFiles(config, deps);
   const server = new Server({
@@ -104,6 +103,7 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     'grpc-node.max_session_memory': Math.ceil(config.limits.sessionMemoryBytes / 1024 ** 2),
   });
   widenWindows(server);
+  const connections = new Connections(server);
   watchHandshakes(server, (peer, why) => {
     deps.metrics.count('commitbridge_handshake_failures_total');
     handshakeFailures.warn(hostOf(peer), 'handshake failed', { peer, why });
@@ -143,7 +143,7 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
       const over = new AbortController();
       const signal = hurry === undefined ? over.signal : AbortSignal.any([hurry, over.signal]);
       await sleepUnless(deps.clock, config.drain.noticeMs, signal);
-      isDraining = true;
+      connections.turnAway();
       await Promise.race([tracker.idle(), sleepUnless(deps.clock, config.drain.graceMs, signal)]);
       const cut = tracker.count;
       if (cut === 0) await Promise.race([tryShutdown(server), sleepUnless(deps.clock, flushMs, signal)]);
@@ -158,7 +158,7 @@ export async function startServer(deps: ServerDeps): Promise<RunningServer> {
     },
     close() {
       isServing = false;
-      isDraining = true;
+      connections.turnAway();
       server.forceShutdown();
       files.close();
     },

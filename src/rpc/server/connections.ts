@@ -1,0 +1,37 @@
+import type { Http2Server, ServerHttp2Session } from 'node:http2';
+import { Server as NetServer } from 'node:net';
+import type { Server } from '@grpc/grpc-js';
+import { onHttp2Server } from './http2-servers.js';
+
+/** The listeners of a gRPC server and their connections. Create it before the server binds its addresses. */
+export class Connections {
+  readonly #listeners: Http2Server[] = [];
+  readonly #sessions = new Set<ServerHttp2Session>();
+  #isTurningAway = false;
+
+  constructor(server: Server) {
+    onHttp2Server(server, (listener) => {
+      this.#listeners.push(listener);
+      listener.on('session', (session: ServerHttp2Session) => {
+        this.#sessions.add(session);
+        session.once('close', () => this.#sessions.delete(session));
+        // Its TLS handshake began before the listener closed.
+        if (this.#isTurningAway) session.goaway();
+      });
+    });
+  }
+
+  /**
+   * Stops listening and sends GOAWAY, so that clients and proxies take new calls to another daemon. Running calls
+   * go on.
+   *
+   * `tryShutdown` would also close the sessions, as an HTTP/2 server's own `close` does in newer versions of Node.
+   * The next keepalive ping of a closed session fails, and grpc-js (seen in 1.14.7) then cuts its running calls.
+   */
+  turnAway(): void {
+    if (this.#isTurningAway) return;
+    this.#isTurningAway = true;
+    for (const listener of this.#listeners) NetServer.prototype.close.call(listener);
+    for (const session of this.#sessions) if (!session.destroyed) session.goaway();
+  }
+}
