@@ -3,7 +3,7 @@ import type { StoreCapabilities } from '../ports/store-capabilities.js';
 import { batchLimits, protocolVersion } from './context.js';
 import type { RecordsContext } from './records/context.js';
 import { isDirect } from './records/roots.js';
-import { inlineLimits, type InlineLimits } from './requests/inline-limits.js';
+import { inlineLimits, offered, type InlineLimits } from './requests/inline-limits.js';
 
 export interface ServerInfo {
   readonly version: string;
@@ -30,7 +30,7 @@ export function serverInfo(ctx: RecordsContext, destination: string, principal: 
   const roots =
     destination === '' ? ctx.roots.all : [ctx.roots.resolve(parseUri(destination, 'destination'), principal)];
   const capabilities = roots.map(({ store }) => store.capabilities);
-  const inline = inlineLimits(ctx, ...capabilities);
+  const inline = offered(inlineLimits(ctx, ...capabilities));
   return {
     version: ctx.options.version,
     protocolVersion,

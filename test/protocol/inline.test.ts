@@ -32,7 +32,7 @@ it('SetupTask returns the size limits for inline files', async () => {
   const [, job] = await setUp();
   expect(await job.attempt(0).setup()).toMatchObject({
     maxInlineBytes: '16384',
-    maxInlineBytesPerAttempt: '1048576',
+    maxInlineBytesPerAttempt: '917504',
   });
 });
 
