@@ -53,7 +53,7 @@ const quickScenarios = [
   'restart with recovery, in publication',
   'queue, two overwrites',
 ].map((name) => `--only==${name}`);
-const guaranteeScenarios = ['a foreign', 'reads,', 'queue,', 'dead job,', 'key,'].map(
+const guaranteeScenarios = ['a foreign', 'reads,', 'queue,', 'calls,', 'dead job,', 'key,'].map(
   (start) => `--only=${start}`,
 );
 
@@ -73,16 +73,16 @@ const table = [
   ['quick', 'proof/basics',           proof('--quick', ...quickScenarios)],
 
   ['ci', 'differential/newest',       inMatrix('differential.'),                   hive],
-  ['ci', 'spark/tour/newest',         inMatrix('tour.'),                           hive],
+  ['ci', 'spark/tour/newest',         inMatrix('tour.'),                           [...hive, 'nginx']],
   ['ci', 'pyspark/programs',          inMatrix('pyspark/programs.'),               pyspark, newestPip],
   ['ci', 'guide/newest',              inMatrix('guide/'),                          [...s3, 'pip-spark'], newestPip],
-  ['ci', 'spark/tour/oldest',         inMatrix('tour.'),                           hive, oldest],
+  ['ci', 'spark/tour/oldest',         inMatrix('tour.'),                           [...hive, 'nginx'], oldest],
   ['ci', 'install/packages',          ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/upgrade',               ['e2e/spark/rolling-restart.', 'e2e/daemon/older-release-keys.'], [...spark, 'releases']],
   ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],
   ['ci', 'oss/spark',                 ['oss/spark.'],                              [...spark, 'aliyun']],
   ['ci', 'python/package',            () => testPythonPackage('not full'),         python],
-  ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool']],
+  ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool', 'nginx']],
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
@@ -109,7 +109,7 @@ const table = [
   ['release', 'pyspark/newest',       inMatrix('settings/ servers. pyspark/'),     pyspark, newestPip],
   ['release', 'pyspark/oldest',       inMatrix('servers. pyspark/programs.'),      pyspark, oldest],
   ['release', 'guide/oldest',         inMatrix('guide/'),                          [...s3, 'pip-spark'], oldest],
-  ...between.map((version) => ['release', `spark/tour/${version}`, inMatrix('tour.'), hive, onSpark(version)]),
+  ...between.map((version) => ['release', `spark/tour/${version}`, inMatrix('tour.'), [...hive, 'nginx'], onSpark(version)]),
   ['release', 'spark/other-jdks',     inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],
   ['release', 'spark/read-loop',      inMatrix('read-loop.'),                      [...matrix, 'python-package']],
   ['release', 'spark/table-formats',  inMatrix('table-formats.'),                  [...s3, 'table-formats']],

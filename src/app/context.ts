@@ -54,6 +54,8 @@ export interface AppOptions {
    * respond.
    */
   readonly patienceMs?: number;
+  /** How long an undecided commit without a caller waits for a sign of its driver. The default is 0. */
+  readonly reconnectMs?: number;
   /**
    * The memory that one CommitJob may use to hold pendingsets until they are published. A larger job reads
    * them again instead. Half of this amount is also used to cache the task records that this daemon wrote for

@@ -2,6 +2,8 @@ import type { ListedFile } from '../app/job/list-files.js';
 import type { CommittedFiles } from '../app/reads/list-committed-files.js';
 import type { FileRef } from '../app/requests/file-ref.js';
 import type { SignedPart } from '../app/task/sign-parts.js';
+import type { CommitProgress } from '../core/job/progress.js';
+import type { CommitProgress as WireProgress } from './generated/commitbridge/v1/CommitProgress.js';
 import type { CommittedFile } from './generated/commitbridge/v1/CommittedFile.js';
 import type { ListCommittedFilesResponse } from './generated/commitbridge/v1/ListCommittedFilesResponse.js';
 import type { ListedFile as WireListedFile } from './generated/commitbridge/v1/ListedFile.js';
@@ -20,6 +22,20 @@ export const conflictScopes = {
   partitions: 'CONFLICT_SCOPE_PARTITIONS',
   paths: 'CONFLICT_SCOPE_PATHS',
 } as const;
+
+const commitSteps = {
+  reading: 'COMMIT_STEP_READING_TASKS',
+  waiting: 'COMMIT_STEP_WAITING',
+  planning: 'COMMIT_STEP_PLANNING',
+  publishing: 'COMMIT_STEP_PUBLISHING',
+  deleting: 'COMMIT_STEP_DELETING',
+  finishing: 'COMMIT_STEP_FINISHING',
+  'rolling-back': 'COMMIT_STEP_ROLLING_BACK',
+} as const;
+
+export function commitProgress({ step, filesDone, filesTotal, description }: CommitProgress): WireProgress {
+  return { step: commitSteps[step], filesDone, filesTotal, description };
+}
 
 /** Converts the engine's file reference to its wire message. */
 export function pendingFile(file: FileRef): PendingFile {

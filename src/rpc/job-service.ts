@@ -95,15 +95,17 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
       receivePendingsets(ctx, messages, context, cancellationOf(call)),
     ),
 
-    GetCommitStatus: unary(ctx, ({ job }, { principal }) =>
-      getCommitStatus(ctx, decode.jobRef(job), principal),
-    ),
+    GetCommitStatus: unary(ctx, async ({ job }, { principal }) => {
+      const { progress, ...status } = await getCommitStatus(ctx, decode.jobRef(job), principal);
+      return { ...status, ...(progress && { progress: encode.commitProgress(progress) }) };
+    }),
 
-    AbortJob: unary(ctx, ({ job, scope, reason }, { principal }) => {
+    AbortJob: unary(ctx, ({ job, scope, reason, onlyIfUndecided }, { principal }) => {
       const input = {
         job: decode.jobRef(job),
         scope: decode.abortScope(scope),
         reason: decode.shortText(reason, 'reason'),
+        onlyIfUndecided,
       };
       return abortJob(ctx, input, principal);
     }),

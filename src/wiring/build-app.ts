@@ -34,6 +34,9 @@ const ledgerIntervalMs = 500;
 
 const maxInlineBytesPerAttempt = 1024 * 1024;
 
+/** Clients pause for up to 5 s before a retry, and a call with a caller renews its intent every 5 s. */
+const reconnectMs = 15_000;
+
 /**
  * The memory that a job commit may use to cache task records, enough for 10,000 files of 16 parts each. Larger jobs
  * need one extra GET per record instead of more memory.
@@ -96,6 +99,8 @@ export const buildApp: BuildApp = async ({
       maxMessageBytes: config.limits.maxMessageBytes,
       recovery: config.recovery,
       isPrivate: driverPid !== undefined,
+      // No proxy stands between a program and its private daemon.
+      reconnectMs: driverPid === undefined ? reconnectMs : 0,
       commandOptions: config.commandOptions,
     },
   };

@@ -19,6 +19,7 @@ const withoutOutput = [
   'waits, a daemon has missed its renewals',
   'damage, by force',
   'dead job, before its overwrite',
+  'calls, the driver dies during its retry',
   // An abort races with the job, and either may win.
   'abort overlapping commit',
   'inline, abort overlapping commit',
@@ -29,6 +30,7 @@ const withoutOutput = [
   'driver-held, abortTask of a winner during commitJob',
   'grouped, abortTask of a winner during commitJob',
   'abortJob during setupJob',
+  'calls, a cancel races with the decision',
   'AM 2 adopts, its hook during its commitJob',
   'gc during a running job',
   // Another writer makes the commit fail.

@@ -107,6 +107,7 @@ export class Daemon implements Mortal {
         heldBytes: world.options.heldBytes ?? 20 * 1024 * 1024,
         cleanup: true,
         ledgerIntervalMs,
+        reconnectMs: 15_000,
         recovery: { enabled: true, afterMs: 150_000 },
         maxMessageBytes: world.options.maxMessageBytes ?? 1024 * 1024,
       },

@@ -171,7 +171,11 @@ describe('a waiting commit', () => {
     const overwrite = await b.commitUntilWaiting();
     const status = (): Promise<unknown> => b.daemon.client.getCommitStatus({ job: b.job.ref });
     const explanation = `Waiting for job ${a.job.token}, which commits to the same place and came first. The wait ends with that commit.`;
-    expect(await status()).toMatchObject({ waitsFor: a.job.token, explanation });
+    expect(await status()).toMatchObject({
+      waitsFor: a.job.token,
+      explanation,
+      progress: { step: 'COMMIT_STEP_WAITING' },
+    });
     expect(b.daemon.logs.map(({ fields }) => fields)).toContainEqual({
       job: b.job.token,
       waits_for: a.job.token,

@@ -16,6 +16,7 @@ import { checkRerun } from '../reruns/check-rerun.js';
 import { keyHashesOf } from '../reruns/receipts.js';
 import { allDone } from '../support/map-limit.js';
 import type { NamedWinners } from '../task-records/task-records.js';
+import { awaitDriver, whileUndecided } from './await-driver.js';
 import { scopeOf } from './commit-scope.js';
 import { judgeConflicts } from './conflicts.js';
 import type { DecisionContext } from './context.js';
@@ -26,7 +27,7 @@ import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrite
 import { checkPartitionSpellings } from './partition-spellings.js';
 import { passGates } from './pass-gates.js';
 import { PlanWriter, type Affected } from './plan-writer.js';
-import { waitInQueue, whileUndecided } from './wait-in-queue.js';
+import { waitInQueue } from './wait-in-queue.js';
 
 export interface CommitRequest extends NamedWinners {
   /** Set if the job's output depends on a read of its destination. */
@@ -98,7 +99,8 @@ export async function decide(
   // After judge, which a daemon that resumes the job cannot repeat, because it would take the job's files for old ones.
   // This sends nothing if judge has confirmed the likely plan, which was written meanwhile.
   const hash = await plans.write(plan);
-  ctx.commits.callers.requireOne(job.token);
+  // After all slow steps, because the driver may have died during any of them.
+  if (!(await awaitDriver(ctx, queue))) return { state: await job.readState(), decidedHere: false };
   // After the plan, or a crash would leave a decision that no daemon can carry out. Either it or an abort wins.
   const creating = job.createDecision({
     decision: 'commit',
@@ -156,7 +158,8 @@ async function queueAndJudge(
   if (job.record.committedBy !== undefined) return { committedBy: job.record.committedBy };
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
-  if (ctx.gates.of(job).length > 0 && !(await whileUndecided(ctx, job, passGates(ctx, job, winners))))
+  queue.progress.begin('waiting');
+  if (ctx.gates.of(job).length > 0 && !(await whileUndecided(ctx, queue, passGates(ctx, job, winners))))
     return undefined;
   const key = job.record.options.idempotencyKey;
   const directory = directoryRead(job.root.uri, job.destination, named.read);
@@ -166,6 +169,7 @@ async function queueAndJudge(
     ...keyHashesOf(job, key),
     hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),
     async read() {
+      queue.progress.begin('planning');
       const added = named.hasNoRows === true ? [] : winners.sets.added;
       const run = { key, writeName: job.record.writeName, added };
       const checked = checkRerun(ctx, job, run, named.read);

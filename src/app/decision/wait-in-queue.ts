@@ -17,10 +17,10 @@ import { isAbandoned } from '../queue/liveness.js';
 import type { Neighbours, CommitQueue } from '../turns/commit-queue.js';
 import { Poller } from '../queue/poller.js';
 import { overdueSiblings } from '../turns/siblings.js';
-import type { Job } from '../records/job.js';
 import { repairJob } from '../repair/repair-job.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
+import { whileUndecided } from './await-driver.js';
 import type { DecisionContext } from './context.js';
 
 export interface QueueRequest<T> extends Dependencies {
@@ -98,31 +98,11 @@ async function waitForBlockers(
       repairs.throwIfFailed(blocker);
       hasWaited = true;
       ctx.onWait?.(blocker.wait);
-      if (!(await whileUndecided(ctx, job, poller.pause()))) return false;
+      if (!(await whileUndecided(ctx, queue, poller.pause()))) return false;
     }
   } finally {
     ctx.onWait?.(undefined);
     if (hasWaited) ctx.metrics.observe('commitbridge_commit_wait_seconds', poller.waitedMs / 1_000);
-  }
-}
-
-/**
- * Waits for the work. Returns false, perhaps early, if another call has decided the job.
- *
- * @throws CommitterError DRAINING if no client waits for the commit any more.
- */
-export async function whileUndecided(
-  { commits: { callers } }: DecisionContext,
-  job: Job,
-  work: Promise<void>,
-): Promise<boolean> {
-  for (;;) {
-    // Listen first, so that an abort during the read below is not missed.
-    const next = callers.unlessWoken(job.token, work);
-    next.catch(() => undefined);
-    if ((await job.readDecision()) !== undefined) return false;
-    callers.requireOne(job.token);
-    if ((await next) !== 'woken') return true;
   }
 }
 
@@ -158,7 +138,7 @@ class Repairs {
     });
     // The repairs continue if the commit stops waiting for them.
     ctx.background.start('repair', () => repaired.catch(() => undefined));
-    return (await whileUndecided(ctx, queue.job, repaired)) ? queue.listAgain() : undefined;
+    return (await whileUndecided(ctx, queue, repaired)) ? queue.listAgain() : undefined;
   }
 
   /** A job that cannot be repaired fails only the commits that would otherwise wait for it forever. */

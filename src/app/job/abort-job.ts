@@ -33,20 +33,32 @@ export interface AbortJobInput {
   readonly job: JobRef;
   readonly scope: 'this-and-earlier' | 'earlier';
   readonly reason: string;
+  /** Leaves the job alone if its commit is decided. */
+  readonly onlyIfUndecided?: boolean | undefined;
 }
 
 export async function abortJob(
   ctx: JobContext,
   input: AbortJobInput,
   principal: string,
-): Promise<{ published: boolean }> {
+): Promise<{ published: boolean; decided?: true }> {
   const address = ctx.jobs.address(input.job, principal);
+  if (input.onlyIfUndecided === true && input.scope === 'earlier')
+    throw new CommitterError(
+      'INVALID_FIELD',
+      'only_if_undecided cannot be combined with ABORT_SCOPE_EARLIER_ATTEMPTS',
+    );
   const found = await chooseToken(ctx, input.job, address, principal);
   const { root, token } = found;
   const number = input.scope === 'earlier' ? address.jobAttempt - 1 : address.jobAttempt;
   if (number < 0) return { published: false };
   const last = new JobAttempt(root, token, number);
   const reason = input.reason === '' ? 'abortJob was called' : input.reason;
+  if (input.onlyIfUndecided === true && found instanceof Job) {
+    // A read would leave a gap in which the commit could decide. Of the two writes, exactly one succeeds.
+    const { value } = await decideAbort(ctx, found.decidedBy, reason);
+    if (value.decision === 'commit') return { published: false, decided: true };
+  }
   const { published, left } = await ctx.singleFlight.run(
     `abort ${last.name} ${principal}`,
     async (): Promise<Aborted> => {

@@ -15,6 +15,7 @@ import { tableWarnings } from '../damage/table-check.js';
 import { decide, type CommitRequest, type Repeated } from '../decision/decide.js';
 import { Publication } from '../publication/publication.js';
 import { CommitQueue } from '../turns/commit-queue.js';
+import type { Attendance } from '../queue/callers.js';
 import { reportingWaits } from '../queue/waits.js';
 import { refuseOtherPrincipal, type JobRef } from '../records/job-directory.js';
 import { Job, stateIsDeleted } from '../records/job.js';
@@ -89,10 +90,17 @@ export function commitWinners(
   const names = winners.exact && sha256Hex(Buffer.concat([...winners.exact.blocks()]));
   const sets =
     winners.submitted && sha256Hex(winners.submitted.map(({ record }) => sha256Hex(record)).join(''));
-  const flight = ['commit', job.name, names, sets, request.listPaths === true].join(' ');
-  return ctx.commits.callers.attend(job.token, cancelled, () =>
-    ctx.singleFlight.run(flight, () => commitSetUpJob(ctx, job, { ...request, ...winners })),
+  const asked = [names, sets, request.listPaths === true].join(' ');
+  return ctx.commits.callers.attend(job, asked, cancelled, (attendance) =>
+    ctx.singleFlight.run(`commit ${job.name} ${asked}`, () =>
+      commitSetUpJob(ctx, job, { ...request, ...winners, attendance }),
+    ),
   );
+}
+
+interface AttendedRequest extends CommitRequest {
+  /** An operator's commit has none. */
+  readonly attendance?: Attendance;
 }
 
 /** Packs the attempts, because a large job has very many and they stay in memory until the commit ends. */
@@ -106,7 +114,7 @@ function parseAll(attempts: Iterable<AttemptRef>): PackedList<TaskAttempt> {
 export async function commitSetUpJob(
   ctx: JobContext,
   job: Job,
-  named: CommitRequest,
+  named: AttendedRequest,
 ): Promise<CommitJobResult> {
   const startedAt = ctx.clock.monotonicMs();
   const tell = (ending: string): void => {
@@ -129,7 +137,7 @@ export async function commitSetUpJob(
   return result;
 }
 
-async function commit(ctx: JobContext, found: Job, named: CommitRequest): Promise<CommitJobResult> {
+async function commit(ctx: JobContext, found: Job, named: AttendedRequest): Promise<CommitJobResult> {
   const ended = await publishInQueue(ctx, found, named).catch(async (error: unknown) => {
     throw await withAdvice(ctx, found, 'commitJob', error);
   });
@@ -166,9 +174,9 @@ interface Published extends Planning {
 async function publishInQueue(
   ctx: JobContext,
   found: Job,
-  named: CommitRequest,
+  named: AttendedRequest,
 ): Promise<Published | Repeated> {
-  const result = await CommitQueue.during(ctx, found, async (queue): Promise<Job | Published | Repeated> => {
+  const run = async (queue: CommitQueue): Promise<Job | Published | Repeated> => {
     const { job, state: seen } = await rereadJob(found);
     // The intent was made from a cached job.json. Removals, or a reuse of the token, outdate it.
     const isCurrent =
@@ -186,7 +194,8 @@ async function publishInQueue(
       ...planning,
       warnings: [...planning.warnings, ...(await tableWarnings(ctx, queue))],
     };
-  });
+  };
+  const result = await CommitQueue.during(ctx, found, run, named.attendance);
   return result instanceof Job ? publishInQueue(ctx, result, named) : result;
 }
 
@@ -204,6 +213,7 @@ async function beginPublication(
   if (mayDecide) void queue.neighbours();
   const decided = mayDecide ? await decide(ctx, job, queue, named) : undefined;
   const state = decided?.state ?? seen;
+  queue.isDecided = true;
 
   // Another call may have ended the job and listed its records before this call stored its own. Clean up again.
   const isLate = taskRecordsOf(ctx, job).writesAtJobCommit && decided !== undefined;

@@ -28,6 +28,8 @@ export async function deleteReplaced(commit: Commit): Promise<boolean> {
   const { ctx, deciding, decidedHere } = commit;
   const { deletions } = commit.plan;
   if (deletions.length === 0) return true;
+  const { progress } = commit.queue;
+  progress.begin('deleting', deletions.length);
   // Another call's plan may be old. Timestamps then detect an object that was rewritten with identical bytes.
   const decidedMs = decidedHere ? Infinity : await deciding.decidedMs();
   if (decidedMs === undefined) return false;
@@ -41,6 +43,7 @@ export async function deleteReplaced(commit: Commit): Promise<boolean> {
       const isBatched = triesBatches && !round.some(isDirectory);
       const left = isBatched ? await deleteInBatches(commit, round) : round;
       if (left === undefined) isFenceOpen = false;
+      else progress.advance(round.length - left.length);
       for (const group of groupsOf(left ?? [], groupSize)) if (isFenceOpen) yield group;
       if (!isFenceOpen) return;
     }
@@ -49,6 +52,7 @@ export async function deleteReplaced(commit: Commit): Promise<boolean> {
   for await (const phase of phasesOf(commit)) {
     await eachLimit(groupsToDelete(phase), groupConcurrency, async (group) => {
       if (!(await deleteEach(commit, group, decidedMs, limit))) isFenceOpen = false;
+      progress.advance(group.length);
     });
   }
   return (await requireStreamLogsGone(commit)) && isFenceOpen;

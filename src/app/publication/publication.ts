@@ -53,6 +53,7 @@ export class Publication {
           if (now.unfinished === undefined) return now.decision;
           throw commitRefusal(this.ctx, this.job, now);
         case 'finish the rollback, then reject':
+          this.queue.progress.begin('rolling-back');
           await this.queue.fallQuiet();
           await this.#rollback.finish(now.decision);
           throw commitRefusal(this.ctx, this.job, now);

@@ -47,6 +47,7 @@ export async function putInlineFiles(commit: Commit, replaces: Replaces): Promis
   await eachLimit(groupsToPut(), groupConcurrency, async (group) => {
     const put = await putEach(commit, group, replaces, limit);
     if (put !== 'visible') result = put;
+    commit.queue.progress.advance(group.length);
   });
   return result;
 }

@@ -35,6 +35,7 @@ export type StepsResult = 'done' | 'stopped' | Failure;
 export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
   const { ctx, queue, published } = commit;
   if (published.isReached) return finish(commit, []);
+  queue.progress.begin('publishing', commit.decision.files);
   const [oldMarker, expiredChanges] = await allDone(
     // After the decision, if the job can have siblings. One that sees this job undecided may still write the marker.
     knownMarker ?? findOldMarker(ctx, queue),
@@ -68,6 +69,7 @@ async function finish(commit: Commit, expiredChanges: readonly string[]): Promis
   if (!(await switchManifests(commit))) return 'stopped';
   // After switchManifests, or a manifest would list deleted files.
   if (!(await deleteReplaced(commit))) return 'stopped';
+  queue.progress.begin('finishing');
   // After deleteReplaced, which may delete the last object below the destination.
   await createDestination(commit);
   const [seen, processed] = await allDone(
@@ -116,6 +118,7 @@ async function writeDone(commit: Commit, seen: Stored<Outcome> | undefined): Pro
 async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Promise<StepsResult> {
   const { ctx, deciding } = commit;
   if (!(await beginRollback(ctx, deciding, failure.problem))) return 'stopped';
+  commit.queue.progress.begin('rolling-back');
   // The usual cause is an earlier commit, whose table is complete again without this job's files.
   if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
   await commit.queue.fallQuiet();

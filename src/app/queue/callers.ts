@@ -1,61 +1,80 @@
-import { CommitterError } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
+import { CommitProgress } from '../../core/job/progress.js';
+import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { CallSignal } from '../../ports/call-signal.js';
+import type { JobAttempt } from '../records/job-attempt.js';
 
-interface Attendance {
-  readonly calls: Set<{ readonly cancelled: CallSignal | undefined }>;
-  readonly sleepers: Set<() => void>;
-}
+/** The calls on this daemon that share one commit. */
+export class Attendance {
+  /** A hash of what the calls ask for. A retry has the same one on every daemon. */
+  readonly request: string;
+  readonly progress = new CommitProgress();
+  readonly calls = new Set<{ readonly cancelled: CallSignal | undefined }>();
+  readonly #sleepers = new Set<() => void>();
 
-/**
- * Tracks the clients that wait for each job's commit. A job whose client has gone may be rerun at any moment, so its
- * commit must not reach a decision. The job keeps its position in the queue, in case the client retries.
- */
-export class Callers {
-  readonly #jobs = new Map<JobToken, Attendance>();
-
-  /** @param cancelled is aborted when the client disconnects or its deadline passes. */
-  async attend<T>(token: JobToken, cancelled: CallSignal | undefined, commit: () => Promise<T>): Promise<T> {
-    const attendance: Attendance = this.#jobs.get(token) ?? { calls: new Set(), sleepers: new Set() };
-    const call = { cancelled };
-    const onCancel = (): void => this.wake(token);
-    this.#jobs.set(token, attendance);
-    attendance.calls.add(call);
-    cancelled?.addEventListener('abort', onCancel);
-    try {
-      return await commit();
-    } finally {
-      cancelled?.removeEventListener('abort', onCancel);
-      attendance.calls.delete(call);
-      if (attendance.calls.size === 0) this.#jobs.delete(token);
-    }
+  constructor(
+    readonly job: JobAttempt,
+    asked: string,
+  ) {
+    this.request = sha256Hex(asked).slice(0, 8);
   }
 
-  /** @throws CommitterError DRAINING, which every client retries. Only a retry that has just joined the commit sees it. */
-  requireOne(token: JobToken): void {
-    const calls = this.#jobs.get(token)?.calls;
-    if (calls === undefined || [...calls].some(({ cancelled }) => cancelled?.aborted !== true)) return;
-    throw new CommitterError(
-      'DRAINING',
-      `the commit of job ${token} stopped before its decision, because its caller had disconnected. Retry the commit`,
-    );
+  /** False if every client has disconnected or reached its deadline. */
+  hasCaller(): boolean {
+    return [...this.calls].some(({ cancelled }) => cancelled?.aborted !== true);
   }
 
   /** Makes a waiting commit check at once whether it is still wanted. */
-  wake(token: JobToken): void {
-    for (const wake of this.#jobs.get(token)?.sleepers ?? []) wake();
+  wake(): void {
+    for (const wake of this.#sleepers) wake();
   }
 
   /** Waits for the work, unless {@link wake} is called first. The work continues in either case. */
-  async unlessWoken<T>(token: JobToken, work: Promise<T>): Promise<T | 'woken'> {
-    const sleepers = this.#jobs.get(token)?.sleepers;
+  async unlessWoken<T>(work: Promise<T>): Promise<T | 'woken'> {
     let wake = (): void => undefined;
     const woken = new Promise<'woken'>((resolve) => (wake = () => resolve('woken')));
-    sleepers?.add(wake);
+    this.#sleepers.add(wake);
     try {
       return await Promise.race([work, woken]);
     } finally {
-      sleepers?.delete(wake);
+      this.#sleepers.delete(wake);
     }
+  }
+}
+
+/** Tracks the clients that wait for each commit, because a commit needs its driver until it is decided. */
+export class Callers {
+  readonly #commits = new Map<string, Attendance>();
+
+  /** @param cancelled is aborted when the client disconnects or its deadline passes. */
+  async attend<T>(
+    job: JobAttempt,
+    asked: string,
+    cancelled: CallSignal | undefined,
+    commit: (attendance: Attendance) => Promise<T>,
+  ): Promise<T> {
+    const name = `${job.name} ${asked}`;
+    const attendance = this.#commits.get(name) ?? new Attendance(job, asked);
+    const call = { cancelled };
+    const wake = (): void => attendance.wake();
+    this.#commits.set(name, attendance);
+    attendance.calls.add(call);
+    cancelled?.addEventListener('abort', wake);
+    wake();
+    try {
+      return await commit(attendance);
+    } finally {
+      cancelled?.removeEventListener('abort', wake);
+      attendance.calls.delete(call);
+      if (attendance.calls.size === 0) this.#commits.delete(name);
+    }
+  }
+
+  wake(token: JobToken): void {
+    for (const attendance of this.#commits.values()) if (attendance.job.token === token) attendance.wake();
+  }
+
+  progressOf({ name }: JobAttempt): CommitProgress | undefined {
+    return [...this.#commits.values()].find(({ job }) => job.name === name)?.progress;
   }
 }

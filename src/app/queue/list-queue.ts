@@ -36,7 +36,7 @@ export interface QueuedJob extends QueueName {
   readonly ticketEtag?: string;
   /** When a daemon last announced that it is about to write the job's success marker. */
   readonly closingMs?: number;
-  /** When a call of the job's driver or of an operator last wrote an entry. */
+  /** When a call of the job's driver or of an operator last wrote an entry, other than a quiet one. */
   readonly renewedMs: number;
   /** When a repair last wrote an entry. */
   readonly repairMs?: number;
@@ -88,7 +88,9 @@ async function listBelow({ uri, store, staging }: Root, prefix: string, call?: C
     if (entry.kind !== 'ticket') addToCall(job, entry, key, lastModifiedMs);
     if (entry.kind !== 'ticket' && entry.caller.isRepair)
       job.repairMs = Math.max(job.repairMs ?? 0, lastModifiedMs);
-    else job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
+    // A call may wait for its driver before it falls quiet, which must not delay the job's repair.
+    else if (entry.kind === 'ticket' || !entry.caller.isQuiet)
+      job.renewedMs = Math.max(job.renewedMs, lastModifiedMs);
     if (entry.kind === 'intent') pushAll(job.intents, spell(entry));
     else if (entry.kind === 'ticket') job.ticketEtag = etag;
     else job.closingMs = Math.max(job.closingMs ?? 0, lastModifiedMs);

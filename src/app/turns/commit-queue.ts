@@ -1,4 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
+import { CommitProgress } from '../../core/job/progress.js';
 import { anyRepair, callerId, quietCaller } from '../../core/queue/caller.js';
 import {
   closingKey,
@@ -17,6 +18,7 @@ import { leaseMs, Fence } from '../fence/fence.js';
 import type { Job } from '../records/job.js';
 import { stagingName } from '../records/roots.js';
 import { ignoring } from '../support/store-errors.js';
+import type { Attendance } from '../queue/callers.js';
 import type { QueueContext } from '../queue/context.js';
 import { sendingCalls } from '../fence/late-requests.js';
 import { idOf, listEntries, type Queue, type QueuedJob } from '../queue/list-queue.js';
@@ -54,7 +56,10 @@ export interface Neighbours {
 export class CommitQueue {
   readonly name: QueueName;
   readonly fence: Fence;
+  readonly progress: CommitProgress;
   lastListing: Queue | undefined;
+  /** Until this is set, other daemons take each renewal for a sign that the driver is waiting. */
+  isDecided = false;
   readonly #caller: string;
   readonly #intent: Intent;
   /** This call's intents, by object key. */
@@ -74,20 +79,31 @@ export class CommitQueue {
     private readonly ctx: QueueContext,
     readonly job: Job,
     private readonly isRepair: boolean,
+    readonly attendance?: Attendance,
   ) {
+    this.progress = attendance?.progress ?? new CommitProgress();
     // A call that has left must not create its intents again.
     this.fence = new Fence(ctx, async () => this.#state !== 'left' && this.#putIntents({ isUrgent: true }));
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
     const processes = { daemon: ctx.host?.daemon, driver: ctx.host?.driver };
-    this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, ...processes });
+    const request = attendance?.hasCaller() === true ? attendance.request : undefined;
+    this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, request, ...processes });
     this.#intent = intentFor(job.destination, isExclusive(job.record));
     this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
-    this.#renewal = new Renewal(ctx, () => this.fence.renew(() => this.#putIntents(renewing)));
+    this.#renewal = new Renewal(ctx, async () => {
+      if (this.isDecided || attendance?.hasCaller() !== false)
+        await this.fence.renew(() => this.#putIntents(renewing));
+    });
   }
 
   /** Runs a call for a job. `work` begins while the announcement is still in flight. */
-  static async during<T>(ctx: QueueContext, job: Job, work: (queue: CommitQueue) => Promise<T>): Promise<T> {
-    const queue = new CommitQueue(ctx, job, false);
+  static async during<T>(
+    ctx: QueueContext,
+    job: Job,
+    work: (queue: CommitQueue) => Promise<T>,
+    attendance?: Attendance,
+  ): Promise<T> {
+    const queue = new CommitQueue(ctx, job, false, attendance);
     // The daemon does not wait for its calls when it closes, so a queued call cannot count on reaching its end.
     const onClosing = (): void => {
       if (queue.#state === 'queued')

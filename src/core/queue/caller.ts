@@ -2,9 +2,10 @@
  * The last part of a queue entry's name, which says who wrote the entry. Earlier releases write a random string or
  * `repair`, and accept any word. Format 2 is:
  *
- *     v2_<c for a call, r for a repair><random>_<daemon process>_<driver process>[_quiet]
+ *     v2_<c for a call, r for a repair><random>[x<request>]_<daemon process>_<driver process>[_quiet]
  *
- * A call that writes format 2 keeps a lease (docs/decisions/0038).
+ * A call that writes format 2 keeps a lease (docs/decisions/0038). Releases that do not know `request` take it
+ * for a part of the random string.
  */
 export interface Caller {
   /** The same for all entries of one call. */
@@ -15,6 +16,8 @@ export interface Caller {
   readonly isQuiet: boolean;
   readonly daemon?: string | undefined;
   readonly driver?: string | undefined;
+  /** A hash of the driver's request. Until the job is decided, such a call renews only while its driver waits. */
+  readonly request?: string | undefined;
 }
 
 /** All repairs of a job share this entry. A repair that publishes files adds an entry of its own. */
@@ -22,9 +25,11 @@ export const anyRepair = 'v2_r___quiet';
 
 export function callerId(
   random: string,
-  { isRepair, daemon, driver }: Pick<Caller, 'isRepair' | 'daemon' | 'driver'>,
+  { isRepair, daemon, driver, request }: Pick<Caller, 'isRepair' | 'daemon' | 'driver' | 'request'>,
 ): string {
-  return `v2_${isRepair ? 'r' : 'c'}${random}_${daemon ?? ''}_${driver ?? ''}`;
+  // The request takes the place of some random digits, because the length of a file name is limited.
+  const call = request === undefined ? random : `${random.slice(0, 10)}x${request}`;
+  return `v2_${isRepair ? 'r' : 'c'}${call}_${daemon ?? ''}_${driver ?? ''}`;
 }
 
 export function quietCaller(id: string): string {
@@ -32,8 +37,16 @@ export function quietCaller(id: string): string {
 }
 
 export function parseCaller(text: string): Caller {
-  const [, id, role, daemon, driver, quiet] =
-    /^(v2_([cr])[^_]*_([^_]+)?_([^_]+)?)(_quiet)?$/.exec(text) ?? [];
+  const [, id, role, request, daemon, driver, quiet] =
+    /^(v2_([cr])[^_x]*(?:x([^_]*))?_([^_]+)?_([^_]+)?)(_quiet)?$/.exec(text) ?? [];
   if (id === undefined) return { id: text, isRepair: text === 'repair', keepsLease: false, isQuiet: false };
-  return { id, isRepair: role === 'r', keepsLease: true, isQuiet: quiet !== undefined, daemon, driver };
+  return {
+    id,
+    isRepair: role === 'r',
+    keepsLease: true,
+    isQuiet: quiet !== undefined,
+    daemon,
+    driver,
+    request,
+  };
 }

@@ -1,3 +1,4 @@
+import { callMutations } from './calls.js';
 import { damageMutations } from './damage.js';
 import { denialMutations } from './denials.js';
 import { driverRecordMutations } from './driver-records.js';
@@ -21,6 +22,7 @@ export const mutations: readonly Mutation[] = [
   ...outrankedMutations,
   ...queueMutations,
   ...waitMutations,
+  ...callMutations,
   ...readMutations,
   ...rerunMutations,
   ...deadJobMutations,

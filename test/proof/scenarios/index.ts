@@ -1,6 +1,7 @@
 import { requiringProgress } from '../progress.js';
 import type { Scenario } from '../stage.js';
 import { byHandScenarios } from './by-hand.js';
+import { callScenarios } from './calls.js';
 import { damageScenarios } from './damage.js';
 import { deadJobScenarios } from './dead-jobs.js';
 import { driverRecordRaceScenarios } from './driver-records-races.js';
@@ -49,6 +50,7 @@ const ordinary: readonly Scenario[] = [
   ...storeScenarios,
   ...queueScenarios,
   ...waitScenarios,
+  ...callScenarios,
   ...readScenarios,
   ...damageScenarios,
   ...deadJobScenarios,

@@ -60,6 +60,8 @@ export interface MemoryDaemonOptions {
   readonly heldBytes?: number;
   readonly patienceMs?: number;
   readonly retention?: Retention | undefined;
+  /** 0 by default, so that an undecided commit stops as soon as its client has gone. */
+  readonly reconnectMs?: number;
   readonly recovery?: Partial<RecoveryOptions>;
   /** {@link requestBoundMs} by default. */
   readonly requestBoundMs?: number;
@@ -181,6 +183,7 @@ export async function startMemoryDaemon(options: MemoryDaemonOptions = {}): Prom
       requestBoundMs: options.requestBoundMs ?? requestBoundMs,
       heldBytes: options.heldBytes ?? 20 * 1024 * 1024,
       ...(options.patienceMs === undefined ? {} : { patienceMs: options.patienceMs }),
+      reconnectMs: options.reconnectMs ?? 0,
       cleanup: options.cleanup ?? true,
       ledgerIntervalMs: options.ledgerIntervalMs ?? 600_000,
       maxMessageBytes,

@@ -346,6 +346,13 @@ const formats: Readonly<Record<string, Format>> = {
       return Buffer.from(callers.map((each) => `${each} ${JSON.stringify(parseCaller(each))}\n`).join(''));
     },
   },
+  'queue-callers-2-request.txt': {
+    encode() {
+      const call = callerId('00ff', { isRepair: false, daemon: '0a1bx12x3400', request: '0123abcd' });
+      const callers = [call, quietCaller(call)];
+      return Buffer.from(callers.map((each) => `${each} ${JSON.stringify(parseCaller(each))}\n`).join(''));
+    },
+  },
   'record-group.json': format(
     { uploads: pendingSet.files, pendingsets: [encodeAttemptRecord(pendingSet)] },
     encodeRecordGroup,

@@ -1,0 +1,76 @@
+/**
+ * A job whose driver has gone may be rerun at any moment, so its commit must not reach a decision. But a proxy may
+ * cut every call long before the plan is ready, and send each retry to another daemon. A commit without a caller
+ * therefore looks for the retry in the commit queue (docs/decisions/0092).
+ */
+import { CommitterError } from '../../core/errors.js';
+import { listEntries } from '../queue/list-queue.js';
+import type { Attendance } from '../queue/callers.js';
+import { pause } from '../queue/poller.js';
+import type { Job } from '../records/job.js';
+import { allDone } from '../support/map-limit.js';
+import type { CommitQueue } from '../turns/commit-queue.js';
+import type { DecisionContext } from './context.js';
+
+const pollMs = 1_000;
+
+/**
+ * Returns true once the driver has waited for this commit, on any daemon, at some moment after this call began.
+ * Returns false if another call has decided the job meanwhile.
+ *
+ * @throws CommitterError DRAINING, which every client retries. Only a retry that has just joined sees it.
+ */
+export async function awaitDriver(ctx: DecisionContext, queue: CommitQueue): Promise<boolean> {
+  const { job, attendance } = queue;
+  if (attendance === undefined || attendance.hasCaller()) return true;
+  const { reconnectMs = 0 } = ctx.options;
+  const endMs = ctx.clock.monotonicMs() + reconnectMs;
+  const hasTime = (): boolean => ctx.clock.monotonicMs() < endMs;
+  let before: ReadonlyMap<string, number> | undefined;
+  while (hasTime()) {
+    const [signs, decision] = await allDone(signsOfLife(queue, attendance), job.readDecision());
+    if (decision !== undefined) return false;
+    // An entry in the first listing proves nothing, because the driver may have died since it was written.
+    const first = (before ??= signs);
+    const isRenewed = [...signs].some(([id, dateMs]) => dateMs > (first.get(id) ?? -Infinity));
+    if (isRenewed || attendance.hasCaller()) {
+      if ((await hasSameRemovals(job)) && hasTime()) return true;
+      break;
+    }
+    await attendance.unlessWoken(pause(ctx, pollMs));
+  }
+  throw new CommitterError(
+    'DRAINING',
+    `the commit of job ${job.token} stopped before its decision, because its caller had disconnected. Retry the commit`,
+  );
+}
+
+/** When each call with the same request last had a caller, by the store's clock. */
+async function signsOfLife({ job, name }: CommitQueue, own: Attendance): Promise<Map<string, number>> {
+  const listed = await listEntries(job.root, name);
+  const calls = listed?.calls.filter(({ request, isQuiet }) => request === own.request && !isQuiet) ?? [];
+  // A renewal rewrites all intents of a call. A call without a caller can still add one, so the oldest counts.
+  return new Map(
+    calls.map(({ id, keys }) => [id, Math.min(...keys.map((key) => listed?.entries.get(key) ?? -Infinity))]),
+  );
+}
+
+/** The driver may have added removals between its calls, and this commit has read job.json before that. */
+async function hasSameRemovals(job: Job): Promise<boolean> {
+  return JSON.stringify((await job.readJob())?.removals) === JSON.stringify(job.record.removals);
+}
+
+/** Waits for the work. Returns false, perhaps early, if another call has decided the job. */
+export async function whileUndecided(
+  ctx: DecisionContext,
+  queue: CommitQueue,
+  work: Promise<void>,
+): Promise<boolean> {
+  for (;;) {
+    // Listen first, so that an abort during the read below is not missed.
+    const next = queue.attendance?.unlessWoken(work) ?? work;
+    next.catch(() => undefined);
+    if ((await queue.job.readDecision()) !== undefined || !(await awaitDriver(ctx, queue))) return false;
+    if ((await next) !== 'woken') return true;
+  }
+}

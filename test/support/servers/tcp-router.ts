@@ -1,0 +1,33 @@
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+
+export interface TcpRouter {
+  readonly address: string;
+  stop(): Promise<void>;
+}
+
+/** Imitates a Kubernetes Service. It chooses a backend for each new connection, and never moves an open one. */
+export async function startTcpRouter(choose: () => string): Promise<TcpRouter> {
+  const sockets = new Set<Socket>();
+  const server = createServer({ noDelay: true }, (client) => {
+    const { hostname: host, port } = new URL(`http://${choose()}`);
+    const backend = connect({ host, port: Number(port), noDelay: true });
+    for (const [from, to] of [
+      [client, backend],
+      [backend, client],
+    ] as const) {
+      sockets.add(from);
+      from.pipe(to);
+      from.on('error', () => to.destroy());
+      from.on('close', () => sockets.delete(from));
+    }
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    async stop() {
+      for (const socket of sockets) socket.destroy();
+      await once(server.close(), 'close');
+    },
+  };
+}
