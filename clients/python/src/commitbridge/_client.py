@@ -159,13 +159,13 @@ class JobClient:
     def _call_watched(
         self, name: str, request: Message, answer: type[_Answer], seconds: float
     ) -> _Answer:
-        with reporting_waits(self._explain_wait):
+        with reporting_waits(self._job.destination, self._status):
             return self.call(f"JobService/{name}", request, answer, seconds)
 
-    def _explain_wait(self) -> str:
+    def _status(self) -> GetCommitStatusResponse:
         request = GetCommitStatusRequest(job=self._job)
         method = "JobService/GetCommitStatus"
-        return self.call(method, request, GetCommitStatusResponse, patience=0).explanation
+        return self.call(method, request, GetCommitStatusResponse, patience=0)
 
     def call(
         self,
