@@ -88,8 +88,12 @@ def pytest_pyfunc_call() -> None:
 
 @pytest.fixture(scope="session", autouse=True)
 def _isolated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    """Keeps private daemons out of the home directory and away from instance metadata."""
+    """Keeps private daemons and Ray out of the home directory and away from instance metadata."""
+    home = tmp_path_factory.mktemp("home")
+    # Without this file, Ray asks the clouds' metadata services, even if its statistics are off.
+    (home / "ray_bootstrap_config.yaml").write_text("provider: {type: local}\n")
     with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("HOME", str(home))
         patch.setenv("XDG_STATE_HOME", str(tmp_path_factory.mktemp("state")))
         patch.setenv("AWS_EC2_METADATA_DISABLED", "true")
         yield

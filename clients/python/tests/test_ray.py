@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import pickle
 from pathlib import Path
 from types import SimpleNamespace
@@ -13,6 +14,7 @@ import pyarrow as pa
 import pytest
 from conftest import Lake, files_in
 from faults import FaultyStore
+from ray._common.usage import usage_lib
 from ray.data import SaveMode
 from ray.data._internal.datasource.parquet_datasink import ParquetDatasink as RaySink
 from ray.data.datasource import FilenameProvider, WriteResult
@@ -104,6 +106,17 @@ def test_the_options_of_ray_give_the_files_of_ray(
         run_sink(sink(str(tmp_path / name), **options), rows)
     assert len(files_in(tmp_path / "ours")) == 3
     assert files_in(tmp_path / "ours") == files_in(tmp_path / "plain")
+
+
+def test_ray_would_not_ask_a_metadata_service_in_these_tests(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Ray makes this call when it starts. The stand-in keeps a failing test off the network."""
+    monkeypatch.setattr(usage_lib, "get_cloud_from_metadata_requests", lambda: "asked")
+    report = usage_lib.get_cluster_config_to_report(
+        os.path.expanduser("~/ray_bootstrap_config.yaml")
+    )
+    assert report.cloud_provider == "local"
 
 
 def test_the_mode_ignore_is_refused(tmp_path: Path) -> None:
