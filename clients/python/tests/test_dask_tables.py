@@ -124,6 +124,73 @@ def test_a_write_that_would_damage_a_table_of_dask_is_refused(
     assert files_in(tmp_path) == before
 
 
+@pytest.mark.parametrize(
+    "again", [{}, {"append": False}, {"append": True, "ignore_divisions": True}]
+)
+@pytest.mark.parametrize("has_summary", [False, True])
+def test_a_repeated_call_with_a_name_function_numbers_its_files_as_dask_does(
+    tmp_path: Path, again: dict[str, Any], has_summary: bool
+) -> None:
+    options: dict[str, Any] = {
+        "name_function": "orders-{}.parquet".format,
+        "write_index": False,
+        "write_metadata_file": has_summary,
+    }
+    ours, plain = tmp_path / "ours", tmp_path / "plain"
+    for more in ({}, again):
+        to_parquet(lazy(OLD), ours, **options, **more)
+        lazy(OLD).to_parquet(plain, **options, **more)
+    assert files_in(ours).keys() == files_in(plain).keys()
+    pd.testing.assert_frame_equal(READERS["dask"](ours), READERS["dask"](plain))
+
+
+def test_a_summary_is_deleted_if_some_of_its_files_are_replaced(tmp_path: Path) -> None:
+    options: dict[str, Any] = {"name_function": "{}.parquet".format, "write_index": False}
+    lazy(OLD).to_parquet(tmp_path, write_metadata_file=True, **options)
+    with pytest.raises(ValueError, match="would hide the table's other files"):
+        to_parquet(
+            lazy(NEW).repartition(npartitions=1), tmp_path, write_metadata_file=True, **options
+        )
+    to_parquet(lazy(NEW).repartition(npartitions=1), tmp_path, **options)
+    assert sorted(READERS["dask"](tmp_path).n) == [3, 4, 5]
+
+
+@pytest.mark.parametrize("value", ["a/b", "http://host/", "%41"])
+def test_an_overwrite_is_refused_if_dask_has_not_escaped_its_partition(
+    tmp_path: Path, value: str
+) -> None:
+    rows = lazy(NEW.assign(p=value))
+    rows.to_parquet(tmp_path, **BY_P)
+    before = files_in(tmp_path)
+    with pytest.raises(ValueError, match="move those files to p="):
+        to_parquet(rows, tmp_path, **BY_P, **PARTITIONS)
+    assert files_in(tmp_path) == before
+    to_parquet(rows, tmp_path, **BY_P, overwrite=True)
+    to_parquet(rows, tmp_path, **BY_P, **PARTITIONS)
+    assert list(READERS["dask"](tmp_path).p) == [value, value]
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        pd.cut(OLD.n, [0, 2, 4]),
+        pd.period_range("2026-01", periods=3, freq="M"),
+    ],
+    ids=["bins", "periods"],
+)
+def test_values_that_only_pandas_knows_get_the_directories_of_dask(
+    tmp_path: Path, values: object
+) -> None:
+    ours, plain = tmp_path / "ours", tmp_path / "plain"
+    rows = dd.from_pandas(OLD.assign(p=values), npartitions=1)
+    rows.to_parquet(plain, **BY_P)
+    expected = READERS["dask"](plain)
+    to_parquet(rows, ours, **BY_P)
+    assert sorted(READERS["dask"](ours).n) == sorted(expected.n)
+    to_parquet(rows, plain, **BY_P, **PARTITIONS)
+    pd.testing.assert_frame_equal(READERS["dask"](plain), expected)
+
+
 def test_a_table_takes_a_new_column_with_a_warning(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -45,9 +45,8 @@ class ExistingTable:
         elif self._sample is not None:
             self._read_schema(self._sample)
 
-    @property
-    def partition_names(self) -> PartitionNames:
-        return PartitionNames(self.is_from_dask, sorted(self._directories))
+    def partition_names(self, *, is_replaced: bool) -> PartitionNames:
+        return PartitionNames(self.is_from_dask, sorted(self._directories), is_replaced=is_replaced)
 
     def read_summary(self) -> pq.FileMetaData:
         try:

@@ -9,24 +9,15 @@ from typing import TYPE_CHECKING, Any
 import pyarrow.dataset as ds
 import pyarrow.parquet as pq
 
-from commitbridge._job import MODES, job
+from commitbridge._job import MODES
 from commitbridge._receipt import Receipt
 from commitbridge._task import Task
 
 if TYPE_CHECKING:
     import pyarrow as pa
 
-_JOB_PARAMETERS = frozenset(inspect.signature(job).parameters)
 DATASET_OPTIONS = frozenset(inspect.signature(ds.write_dataset).parameters) - {"filesystem"}
 """`write_table` accepts these for a partitioned table, besides the options of a single file."""
-
-
-def split_options(options: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Splits options into those for `commitbridge.job` and those for the library's writer."""
-    job_options = {name: value for name, value in options.items() if name in _JOB_PARAMETERS}
-    return job_options, {
-        name: value for name, value in options.items() if name not in _JOB_PARAMETERS
-    }
 
 
 def set_mode(job_options: dict[str, Any], mode: str, argument: str) -> None:

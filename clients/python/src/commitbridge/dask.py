@@ -15,14 +15,19 @@ from commitbridge._dask_engine import JobEngine, Written
 from commitbridge._dask_table import DASK_INDEX, ExistingTable
 from commitbridge._files import files
 from commitbridge._job import job
+from commitbridge._options import split_options
 from commitbridge._outcome import Published
-from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options
+from commitbridge._parquet import DATASET_OPTIONS, set_mode
 from commitbridge._paths import StrPath
 
 if TYPE_CHECKING:
     import pandas as pd
     from dask.dataframe import DataFrame
 
+_CANNOT_WRITE_SUMMARY = (
+    f"cannot write {SUMMARY}, because it would hide the table's other files from Dask: remove"
+    " write_metadata_file, or overwrite the whole table"
+)
 _log = logging.getLogger("commitbridge")
 
 
@@ -60,7 +65,8 @@ def to_parquet(
             from the frame, which fails if the frame has columns of dtype `object`.
         compute_kwargs: arguments for `dask.compute`, such as `scheduler`.
         ignore_divisions: as in Dask, but true by default.
-        name_function: as in Dask. A file replaces an existing one of the same name.
+        name_function: as in Dask. A file replaces an existing one of the same name. The numbers
+            start at 0, or after the table's files with `append=True`.
         write_metadata_file: as in Dask. An existing `_metadata` that is not updated is deleted.
         engine: as in Dask.
         options: arguments of `commitbridge.job`, such as `conflict_mode`. All others are passed to
@@ -92,8 +98,14 @@ def to_parquet(
         written: list[Written] = frame.to_parquet(
             ".",
             engine=JobEngine(
-                *(writer, running, table, running.task(0), table.partition_names),
-                first_number=table.file_count if is_append else 0,
+                *(
+                    writer,
+                    running,
+                    table,
+                    running.task(0),
+                    table.partition_names(is_replaced=is_kept and not is_append),
+                ),
+                first_number=table.file_count if is_append and (append or not name_function) else 0,
                 name_function=name_function,
                 writes_summary=writes_summary,
                 is_append=is_append,
@@ -110,13 +122,20 @@ def to_parquet(
         for task in written:
             running.add(task.receipt)
         summary = None
-        if writes_summary:
+        parts = [task.metadata for task in written]
+        if writes_summary and table.has_summary and table.file_count:
             # This read comes last, because another append may have committed during the tasks.
-            summary = table.read_summary() if table.has_summary and table.file_count else None
-            parts = [task.metadata for task in written]
+            summary = table.read_summary()
+            old = _paths_in(summary)
+            new = {path for part in parts for each in part for path in _paths_in(each.get("meta"))}
+            if old & new:  # The summary would list a replaced file twice.
+                summary, writes_summary = None, old <= new
+        if writes_summary:
             writer.write_metadata(
                 parts, summary, running.filesystem, ".", append=summary is not None
             )
+        elif write_metadata_file:
+            raise ValueError(_CANNOT_WRITE_SUMMARY)
         elif table.has_summary:
             running.filesystem.rm(SUMMARY)
             _log.warning(
@@ -139,8 +158,7 @@ def _check_summary(summary: Any, destination: StrPath, job_options: Mapping[str,
     except OSError as error:  # The job is published, so it must not fail.
         _log.warning("Could not check that %s/%s is complete: %s", destination, SUMMARY, error)
         return
-    groups = map(summary.row_group, range(summary.num_row_groups))
-    listed = len({group.column(0).file_path for group in groups})
+    listed = len(_paths_in(summary))
     if listed < stored:
         _log.warning(
             "%s/%s lists only %d of %d files, and Dask does not read the others. To include them,"
@@ -149,14 +167,16 @@ def _check_summary(summary: Any, destination: StrPath, job_options: Mapping[str,
         )
 
 
+def _paths_in(summary: Any) -> set[str]:
+    groups = () if summary is None else map(summary.row_group, range(summary.num_row_groups))
+    return {group.column(0).file_path for group in groups}
+
+
 def _writes_summary(table: ExistingTable, requested: bool | None, is_append: bool) -> bool:
     """PyArrow can add files to a summary, but cannot remove any."""
     can_extend = table.has_summary and is_append
     if requested and table.file_count and not can_extend:
-        raise ValueError(
-            f"cannot write {SUMMARY}, because it would hide the table's other files from Dask:"
-            " remove write_metadata_file, or overwrite the whole table"
-        )
+        raise ValueError(_CANNOT_WRITE_SUMMARY)
     if can_extend and requested is not False and table.schema is None:
         table.read_summary()  # If the job cannot read the table, it should fail before its work.
     return can_extend if requested is None else requested

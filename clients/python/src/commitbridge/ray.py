@@ -11,8 +11,9 @@ from ray.data.block import BlockAccessor
 
 from commitbridge._commit_checks import warn_of_kept_summary
 from commitbridge._job import Job, job
+from commitbridge._options import split_options
 from commitbridge._outcome import Outcome, Published
-from commitbridge._parquet import DATASET_OPTIONS, set_mode, split_options, write_table
+from commitbridge._parquet import DATASET_OPTIONS, set_mode, write_table
 from commitbridge._paths import StrPath
 from commitbridge._receipt import Receipt
 from commitbridge._task import Task
