@@ -27,7 +27,8 @@ export async function* plannedChanges(
     // An append deletes nothing. The listing has shown that the bucket exists and accepts the credentials.
     if (conflictMode === 'append') return;
     if (conflictMode === 'fail') throw existingData(destination, path);
-    if (!isFile(`${source.directory}/${path}`)) yield { action: 'delete', path };
+    if ((source.fileName ?? path) !== path || !isFile(`${source.directory}/${path}`))
+      yield { action: 'delete', path };
   }
 }
 

@@ -3,9 +3,9 @@ import { daemonOption, endpointOption } from '../root-argument.js';
 
 export const publishCommand: Command = {
   name: 'publish',
-  usage: 'DIRECTORY DESTINATION',
+  usage: 'SOURCE DESTINATION',
   summary:
-    'Upload a local directory as one job, so that all its files are published or none. It needs no daemon.',
+    'Upload a local directory or file as one job, so that all its files are published or none. It needs no daemon.',
   options: {
     mode: {
       type: 'string',

@@ -1,4 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
+import { extname } from 'node:path';
 import type { Daemon, JobOptions } from '../../client/api.js';
 import { attributesOf } from '../../client/attributes.js';
 import { parseDestination, spellDestination } from '../../config/destination/destination.js';
@@ -8,7 +9,7 @@ import { daemonOf } from '../client-commands.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
 import type { CliIo } from '../io.js';
 import type { ParsedCommand } from '../options.js';
-import type { Source } from './source.js';
+import { locateSource, type Source } from './source.js';
 
 /** The command line of `publish`, parsed. */
 export interface PublishRequest {
@@ -25,11 +26,11 @@ const scopes = { destination: 'destination', partitions: 'partitions' } as const
 
 export function parseRequest(parsed: ParsedCommand, { env }: CliIo): PublishRequest {
   const { values } = parsed;
-  const [directory = '', written, stray] = parsed.positionals;
-  if (directory === '' || written === undefined || stray !== undefined) {
+  const [path = '', written, stray] = parsed.positionals;
+  if (path === '' || written === undefined || stray !== undefined) {
     throw new CommandError(
       exitCodes.usage,
-      'publish takes a directory and a destination, for example: commitbridge publish ./out s3://my-bucket/table',
+      'publish takes a directory or file and a destination, for example: commitbridge publish ./out s3://my-bucket/table',
     );
   }
   const idempotencyKey = values['idempotency-key']?.toString();
@@ -45,7 +46,7 @@ export function parseRequest(parsed: ParsedCommand, { env }: CliIo): PublishRequ
     cacheControl: values['cache-control']?.toString(),
     tags: keyValues('tag', parsed),
     metadata: keyValues('metadata', parsed),
-    description: `commitbridge publish ${directory}`,
+    description: `commitbridge publish ${path}`,
     // This guard is for programs that write past their job by mistake, which `publish` never does.
     ignoreOtherWriters: true,
   };
@@ -54,8 +55,19 @@ export function parseRequest(parsed: ParsedCommand, { env }: CliIo): PublishRequ
   const daemon = daemonOf(parsed, written, env);
   const uri = parseDestination(written, env, daemon === undefined);
   if (options.conflictMode === 'replace' && values['force'] !== true) refuseWideOverwrite(uri, env);
-  const source = { directory, destination: uri, skipsHidden: values['skip-hidden'] === true };
+  const source = { ...locateSource(path), destination: uri, skipsHidden: values['skip-hidden'] === true };
+  refuseFileAsDestination(source, written);
   return { source, destination: spellDestination(uri, written), daemon, options };
+}
+
+/** A user of `cp` would expect `publish a.csv s3://bucket/b.csv` to create that object, not a directory. */
+function refuseFileAsDestination({ fileName }: Source, written: string): void {
+  const extension = extname(fileName ?? '');
+  if (extension === '' || !written.endsWith(extension)) return;
+  throw new CommandError(
+    exitCodes.usage,
+    `${quote(written)} looks like a file, but the destination is the directory that gets the file. Name that directory, or end the destination with a slash.`,
+  );
 }
 
 /** An unset shell variable turns `s3://bucket/$TABLE` or `~/$TABLE` into a destination that holds every table. */

@@ -24,7 +24,7 @@ import { withConfiguration, withoutConfiguration } from '../wording.js';
 import { checkChanges, plannedChanges } from './dry-run.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
-import { Inventory, sourceFiles, type Source } from './source.js';
+import { Inventory, pathOf, sourceFiles, type Source } from './source.js';
 import { uploadSource } from './upload.js';
 
 /** Prints one line of the result, as JSON or as text. */
@@ -113,7 +113,7 @@ function emptySource({ source, options, destination }: PublishRequest): CommandE
   const effect = options.conflictMode === 'replace' ? `would empty ${destination}` : 'would publish no data';
   return new CommandError(
     exitCodes.expectation,
-    `${quote(source.directory)} has no data files, so the job ${effect}. If you intend that, add --allow-empty.`,
+    `${quote(pathOf(source))} has no data files, so the job ${effect}. If you intend that, add --allow-empty.`,
   );
 }
 

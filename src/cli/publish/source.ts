@@ -8,7 +8,7 @@ import {
   statSync,
   type BigIntStats,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { isCommitterError } from '../../core/errors.js';
@@ -19,6 +19,8 @@ import { CommandError, exitCodes } from '../exit-codes.js';
 
 export interface Source {
   readonly directory: string;
+  /** If this is set, the source is only this file of the directory. */
+  readonly fileName?: string;
   readonly destination: StoreUri;
   readonly skipsHidden: boolean;
 }
@@ -52,6 +54,12 @@ export class Inventory {
   }
 }
 
+/** Resolves the command's first argument, which names a directory or a file. */
+export function locateSource(path: string): Pick<Source, 'directory' | 'fileName'> {
+  const isDirectory = attempt(path, () => statSync(path).isDirectory());
+  return isDirectory ? { directory: path } : { directory: dirname(path), fileName: basename(path) };
+}
+
 export function versionOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
   return [ino, size, mtimeNs, ctimeNs].join(' ');
 }
@@ -64,9 +72,12 @@ export function versionOf({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string 
  */
 export function* sourceFiles(source: Source, onSkip?: (path: string) => void): Generator<SourceFile> {
   const stats = attempt(source.directory, () => statSync(source.directory, { bigint: true }));
-  if (!stats.isDirectory()) throw refusal(source.directory, 'it is not a directory');
-  refuseOverlap(source, source.directory);
+  refuseOverlap(source, pathOf(source));
   yield* filesBelow(source, '', [identityOf(stats)], onSkip);
+}
+
+export function pathOf({ directory, fileName }: Source): string {
+  return fileName === undefined ? directory : join(directory, fileName);
 }
 
 function* filesBelow(
@@ -75,13 +86,14 @@ function* filesBelow(
   ancestors: readonly string[],
   onSkip: ((path: string) => void) | undefined,
 ): Generator<SourceFile> {
-  for (const name of namesIn(`${source.directory}/${parent}`)) {
+  const { directory, fileName } = source;
+  for (const name of fileName === undefined ? namesIn(`${directory}/${parent}`) : [fileName]) {
     const path = parent + name;
     if (isSkipped(source, path, name)) {
       onSkip?.(path);
       continue;
     }
-    const file = `${source.directory}/${path}`;
+    const file = `${directory}/${path}`;
     const stats = statsOf(source, file);
     if (stats.isDirectory()) {
       if (ancestors.includes(identityOf(stats)))

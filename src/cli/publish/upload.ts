@@ -9,6 +9,7 @@ import { quote } from '../../core/uri.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
 import {
   Inventory,
+  pathOf,
   sourceFiles,
   systemMessageOf,
   versionOf,
@@ -43,7 +44,7 @@ export async function uploadSource(
     uploaded.add(file);
     listener.onFile();
   });
-  if (!uploaded.equals(scanned)) throw changed(source.directory);
+  if (!uploaded.equals(scanned)) throw changed(pathOf(source));
 }
 
 async function uploadFile(
