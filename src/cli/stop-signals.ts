@@ -8,15 +8,18 @@ const echoMs = 500;
 /**
  * Calls back once for each SIGTERM or SIGINT, and returns a function that stops listening. A terminal or systemd signals
  * every process of a group, and a wrapper such as npm also forwards its own copy. That echo is ignored.
+ *
+ * @param isIgnored is asked at each signal. An ignored signal does not make the next one an echo.
  */
 export function onStopSignal(
   source: NodeJS.EventEmitter,
   callback: (signal: NodeJS.Signals) => void,
+  isIgnored: () => boolean = () => false,
 ): () => void {
   const listeners = (['SIGTERM', 'SIGINT'] as const).map((name) => {
     let expectsEcho = false;
     const listener = (): void => {
-      if (expectsEcho) return;
+      if (expectsEcho || isIgnored()) return;
       expectsEcho = true;
       // The callback may stop listening. Without any listener, the echo would kill the process.
       const absorb = (): void => undefined;

@@ -1,9 +1,19 @@
+import { existsSync } from 'node:fs';
 import type { CommandDeps } from '../cli/command.js';
 import { exitCodes } from '../cli/exit-codes.js';
 import { runCli } from '../cli/run.js';
 import { onStopSignal } from '../cli/stop-signals.js';
 import { buildApp } from './build-app.js';
 import { version } from './version.js';
+
+/**
+ * The Spark plugin's daemon ignores stop signals while this file exists. A service manager signals all processes of a
+ * service, and the driver may then still finish its jobs.
+ */
+function isKeptAlive(): boolean {
+  const file = process.env['_COMMITBRIDGE_KEEP_ALIVE_FILE'];
+  return file !== undefined && existsSync(file);
+}
 
 /** Runs the command that the process's arguments name, and sets the exit code. */
 export async function main(): Promise<void> {
@@ -29,7 +39,7 @@ export async function main(): Promise<void> {
     },
     buildApp,
     version,
-    onStopSignal: (callback) => onStopSignal(process, callback),
+    onStopSignal: (callback) => onStopSignal(process, callback, isKeptAlive),
     onHangUp: (callback) => {
       process.on('SIGHUP', callback);
     },

@@ -1,4 +1,4 @@
-import { stat, writeFile } from 'node:fs/promises';
+import { rm, stat, writeFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { serviceNames } from '../../../src/rpc/proto.js';
@@ -65,6 +65,18 @@ describe('listening', () => {
     const daemon = await sandbox.serve();
     expect(await daemon.stop()).toBe(0);
     expect(JSON.parse(daemon.stdout)).toEqual({ message: 'listening', addresses: [daemon.tcp] });
+  });
+
+  it('the daemon of the Spark plugin ignores stop signals until its driver has removed a file', async () => {
+    const file = sandbox.path('keep-alive');
+    await writeFile(file, '');
+    sandbox.env = { _COMMITBRIDGE_KEEP_ALIVE_FILE: file };
+    const daemon = await sandbox.serve();
+    daemon.signal('SIGINT');
+    for (let calls = 0; calls < 2; calls++) expect(await clientOf(daemon.tcp).health()).toBe('SERVING');
+    await rm(file);
+    expect(await daemon.stop()).toBe(0);
+    expect(daemon.logs.flatMap((line) => line['signal'] ?? [])).toEqual(['SIGTERM']);
   });
 
   it('replaces the stale socket file of a killed daemon', async () => {

@@ -24,3 +24,12 @@ it('a command that stops listening survives the forwarded copy, and a later sign
   vi.runAllTimers();
   expect(source.emit('SIGINT')).toBe(false);
 });
+
+it('an ignored signal does not hide one that follows at once', () => {
+  const [source, callback] = [new EventEmitter(), vi.fn()];
+  onStopSignal(source, callback, vi.fn(() => false).mockReturnValueOnce(true));
+  source.emit('SIGTERM');
+  expect(callback).not.toHaveBeenCalled();
+  source.emit('SIGTERM');
+  expect(callback).toHaveBeenCalledTimes(1);
+});

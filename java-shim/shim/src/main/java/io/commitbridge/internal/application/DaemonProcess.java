@@ -35,19 +35,25 @@ final class DaemonProcess {
 
   /**
    * Ends the daemon in order when its standard input ends: when it's told to, or when the driver is
-   * gone.
+   * gone. Until then all three processes ignore the signals that a service manager sends to the
+   * whole service, because the driver may still finish its jobs.
    */
   private static final String WITH_ITS_DRIVER = String.join("\n",
       "folder=$1; shift",
       "exec 3<&0",
-      "_COMMITBRIDGE_DRIVER_PID=$PPID \"$@\" </dev/null 3<&- &",
+      "trap '' HUP INT TERM",
+      "alive=$folder/keep-alive",
+      ": >\"$alive\"",
+      "export _COMMITBRIDGE_DRIVER_PID=$PPID _COMMITBRIDGE_KEEP_ALIVE_FILE=\"$alive\"",
+      // If the watcher's signal came while it was still ignored, the file is already gone.
+      "(trap - TERM; test -e \"$alive\" && exec \"$@\") </dev/null 3<&- &",
       "daemon=$!",
       // The watcher must not hold the log open, whose end tells the driver that the daemon is gone.
-      "(read -r _ <&3; kill -TERM $daemon) >/dev/null 2>&1 &",
+      "(read -r _ <&3; rm -f \"$alive\"; kill -TERM $daemon) >/dev/null 2>&1 &",
       "watcher=$!",
       "wait $daemon",
       "code=$?",
-      "kill $watcher 2>/dev/null",
+      "kill -KILL $watcher 2>/dev/null",
       "rm -r \"$folder\"",
       "exit $code");
 

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.application;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,15 +20,31 @@ class DaemonProcessTest {
   @TempDir
   Path folder;
 
-  private int portOf(String... script) throws IOException {
+  private DaemonProcess start(String... script) throws IOException {
     Path program = Files.write(folder.resolve("daemon"), Lists.asList("#!/bin/sh", script));
     assertTrue(program.toFile().setExecutable(true));
     Configuration conf = new Configuration(false);
     conf.set(ConfKeys.DAEMON_EXECUTABLE, program.toString());
-    DaemonProcess process =
-        DaemonProcess.start(conf, Collections.emptyMap(), Collections.emptyMap());
+    return DaemonProcess.start(conf, Collections.emptyMap(), Collections.emptyMap());
+  }
+
+  private int portOf(String... script) throws IOException {
+    DaemonProcess process = start(script);
     process.exit().join();
     return process.port();
+  }
+
+  @Test
+  void onlyTheDriverStopsTheDaemon() throws IOException {
+    DaemonProcess process = start("file=$_COMMITBRIDGE_KEEP_ALIVE_FILE",
+        "trap 'test -e \"$file\" || exit' TERM",
+        "kill -TERM $PPID $$",
+        "echo '{\"addresses\": [\"[::1]:7421\"], \"message\": \"listening\"}'",
+        "while :; do sleep 0.01; done");
+    Path directory = process.file("any").getParent();
+    process.stop();
+    process.exit().join();
+    assertFalse(Files.exists(directory));
   }
 
   @Test
