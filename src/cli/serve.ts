@@ -93,7 +93,8 @@ async function serve(
   // The watch and the maintenance of every root listen to this signal.
   setMaxListeners(0, watching.signal);
   try {
-    reportRoots(config, logger);
+    // A Python program has not written this configuration, so advice about its keys would not help.
+    if (deps.io.env['_COMMITBRIDGE_TEMPORARY_CONFIG'] === undefined) reportRoots(config, logger);
     await refuseUnfitStagings(config, app, logger);
     server = await listen(config, app, services, logger, metrics);
     onServing(server);

@@ -1,5 +1,5 @@
 import { Console } from 'node:console';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
@@ -14,6 +14,7 @@ import { describeRoot } from '../staging/describe-root.js';
 
 /** How long a process that is no daemon waits for another question before it frees its memory. */
 const idleMs = 120_000;
+const watchIntervalMs = 500;
 
 interface Question {
   readonly kind: 'question';
@@ -25,6 +26,7 @@ interface Serve {
   readonly kind: 'serve';
   /** Its directory also holds the socket, and is removed when the daemon ends. */
   readonly configFile: string;
+  readonly socket: string;
   readonly driverPid: number;
 }
 
@@ -33,13 +35,25 @@ type Request = Question | Serve | { readonly kind: 'stop' };
 
 /**
  * Runs the child process of the Python package. It answers questions about destinations, and becomes the private daemon
- * on request. Requests and replies are lines of JSON. The process also ends if the program dies, which closes stdin.
+ * on request. Requests and replies are lines of JSON. The process also ends if the program dies.
  */
 export async function runForPython(deps: CommandDeps): Promise<ExitCode> {
   // Python reads stdout only while it waits for a reply, so a library's log could fill the pipe and block the daemon.
   globalThis.console = new Console(process.stderr);
   const lines = createInterface(process.stdin);
   const stopped = new Promise<void>((resolve) => lines.once('close', resolve));
+  // A service manager signals all processes of a service, and the program may then still finish its jobs.
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'])
+    process.on(signal, () => undefined);
+  const parent = process.ppid;
+  let serving: Serve | undefined;
+  const clock = new SystemClock();
+  const watch = (): void => {
+    // Forked children of a killed program keep stdin open, so its end does not show the program's death.
+    if (process.ppid !== parent || (serving !== undefined && hasLostSocket(serving))) lines.close();
+    else clock.after(watchIntervalMs, watch);
+  };
+  watch();
   let resolved: readonly RootConfig[] = [];
   let daemon: Promise<ExitCode> | undefined;
   let cancelIdleTimer: (() => void) | undefined;
@@ -48,10 +62,11 @@ export async function runForPython(deps: CommandDeps): Promise<ExitCode> {
     switch (request.kind) {
       case 'question':
         reply(await answer(request, deps, (roots) => (resolved = roots)));
-        if (daemon === undefined) cancelIdleTimer = new SystemClock().after(idleMs, () => lines.close());
+        if (daemon === undefined) cancelIdleTimer = clock.after(idleMs, () => lines.close());
         break;
       case 'serve':
         reply({});
+        serving = request;
         daemon = serve(request, { ...deps, buildApp: afterSearch(resolved, deps.buildApp) }, stopped).finally(
           () => lines.close(),
         );
@@ -80,6 +95,11 @@ async function answer(
   }
 }
 
+/** The program removes the configuration file once the daemon listens. It starts another daemon if this one ends. */
+function hasLostSocket({ configFile, socket }: Serve): boolean {
+  return !existsSync(configFile) && !existsSync(socket);
+}
+
 function serve(
   { configFile, driverPid }: Serve,
   deps: CommandDeps,
@@ -96,7 +116,7 @@ function serve(
     io: { ...deps.io, env },
     onStopSignal(callback) {
       void stopped.then(() => callback('SIGTERM'));
-      return deps.onStopSignal(callback);
+      return () => undefined;
     },
   });
 }

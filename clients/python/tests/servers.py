@@ -81,7 +81,7 @@ class Store:
             [*server, "posix", "--sidecar", str(metadata), str(objects)],
             directory / "store.log",
             {"ROOT_ACCESS_KEY": self.access_key, "ROOT_SECRET_KEY": self.secret_key},
-            lambda: _answers(self.address),
+            lambda: answers(self.address),
         )
         self.kill = self._server.kill
 
@@ -172,7 +172,7 @@ def free_port() -> int:
         return int(probe.getsockname()[1])
 
 
-def _answers(address: str) -> bool:
+def answers(address: str) -> bool:
     host, port = address.split(":")
     try:
         with socket.create_connection((host, int(port))):

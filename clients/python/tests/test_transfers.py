@@ -61,16 +61,12 @@ def test_eight_parts_at_once_pass_through_the_daemon(
 
 
 def test_uploads_continue_if_no_more_threads_can_start(monkeypatch: pytest.MonkeyPatch) -> None:
-    def refuse(thread: threading.Thread) -> None:
-        raise RuntimeError("can't start new thread")
-
     transfers, released = Transfers(), threading.Event()
     transfers.submit(1, lambda: released.wait(240))
     with monkeypatch.context() as patch:
-        patch.setattr(threading.Thread, "start", refuse)
-        queued = transfers.submit(1, lambda: "sent")
+        patch.setattr("commitbridge._threads._start", lambda _: False)
+        assert transfers.submit(1, lambda: "sent").result() == "sent"
     released.set()
-    assert queued.result() == "sent"
 
 
 def test_idle_connections_are_kept_for_two_hosts_only() -> None:

@@ -13,10 +13,11 @@ from types import TracebackType
 from typing import IO, Any, NoReturn
 
 from commitbridge._client import JobClient
-from commitbridge._copies import Copies, Copy
+from commitbridge._content import Content, InlineBudget
+from commitbridge._copies import Copies
 from commitbridge._errors import CommitbridgeError
 from commitbridge._existing import ExistingFiles
-from commitbridge._file import InlineBudget, OutputFile
+from commitbridge._file import OutputFile
 from commitbridge._layers import Compressor, TextOptions, for_reading, for_writing
 from commitbridge._opening import OpensFiles
 from commitbridge._owner import Owner
@@ -66,7 +67,7 @@ class TaskAttempt(OpensFiles):
         self._inline = InlineBudget(limits.max_inline_bytes, limits.max_inline_bytes_per_attempt)
         self._copies = Copies()
         self._unsettled: deque[OutputFile] = deque()
-        self._lock = threading.Lock()
+        self._lock = threading.RLock()
         self._sealed: list[ClosedFile] | None = None
         self._receipt: Receipt | None = None
 
@@ -99,15 +100,13 @@ class TaskAttempt(OpensFiles):
         )
         if exists and access == "x":
             raise error_of(errno.EEXIST, f"{self.destination}/{path}")
-        if exists:
-            is_own = self.view.own_file(path) is not None
+        if exists and self.view.own_file(path) is None:
             with self.view.read(path) as old:
-                file = self._create(path, content_type, part_bytes)
-                file.holds_earlier_writes = is_own
+                file = self._create(path, content_type, part_bytes, "w")
                 with file.breaking_on_error():
                     shutil.copyfileobj(old, file)
         else:
-            file = self._create(path, content_type, part_bytes, is_exclusive=access == "x")
+            file = self._create(path, content_type, part_bytes, access)
         return for_writing(file, compressor, text)
 
     def remove(self, path: str, *, recursive: bool) -> None:
@@ -123,19 +122,21 @@ class TaskAttempt(OpensFiles):
             return self.view.empty_directory(path, in_background=in_background)
 
     def _create(
-        self, path: str, content_type: str, part_bytes: int | None, *, is_exclusive: bool = False
+        self, path: str, content_type: str, part_bytes: int | None, access: str
     ) -> OutputFile:
         uri = f"{self.destination}/{path}"
         with self._lock:
             old = self.view.own_file(path)
-            if old is not None and is_exclusive:
+            if old is not None and access == "x":
                 raise error_of(errno.EEXIST, uri)
             if old is not None:
                 old.require_closed()
             self._raise_failure(but=old)
             upload = Upload(self._client, uri, content_type, part_bytes)
-            new = OutputFile(upload, content_type, self._inline, Copy(self._copies), self._owner)
+            new = OutputFile(Content(upload, content_type, self._inline, self._copies), self._owner)
             new.before_close = self._existing.await_listings
+            if old is not None and access == "a":
+                new.continue_after(old)
             self._view.add_file(path, new)
             self._unsettled.append(new)
         if old is not None:
@@ -178,9 +179,11 @@ class TaskAttempt(OpensFiles):
                 files = self.files.values()
                 for file in files:
                     file.require_closed()
+                for file in files:
+                    file.send_rest()
                 self._sealed = [file.result() for file in files]
                 self.has_ended = True
-                self._copies.close()
+                self._copies.scratch.close()
             return self._sealed
 
     def commit(self) -> Receipt:
@@ -208,7 +211,7 @@ class TaskAttempt(OpensFiles):
             return
         self.has_ended = True
         self._sealed = None
-        self._copies.close()
+        self._copies.scratch.close()
         files = list(self.files.values())
         for file in files:
             file.abandon()

@@ -5,12 +5,15 @@ from __future__ import annotations
 import os
 import threading
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
+from contextlib import suppress
+from typing import TypeVar
 
 import grpc
 
 from commitbridge._daemon import Daemon, read_text
+from commitbridge._gevent import adapt_grpc
+from commitbridge._threads import PerProcess, shielded
 
 _OPTIONS = (
     # `_rpc` does the retries, because it knows the error reasons and the other endpoints.
@@ -25,6 +28,7 @@ _OPTIONS = (
     ("grpc.http2.max_pings_without_data", 0),
 )
 _MAX_FORK_WAIT_SECONDS = 10.0
+_Answer = TypeVar("_Answer")
 
 
 class Channels:
@@ -35,13 +39,12 @@ class Channels:
     """
 
     def __init__(self) -> None:
+        adapt_grpc()
         self._idle = threading.Condition()
         self._calls = 0
         self._channels: dict[tuple[Daemon, str], grpc.Channel] = {}
 
-    @contextmanager
-    def use(self, daemon: Daemon, address: str) -> Iterator[grpc.Channel]:
-        """Yields the channel for one call, and delays forks until the call has ended."""
+    def use(self, daemon: Daemon, address: str, send: Callable[[grpc.Channel], _Answer]) -> _Answer:
         with self._idle:
             channel = self._channels.get((daemon, address))
             if channel is None:
@@ -49,7 +52,7 @@ class Channels:
                 self._channels[daemon, address] = channel
             self._calls += 1
         try:
-            yield channel
+            return send(channel)
         finally:
             with self._idle:
                 self._calls -= 1
@@ -62,23 +65,29 @@ class Channels:
             self._idle.wait(left)
 
     def after_fork_in_parent(self) -> None:
-        self._idle.release()
-
-    def after_fork_in_child(self) -> None:
-        # Keep the parent's channels referenced. Freeing one may hang, because gRPC's threads do not
-        # exist in the child.
-        _inherited.append(self._channels)
-        Channels.__init__(self)
+        # Another thread may have created this object after the hook before the fork had run.
+        with suppress(RuntimeError):
+            self._idle.release()
 
 
-_inherited: list[object] = []
-channels = Channels()
+def with_channel(daemon: Daemon, address: str, send: Callable[[grpc.Channel], _Answer]) -> _Answer:
+    """Makes one call. An interrupted call continues, unless `send` has used `on_interruption`."""
+    return shielded(lambda: _channels().use(daemon, address, send))
+
+
+def _before_fork() -> None:
+    if _channels.current is not None:
+        _channels.current.before_fork()
+
+
+def _after_fork_in_parent() -> None:
+    if _channels.current is not None:
+        _channels.current.after_fork_in_parent()
+
+
+_channels = PerProcess(Channels)
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(
-        before=channels.before_fork,
-        after_in_parent=channels.after_fork_in_parent,
-        after_in_child=channels.after_fork_in_child,
-    )
+    os.register_at_fork(before=_before_fork, after_in_parent=_after_fork_in_parent)
 
 
 def _open(daemon: Daemon, address: str) -> grpc.Channel:

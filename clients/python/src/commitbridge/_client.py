@@ -13,6 +13,7 @@ from google.protobuf.message import Message
 from commitbridge._checksum import checksums_to_sign
 from commitbridge._daemon import Daemon
 from commitbridge._rpc import PATIENCE_SECONDS, TRY_SECONDS, Metadata, call
+from commitbridge._threads import on_interruption
 from commitbridge._waits import reporting_waits
 from commitbridge.v1.admin_service_pb2 import (
     DATA_PLANE_DIRECT,
@@ -181,7 +182,12 @@ class JobClient:
                 request_serializer=type(request).SerializeToString,
                 response_deserializer=answer.FromString,
             )
-            return stub(request, timeout=timeout, metadata=metadata)
+            if not isinstance(request, CommitJobRequest):
+                return stub(request, timeout=timeout, metadata=metadata)
+            # An interrupted commit must leave the queue. Other calls may as well finish.
+            running = stub.future(request, timeout=timeout, metadata=metadata)
+            on_interruption(running.cancel)
+            return running.result()
 
         return call(self._daemon, method.split("/")[1], send, seconds, patience)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import secrets
 from collections.abc import Mapping
 from dataclasses import astuple, dataclass
 from pathlib import Path
@@ -19,6 +20,7 @@ VARIABLES = (
     "COMMITBRIDGE_TLS_KEY_FILE",
 )
 _ADDRESS = re.compile(r"unix:///\S+|[^/\s]+:\d{1,5}")
+_PRIVATE_SOCKET = re.compile(r"/commitbridge-[\da-f]{16}/daemon\.sock$")
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,16 @@ class PrivateAddress(Daemon):
         return isinstance(other, Daemon) and astuple(self) == astuple(other)
 
     __hash__ = Daemon.__hash__
+
+
+def new_private_socket() -> str:
+    """Returns a path relative to a temporary directory."""
+    return f"commitbridge-{secrets.token_hex(8)}/daemon.sock"
+
+
+def is_private_socket(address: str) -> bool:
+    """A task that was sent as text knows only the address of its daemon."""
+    return _PRIVATE_SOCKET.search(address) is not None
 
 
 def read_text(path: str) -> str:

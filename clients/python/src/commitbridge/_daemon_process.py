@@ -8,7 +8,6 @@ import os
 import shutil
 import socket
 import subprocess
-import tempfile
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
@@ -16,11 +15,12 @@ from pathlib import Path
 from typing import IO, Any, cast
 
 from commitbridge._daemon import ENDPOINTS
+from commitbridge._daemon_log import DaemonLog
 from commitbridge._errors import DaemonUnreachableError
 
 _BUNDLE = Path(__file__).with_name("bundle")
 _START_TIMEOUT_SECONDS = 60.0
-_SETTINGS = {"drain": {"notice": "0s", "grace": "30s"}, "log": {"level": "warn"}}
+_SETTINGS = {"drain": {"notice": "0s", "grace": "30s"}, "log": {"level": "warn", "format": "json"}}
 
 Notify = Callable[[Any], None]
 """Receives each notice that comes before an answer."""
@@ -30,27 +30,32 @@ class NoReplyError(DaemonUnreachableError):
     """The process has ended or failed instead of replying."""
 
 
+class KilledError(NoReplyError):
+    """A signal has ended the process."""
+
+
 class DaemonProcess:
     """A process that answers questions about destinations, and that can become a daemon.
 
     It ends when this process dies. Its side of the exchange is in src/wiring/python-process.ts.
+    Only shielded code may use it.
     """
 
     def __init__(self, environment: Mapping[str, str], *, is_detached: bool = True) -> None:
         """A detached process survives Ctrl-C, so the program can still abort its job."""
         command = [*daemon_command(), "internal-python"]
         self._directory: Path | None = None
-        self._log = tempfile.TemporaryFile()  # noqa: SIM115  # `stop` closes it
         self._process = subprocess.Popen(
             command,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
-            stderr=self._log,
+            stderr=subprocess.PIPE,
             env=environment,
             start_new_session=is_detached,
         )
         self._requests = cast(IO[bytes], self._process.stdin)
         self._replies = cast(IO[bytes], self._process.stdout)
+        self.log = DaemonLog(cast(IO[bytes], self._process.stderr))
 
     @property
     def is_running(self) -> bool:
@@ -68,23 +73,33 @@ class DaemonProcess:
                 if "notice" not in reply:
                     return reply
                 notify(reply)
-            raise NoReplyError(self._explain_failure())
+            raise self._failure(NoReplyError)
         except BaseException:
             if not self.is_daemon:
                 self.stop()
             raise
 
+    def interrupt(self) -> None:
+        """Ends a question whose answer is no longer needed, unless other jobs need the process."""
+        if not self.is_daemon:
+            self._process.kill()
+
     def serve(self, path: Path, configuration: Mapping[str, object]) -> None:
         """Listens on a Unix socket, in a directory that exists only while the daemon runs."""
         config = path.with_name("config.json")  # JSON is valid YAML.
-        request = {"kind": "serve", "configFile": str(config), "driverPid": os.getpid()}
+        request = {
+            "kind": "serve",
+            "configFile": str(config),
+            "socket": str(path),
+            "driverPid": os.getpid(),
+        }
         try:
             if os.name == "nt":
                 raise ValueError(
                     "the private daemon does not run on Windows: run the program in WSL, or set"
                     f" {ENDPOINTS} to the address of a running daemon"
                 )
-            path.parent.mkdir(mode=0o700)
+            path.parent.mkdir(mode=0o700, parents=True)
             self._directory = path.parent
             settings = {"listen": [f"unix://{path}"], **_SETTINGS, **configuration}
             config.write_text(json.dumps(settings))
@@ -102,14 +117,15 @@ class DaemonProcess:
         else:
             self._process.kill()
         self._process.wait()
-        for file in (self._requests, self._replies, self._log):
+        self.log.flush()
+        for file in (self._requests, self._replies):
             with suppress(BrokenPipeError):
                 file.close()
         if self._directory is not None:  # A killed daemon leaves it behind.
             shutil.rmtree(self._directory, ignore_errors=True)
 
     # One thread may restart the daemon while another asks it a question. `stop` then closes the
-    # files that the next three methods use, which makes them raise ValueError.
+    # files that the next two methods use, which makes them raise ValueError.
 
     def _send(self, request: str) -> None:
         if not self.is_running:  # The write would kill a program that does not ignore SIGPIPE.
@@ -124,18 +140,18 @@ class DaemonProcess:
             return json.loads(self._replies.readline())
         return None
 
-    def _explain_failure(self) -> str:
-        said = b""
-        with suppress(ValueError):
-            self._log.seek(0)
-            said = self._log.read()
-        return f"the private daemon did not start: {said.decode(errors='replace').strip()}"
+    def _failure(self, kind: type[DaemonUnreachableError]) -> DaemonUnreachableError:
+        said = self.log.last_lines()
+        with suppress(subprocess.TimeoutExpired):  # Its pipes close just before a process ends.
+            if (code := self._process.wait(1)) < 0:
+                return KilledError(f"signal {-code} ended the private daemon. {said}".strip())
+        return kind(f"the private daemon did not start: {said}")
 
     def _wait(self, path: Path) -> None:
         give_up = time.monotonic() + _START_TIMEOUT_SECONDS
         while not _accepts_connections(path):
             if not self.is_running or time.monotonic() > give_up:
-                raise DaemonUnreachableError(self._explain_failure())
+                raise self._failure(DaemonUnreachableError)
             time.sleep(0.005)
 
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import io
 import threading
 from collections.abc import Iterator, Mapping
-from concurrent.futures import Future, ThreadPoolExecutor
-from functools import cached_property
+from functools import partial
 from typing import Any, BinaryIO, cast
 
 from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError, DestinationExistsError
 from commitbridge._overwrite import OverwriteWatch, Snapshot, listing_threads
 from commitbridge._paths import split_uri
+from commitbridge._threads import Work
 from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_FAIL,
     CONFLICT_MODE_REPLACE,
@@ -68,9 +68,16 @@ class ExistingFiles:
         self._client = client
         self._destination = destination
         self._storage_options = storage_options or {}
+        self._deletions: Deletions | None = None
 
-    @cached_property
+    @property
     def deletions(self) -> Deletions:
+        # Up to Python 3.11, `functools.cached_property` has one lock for all jobs.
+        if self._deletions is None:
+            self._deletions = self._describe_deletions()
+        return self._deletions
+
+    def _describe_deletions(self) -> Deletions:
         answer = self._client.describe_deletions()
         deletions = Deletions(answer.conflict_mode, answer.conflict_scope)
         deletions.files.update(answer.files)
@@ -159,30 +166,23 @@ class RemovableFiles(ExistingFiles):
         options: JobOptions,
     ) -> None:
         super().__init__(client, destination, storage_options)
-        self.deletions = Deletions(options.conflict_mode, options.conflict_scope)
+        self._deletions = Deletions(options.conflict_mode, options.conflict_scope)
         self.watch = OverwriteWatch(client)
         self._has_unsent = False
-        self._listings: dict[str, Future[Snapshot]] = {}
-        self._threads: ThreadPoolExecutor | None = None
+        self._listings: dict[str, Work[Snapshot]] = {}
+        self._threads = listing_threads()
         self._lock = threading.RLock()
 
     def begin_removal(self, path: str) -> bool:
         if self.deletions.mode == CONFLICT_MODE_FAIL or path in self.deletions:
             return False
         with self._lock:
-            self._threads = self._threads or listing_threads()
-            try:
-                self._listings[path] = self._threads.submit(self.watch.snapshot, path)
-            except RuntimeError:  # An executor accepts no work once the main thread has ended.
-                return False
+            self._listings[path] = self._threads.submit(partial(self.watch.snapshot, path))
             self.deletions.directories.add(path)
         return True
 
     def await_listings(self) -> None:
         with self._lock:
-            threads, self._threads = self._threads, None
-            if threads is not None:
-                threads.shutdown()
             for path, listing in list(self._listings.items()):
                 # A failed listing stays, so that the commit fails too.
                 snapshot = listing.result()

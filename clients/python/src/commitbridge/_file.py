@@ -4,67 +4,45 @@ from __future__ import annotations
 
 import io
 import logging
+import shutil
 import sys
 import threading
-import zlib
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, wait
 from contextlib import contextmanager
 from datetime import datetime, timezone
 from types import TracebackType
 from typing import IO, TYPE_CHECKING, Any, BinaryIO
 
 from commitbridge._call_stack import PolarsCall, is_failure, is_in_finalizer, is_leaving_with_block
-from commitbridge._copies import ATTEMPT_BYTES, FILE_BYTES, Copy, CopyReader
+from commitbridge._content import Content
 from commitbridge._errors import CommitbridgeError
 from commitbridge._owner import Owner
-from commitbridge._transfers import transfers
+from commitbridge._threads import shielded
 from commitbridge._upload import Upload
-from commitbridge.v1.common_pb2 import ClosedFile, InlineFile, UploadedPart
+from commitbridge.v1.common_pb2 import ClosedFile
 
 if TYPE_CHECKING:
     from typing_extensions import Buffer
 
-_FIRST_PART_BYTES = 8 * 1024 * 1024
-"""The part size until the daemon has stated one. Writing a smaller file waits for no request."""
-_SETTLE_SECONDS = 10.0
 _log = logging.getLogger("commitbridge")
-
-
-class InlineBudget:
-    """Limits the bytes of inline files, which are sent with CommitTask and need no upload."""
-
-    def __init__(self, per_file: int, in_all: int) -> None:
-        self._per_file = per_file
-        self._left = in_all
-        self._lock = threading.Lock()
-
-    def take(self, size: int) -> bool:
-        with self._lock:
-            if size > min(self._per_file, self._left):
-                return False
-            self._left -= size
-            return True
 
 
 class OutputFile(io.BufferedIOBase, BinaryIO):
     """A writable binary file, which appears when its job is committed.
 
     Parts are uploaded in the background while the program writes. The last part is uploaded after
-    `close`, and the commit waits for it. Only one thread at a time may write.
+    `close`, and the commit waits for it. As with the built-in `open`, threads may share the file.
 
     The file buffers the part that is being filled: up to 8 MiB at first, up to 16 MiB after 24 MiB
-    have been written, and more in files above 16 GiB. Parts in flight use up to 128 MiB more in the
-    whole process.
+    have been written, and more in files above 16 GiB. All open files of a process share 64 MiB for
+    that, and keep the rest in a temporary file. Parts in flight use up to 128 MiB more.
     """
 
     @property
     def mode(self) -> str:
         return "wb"
 
-    def __init__(
-        self, upload: Upload, content_type: str, inline: InlineBudget, copy: Copy, owner: Owner
-    ) -> None:
+    def __init__(self, content: Content, owner: Owner) -> None:
         super().__init__()
         self.is_discarded = False
         self.created = datetime.now(timezone.utc)
@@ -75,19 +53,10 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         self.is_written_at_once = False
         """Whether the writer passes all content in one call, and does not close the file."""
         self.before_close: Callable[[], None] = lambda: None
-        self._copy = copy
+        self._lock = threading.RLock()
+        self._content = content
         self._owner = owner
-        self._upload = upload
-        self._content_type = content_type
-        self._inline = inline
-        self._content: bytes | None = None
-        self._buffer = bytearray()
-        self._filled = 0
-        """The number of valid bytes. The rest of a reused buffer holds stale data of any file."""
-        self._part_bytes = _FIRST_PART_BYTES
-        self._next_part = 1
-        self._sent: list[Future[list[UploadedPart]]] = []
-        self._length = 0
+        self._upload = content.upload
         self._handled = sys.exc_info()[1]
         """The exception being handled when the file was opened. It does not concern this file."""
         self._interruption: str | None = None
@@ -104,7 +73,7 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         return True
 
     def tell(self) -> int:
-        return self._length
+        return self._content.size
 
     def seekable(self) -> bool:
         return self._claims_to_seek
@@ -118,7 +87,8 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
     def write(self, data: Buffer, /) -> int:
         # A wrapper such as io.TextIOWrapper drops its bytes if this fails, and may still close.
         try:
-            return self._write(data)
+            with self.locked():
+                return self._write(data)
         except TypeError:
             raise  # The caller passed no bytes, so none are lost.
         except BaseException as error:
@@ -138,9 +108,10 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         if passing is not None and passing is not self._handled and is_failure(passing):
             self._interrupt(passing)
         try:
-            with self.breaking_on_error():
-                self.before_close()
-                self._finish()
+            with self.breaking_on_error(), self.locked():
+                if not self.closed:
+                    self.before_close()
+                    self._finish()
         finally:
             super().close()
 
@@ -177,6 +148,11 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         """The wrappers of `io` call this just before the garbage collector makes them close."""
         self._is_wrapper_collected = True
 
+    def locked(self) -> threading.RLock:
+        """Returns the lock for writing and closing this file and its compressor."""
+        self._owner.require()  # A forked child may have inherited the lock while it was held.
+        return self._lock
+
     @contextmanager
     def breaking_on_error(self) -> Iterator[None]:
         """Marks the file as incomplete if the block raises, for example because of Ctrl-C."""
@@ -194,29 +170,44 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         finally:
             self._claims_to_seek = False
 
+    def close_for_library(self) -> None:
+        """Closes a file that is known to be complete, even if the caller handles an exception."""
+        self._owner.require()
+        shielded((self.wrapper or self).close)
+
     def require_closed(self) -> None:
         """Closes the file on behalf of Polars or DuckDB, which leave some files open."""
         is_done = self.is_written_at_once or (self._polars and self._polars.has_returned)
         if not self.closed and is_done:
-            (self.wrapper or self).close()
+            self.close_for_library()
         if not self.closed:
             raise CommitbridgeError(
                 f"{self.name} is still open: close it first, as a `with` block does, or discard it"
             )
 
-    def read_back(self) -> BinaryIO:
+    def send_rest(self) -> None:
+        """Requires that the file is closed, and starts its upload if that has waited."""
         self.require_closed()
         if self.failure is not None:
             raise self.failure
-        if self._content is not None:
-            return io.BytesIO(self._content)
-        if not self._copy.is_complete:
-            raise io.UnsupportedOperation(
-                f"cannot read, append to or move {self.name} before the commit: a job keeps local"
-                f" copies of at most {FILE_BYTES >> 20} MiB per file and {ATTEMPT_BYTES >> 20} MiB"
-                " in all. Write the file once, under its final name (in DuckDB: USE_TMP_FILE false)"
-            )
-        return io.BufferedReader(CopyReader(self._copy))
+        with self.breaking_on_error(), self.locked():
+            self._content.finish()
+
+    def read_back(self) -> BinaryIO:
+        self.send_rest()
+        return self._content.read_back()
+
+    def continue_after(self, old: OutputFile) -> None:
+        """Begins this file with the bytes of the closed file that it replaces."""
+        self.holds_earlier_writes = self._content.expects_append = True
+        with old.locked():
+            if old.failure is None and old._content.is_whole_and_unsent:
+                # If an exception keeps this file from replacing the old one, the commit must fail.
+                old._is_complete = False
+                self._content.take_over(old._content)
+                return
+        with old.read_back() as earlier:
+            shutil.copyfileobj(earlier, self)
 
     @property
     def upload(self) -> Upload:
@@ -225,7 +216,7 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
     @property
     def is_settled(self) -> bool:
         """Whether the file is closed and all its part uploads have succeeded or failed."""
-        return self.closed and all(sent.done() for sent in self._sent)
+        return self.closed and self._content.is_settled
 
     @property
     def failure(self) -> BaseException | None:
@@ -243,38 +234,21 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
     def abandon(self) -> None:
         """Discards the file locally and stops its upload, without calling the daemon."""
         self.is_discarded = True
-        self._upload.stop()
-        self._buffer = bytearray()
-        self._content = None
+        self._content.abandon()
         super().close()
 
     def settle(self) -> None:
-        """Waits for parts in flight. A part that arrived after the abort would be left behind."""
-        wait(self._sent, timeout=_SETTLE_SECONDS)
+        self._content.settle()
 
     def result(self) -> ClosedFile:
         """Waits until the file is uploaded, and returns its entry for CommitTask."""
-        if self.failure is not None:
-            raise self.failure
-        if self._content is not None:
-            inline = InlineFile(
-                uri=self.name,
-                content=self._content,
-                content_type=self._content_type,
-                crc32=zlib.crc32(self._content),
-            )
-            return ClosedFile(inline=inline)
-        wait(self._sent)
-        if self.failure is not None:
-            raise self.failure
-        parts = [part for sent in self._sent for part in sent.result()]
-        return ClosedFile(pending=self._upload.pending, parts=parts)
+        self.send_rest()
+        return self._content.result()
 
     def _interrupt(self, error: BaseException) -> None:
         self._interruption = self._interruption or type(error).__name__
 
     def _write(self, data: Buffer) -> int:
-        self._owner.require()
         if self.closed:
             raise ValueError(f"{self.name} is closed")
         if self._upload.failure is not None:
@@ -287,64 +261,15 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         if passing is not None and passing is not self._handled and is_leaving_with_block(passing):
             # A writer on top of this file, such as gzip, is adding its trailer to half the data.
             self._interrupt(passing)
-        start = 0
-        while start < len(view):
-            end = start + self._part_bytes - self._filled
-            self._fill(view[start:end])
-            start = end
-            if self._filled >= self._part_bytes:
-                self._send_full_parts()
-        self._length += len(view)
+        self._content.write(view)
         return len(view)
-
-    def _fill(self, piece: memoryview) -> None:
-        end = self._filled + len(piece)
-        if end > len(self._buffer):
-            self._buffer += piece
-        else:
-            # Assigning to a slice of the bytearray itself would copy the data twice.
-            memoryview(self._buffer)[self._filled : end] = piece
-        self._filled = end
-
-    def _send_full_parts(self) -> None:
-        while True:
-            self._part_bytes = self._upload.part_bytes(self._next_part)
-            if self._filled < self._part_bytes:
-                break
-            part = self._buffer
-            # Bytes remain only if the daemon's first part is smaller than _FIRST_PART_BYTES.
-            self._buffer = part[self._part_bytes :]
-            self._filled -= self._part_bytes
-            self._send(part[: self._part_bytes] if self._filled else part)
-        if self._filled == 0:
-            self._buffer = transfers().spare(self._part_bytes)
-
-    def _send(self, part: bytearray) -> None:
-        number = self._next_part
-        self._next_part += 1
-        self._copy.append(part)
-
-        def send() -> list[UploadedPart]:
-            stored = self._upload.send(number, part)
-            transfers().keep(part)
-            return [stored]
-
-        self._sent.append(transfers().submit(len(part), send))
 
     def _finish(self) -> None:
         if self._upload.failure is not None:
             raise self._upload.failure
         if self._interruption is not None:
             return
-        rest, self._buffer = self._buffer, bytearray()
-        if self._filled < len(rest):
-            rest = rest[: self._filled]
-        first = self._next_part
-        if first == 1 and self._inline.take(len(rest)):
-            self._content = bytes(rest)
-        elif rest or first == 1:
-            self._copy.append(rest)
-            self._sent.append(
-                transfers().submit(len(rest), lambda: self._upload.send_rest(first, rest))
-            )
+        if not self._content.must_wait:
+            self._content.finish()
         self._is_complete = True
+        super().close()  # A write on another thread must fail from here on.

@@ -15,6 +15,7 @@ from commitbridge._polars_options import as_fsspec_options
 from commitbridge._root import list_without_daemon, refuse_private_settings
 from commitbridge._rpc import Metadata, call
 from commitbridge._stores import Options
+from commitbridge._threads import on_interruption
 from commitbridge.v1.job_service_pb2 import ListCommittedFilesRequest, ListCommittedFilesResponse
 
 _LISTING_SECONDS = 660.0
@@ -60,7 +61,9 @@ def files(
         )
         request = ListCommittedFilesRequest(directories=[uri])
         uris: list[str] = []
-        for message in stub(request, timeout=timeout, metadata=metadata):
+        messages = stub(request, timeout=timeout, metadata=metadata)
+        on_interruption(messages.cancel)
+        for message in messages:
             uris.extend(f"{base}/{file.path}" for file in message.files)
             for warning in message.warnings:
                 logging.getLogger("commitbridge").warning("%s", warning)

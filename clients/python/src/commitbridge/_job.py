@@ -360,10 +360,12 @@ class Job(OpensFiles):
     def _expect_commit(self) -> None:
         if self._cancel_warning is _nothing and not self.already_committed:
             self._cancel_warning = warn_if_dropped(self, self._owner, self.token, self.destination)
+        if self._is_sealed:  # Another thread has aborted the job meanwhile.
+            self._cancel_warning()
 
     def _discard_output(self) -> None:
-        self._cancel_warning()
         self._is_sealed = True
+        self._cancel_warning()
         if self._own is not None:
             self._own.abort()
 

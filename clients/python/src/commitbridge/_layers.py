@@ -83,15 +83,15 @@ class CompressedOutputFile(io.BufferedIOBase, BinaryIO):
         return self._position
 
     def write(self, data: Buffer, /) -> int:
-        with self._file.breaking_on_error():
-            self._compressed.write(data)
         size = memoryview(data).nbytes
-        self._position += size
+        with self._file.breaking_on_error(), self._file.locked():
+            self._compressed.write(data)
+            self._position += size
         return size
 
     def close(self) -> None:
         if not self.closed:
-            with self._file.breaking_on_error():
+            with self._file.breaking_on_error(), self._file.locked():
                 self._compressed.close()
             self._file.close()
 

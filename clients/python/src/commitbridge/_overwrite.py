@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from itertools import chain, compress, islice
 from typing import NamedTuple, TypeVar
 
 from commitbridge._client import JobClient
+from commitbridge._limits import affordable_threads
+from commitbridge._threads import Latch, Pool
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 _CHECKED_FILES = 100
@@ -77,20 +79,21 @@ class OverwriteWatch:
         return found is not None and found.foreign
 
 
-def listing_threads() -> ThreadPoolExecutor:
-    return ThreadPoolExecutor(_LISTINGS_AT_ONCE, "commitbridge-list")
+def listing_threads() -> Pool:
+    return Pool(affordable_threads(_LISTINGS_AT_ONCE))
 
 
 def _map_concurrently(work: Callable[[str], _Result], paths: Collection[str]) -> list[_Result]:
-    threads = listing_threads()
+    threads, ended = listing_threads(), Latch()
+
+    def run(path: str) -> list[_Result]:
+        return [] if ended.is_set else [work(path)]
+
     try:
-        try:
-            results = threads.map(work, paths) if len(paths) > 1 else map(work, paths)
-        except RuntimeError:  # An executor accepts no work once the main thread has ended.
-            results = map(work, paths)
-        return list(results)
+        started = [threads.submit(partial(run, path)) for path in paths]
+        return [result for each in started for result in each.result()]
     finally:
-        threads.shutdown(wait=False, cancel_futures=True)
+        ended.set()
 
 
 def _is_data_in(directory: str, file: ListedFile) -> bool:

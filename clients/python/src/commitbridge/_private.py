@@ -1,25 +1,29 @@
 """The private daemon, which serves all jobs of this process and ends with it.
 
 A daemon reads its roots at its start, so it is restarted on the same socket when a job needs a new
-root. Running jobs retry their calls meanwhile, and all their state is in the store. A second daemon
-runs only while jobs need conflicting settings, such as two credentials for one bucket.
+root. It is also restarted if it dies. Running jobs retry their calls meanwhile, and all their state
+is in the store. A second daemon runs only while jobs need conflicting settings, such as two
+credentials for one bucket.
 """
 
 from __future__ import annotations
 
 import atexit
+import logging
 import os
-import secrets
 import tempfile
 import threading
 import weakref
 from collections.abc import Mapping
 from pathlib import Path
 
-from commitbridge._daemon import PrivateAddress
+from commitbridge._backoff import Backoff
+from commitbridge._daemon import PrivateAddress, new_private_socket
 from commitbridge._daemon_process import DaemonProcess, daemon_environment
 from commitbridge._processes import processes
 from commitbridge._root import Root, configuration
+from commitbridge._rpc import PATIENCE_SECONDS
+from commitbridge._threads import PerProcess, shielded, start
 
 _STORE_VARIABLES = (
     *("AWS_", "AZURE_", "GOOGLE_", "OSS_", "ALIBABA_", "NODE_", "HOME", "HTTPS_PROXY"),
@@ -27,6 +31,7 @@ _STORE_VARIABLES = (
 )
 """If one of these changes, the next job must not use a daemon that has the old value."""
 _MAX_SOCKET_PATH = 100
+_log = logging.getLogger("commitbridge")
 
 
 class Lease:
@@ -39,16 +44,14 @@ class Lease:
         private.leases.add(self)
 
     def release(self) -> None:
-        with _lock:
-            self._private.leases.discard(self)
-            if len(_daemons) > 1 and self._private in _daemons and not self._private.leases:
-                _daemons.remove(self._private)
-                self._private.stop()
+        shielded(lambda: _daemons().release(self._private, self))
 
 
 class _PrivateDaemon:
-    def __init__(self) -> None:
-        name = f"commitbridge-{secrets.token_hex(8)}/daemon.sock"
+    def __init__(self, lock: threading.Lock) -> None:
+        """The caller of each public method must hold `lock`."""
+        self._lock = lock
+        name = new_private_socket()
         self.socket = Path(tempfile.gettempdir(), name)
         if len(os.fsencode(self.socket)) > _MAX_SOCKET_PATH:
             self.socket = Path("/tmp", name)
@@ -65,7 +68,7 @@ class _PrivateDaemon:
     def serve(self, root: Root, environment: Mapping[str, str]) -> None:
         if not self.is_compatible(root, environment):
             self._roots = {}
-        elif self._roots.get(root.uri) == root and self._process and self._process.is_running:
+        elif self._roots.get(root.uri) == root and self._is_serving:
             return
         kept = {uri: each for uri, each in self._roots.items() if not root.conflicts_with(each)}
         try:
@@ -82,47 +85,80 @@ class _PrivateDaemon:
             self._process.stop()
             self._process = None
 
+    @property
+    def _is_serving(self) -> bool:
+        return self._process is not None and self._process.is_running and self.socket.exists()
+
     def _start(self, roots: dict[str, Root], environment: Mapping[str, str]) -> None:
         self.stop()
         settings = configuration([*roots.values()])
         self._process = processes().start_daemon(self.socket, settings, environment)
         self._roots, self._environment = roots, environment
+        self._process.log.on_end(lambda: start(self._restart_for_running_jobs))
+
+    def _restart_for_running_jobs(self) -> None:
+        """A restart cannot wait for this process's next call, because tasks run in others too."""
+        backoff = Backoff(PATIENCE_SECONDS)
+        while backoff.wait():
+            with self._lock:
+                # Under gevent, a forked child also runs the greenlets of its parent.
+                if self not in _daemons().all or self._is_serving or not self.leases:
+                    return
+                try:
+                    self._start(self._roots, self._environment)
+                    news = "was restarted, because it had died or its socket was removed"
+                except (OSError, ValueError) as error:
+                    news = f"has ended, and its restart failed: {error}"
+            _log.warning("The private daemon %s", news)
+
+
+class _Daemons:
+    """Only shielded code may use this class."""
+
+    def __init__(self) -> None:
+        self.all: list[_PrivateDaemon] = []
+        self._is_exiting = False
+        self._lock = threading.Lock()
+
+    def lease(self, root: Root, environment: Mapping[str, str]) -> Lease:
+        with self._lock:
+            compatible = (each for each in self.all if each.is_compatible(root, environment))
+            idle = (each for each in self.all if not each.leases)
+            private = next(compatible, None) or next(idle, None)
+            if private is None:
+                private = _PrivateDaemon(self._lock)
+                self.all.append(private)
+            private.serve(root, environment)
+            return Lease(private, root)
+
+    def release(self, private: _PrivateDaemon, lease: Lease) -> None:
+        with self._lock:
+            private.leases.discard(lease)
+            if len(self.all) > 1 or self._is_exiting:
+                self._stop_if_idle(private)
+
+    def stop_at_exit(self) -> None:
+        """A later exit handler may commit an open job. If none does, its daemon ends by itself."""
+        with self._lock:
+            self._is_exiting = True
+            for private in self.all.copy():
+                self._stop_if_idle(private)
+
+    def _stop_if_idle(self, private: _PrivateDaemon) -> None:
+        if private in self.all and not private.leases:
+            self.all.remove(private)
+            private.stop()
 
 
 def lease(root: Root) -> Lease:
     """Returns once a private daemon serves the root."""
     environment = {**daemon_environment(), **root.variables}
-    with _lock:
-        compatible = (each for each in _daemons if each.is_compatible(root, environment))
-        idle = (each for each in _daemons if not each.leases)
-        private = next(compatible, None) or next(idle, None)
-        if private is None:
-            private = _PrivateDaemon()
-            _daemons.append(private)
-        private.serve(root, environment)
-        return Lease(private, root)
+    return shielded(lambda: _daemons().lease(root, environment))
 
 
 def _store_variables(environment: Mapping[str, str]) -> dict[str, str]:
     return {name: text for name, text in environment.items() if name.startswith(_STORE_VARIABLES)}
 
 
-@atexit.register
-def _stop_all() -> None:
-    while _daemons:
-        _daemons.pop().stop()
-
-
-def _forget_in_child() -> None:
-    """A forked child must not stop or restart the daemons of its parent."""
-    global _lock
-    _lock = threading.Lock()
-    _inherited.extend(_daemons)  # A garbage-collected Popen would warn that its process runs.
-    _daemons.clear()
-
-
-_daemons: list[_PrivateDaemon] = []
-_inherited: list[_PrivateDaemon] = []
-_lock = threading.Lock()
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_forget_in_child)
+_daemons = PerProcess(_Daemons)
+atexit.register(lambda: shielded(_daemons().stop_at_exit))

@@ -11,16 +11,28 @@ import os
 import re
 import subprocess
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
-from commitbridge._daemon_process import DaemonProcess, NoReplyError, Notify, daemon_command
+from commitbridge._daemon_process import (
+    DaemonProcess,
+    KilledError,
+    NoReplyError,
+    Notify,
+    daemon_command,
+)
+from commitbridge._threads import PerProcess, shielded
+
+_Result = TypeVar("_Result")
 
 
 class Processes:
-    """Lends each process to one thread at a time, so a slow store delays only its own jobs."""
+    """Lends each process to one thread at a time, so a slow store delays only its own jobs.
+
+    Only shielded code may use it.
+    """
 
     def __init__(self) -> None:
         self._available: dict[DaemonProcess, object] = {}
@@ -34,7 +46,6 @@ class Processes:
         inherited = _inherited(environment)
 
         def ask(process: DaemonProcess) -> Any:
-            # After Ctrl-C the process is not kept, or the next job would receive this answer.
             answer = process.ask(question, notify)
             self._keep(process, inherited)
             return answer
@@ -44,7 +55,7 @@ class Processes:
             if kept := self._take(inherited, may_be_daemon=True):
                 with suppress(NoReplyError):  # It has just ended, or a new one will report why.
                     return ask(kept)
-            return ask(DaemonProcess(environment))
+            return _with_new_process(ask, environment)
 
     def start_daemon(
         self, socket: Path, configuration: Mapping[str, object], environment: Mapping[str, str]
@@ -60,7 +71,7 @@ class Processes:
         if kept := self._take(inherited, may_be_daemon=False):
             with suppress(NoReplyError):  # It has ended, because it was idle.
                 return serve(kept)
-        return serve(DaemonProcess(environment))
+        return _with_new_process(serve, environment)
 
     def drop_spares(self) -> None:
         """Keeps only the running daemons."""
@@ -85,9 +96,13 @@ class Processes:
             self._available[process] = inherited
 
 
-def processes() -> Processes:
-    """A forked child gets its own, because it must not use the pipes or locks of its parent."""
-    return _by_pid.setdefault(os.getpid(), Processes())
+def _with_new_process(
+    use: Callable[[DaemonProcess], _Result], environment: Mapping[str, str]
+) -> _Result:
+    # While Node.js loads, it cannot yet ignore a signal that is sent to all processes of a service.
+    with suppress(KilledError):
+        return use(DaemonProcess(environment))
+    return use(DaemonProcess(environment))
 
 
 def _inherited(environment: Mapping[str, str]) -> object:
@@ -107,5 +122,5 @@ def _umask() -> bytes:
     return subprocess.run(["/bin/sh", "-c", "umask"], capture_output=True, check=False).stdout
 
 
-_by_pid: dict[int, Processes] = {}
-atexit.register(lambda: processes().drop_spares())
+processes = PerProcess(Processes)
+atexit.register(lambda: processes.current and shielded(processes().drop_spares))

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
 from typing import Any
 
-from commitbridge._thread_stacks import collector_paused, innermost_frames
+from commitbridge._thread_stacks import innermost_frames, with_collector_paused
 
 
 def is_checking_for_existing_data(filesystem: object) -> bool:
@@ -68,14 +68,15 @@ def _names(call: Mapping[str, Any]) -> re.Pattern[str]:
 
 
 def _calls(filesystem: object, stacks: Iterable[FrameType]) -> Iterator[Mapping[str, Any]]:
-    with collector_paused():
-        calls = [
+    calls = with_collector_paused(
+        lambda: [
             frame.f_locals
             for stack in stacks
             for frame, _ in traceback.walk_stack(stack)
             if (frame.f_globals.get("__name__"), frame.f_code.co_name)
             == ("pyarrow.dataset", "write_dataset")
         ]
+    )
     for call in calls:
         handler = getattr(call["filesystem"], "handler", None)
         # A call on another thread may not have filled in its default template yet.

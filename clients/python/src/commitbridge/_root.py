@@ -20,6 +20,7 @@ from commitbridge._paths import StrPath, split_uri
 from commitbridge._processes import processes
 from commitbridge._rpc import PATIENCE_SECONDS
 from commitbridge._stores import Options, StoreSettings, merged, store_settings
+from commitbridge._threads import on_interruption, shielded
 
 _ANSWER_SECONDS = 60
 """How long the answer for a bucket is reused. Another writer may create a nearer staging root."""
@@ -158,11 +159,16 @@ def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False)
 
 def _ask_attached(question: str, variables: Mapping[str, str]) -> Any:
     """Asks a new process, which shares the program's terminal."""
-    process = DaemonProcess(variables, is_detached=False)
-    try:
-        return _retry(partial(process.ask, question))
-    finally:
-        process.stop()
+
+    def ask(notify: Notify) -> Any:
+        process = DaemonProcess(variables, is_detached=False)
+        on_interruption(process.interrupt)
+        try:
+            return process.ask(question, notify)
+        finally:
+            process.stop()
+
+    return _retry(ask)
 
 
 def _has_terminal() -> bool:
@@ -181,7 +187,7 @@ def _retry(ask: Callable[[Notify], Any]) -> Any:
             _log.warning("%s", reword(reply["notice"], reply["advice"], is_private=True))
 
     while True:
-        answer = ask(notify)
+        answer = shielded(lambda: ask(notify))
         if "reason" not in answer:
             return answer
         message = reword(answer["message"], answer.get("advice", ()), is_private=True)

@@ -16,8 +16,8 @@ from google.rpc.status_pb2 import Status
 
 from commitbridge._advice import reword
 from commitbridge._backoff import Backoff
-from commitbridge._channels import channels
-from commitbridge._daemon import ENDPOINTS, Daemon, PrivateAddress, read_text
+from commitbridge._channels import with_channel
+from commitbridge._daemon import ENDPOINTS, Daemon, PrivateAddress, is_private_socket, read_text
 from commitbridge._errors import (
     AccessDeniedError,
     CommitbridgeError,
@@ -60,8 +60,7 @@ def call(
         address = addresses[turn % len(addresses)]
         started = time.monotonic()
         try:
-            with channels.use(daemon, address) as channel:
-                return send(channel, seconds, _identity(daemon))
+            return with_channel(daemon, address, lambda to: send(to, seconds, _identity(daemon)))
         except grpc.RpcError as error:
             failure = Failure.of(error, is_private=isinstance(daemon, PrivateAddress))
         if not failure.is_retryable:
@@ -130,6 +129,12 @@ class Failure:
         tried = ""
         if backoff is not None and backoff.failures > 1:
             tried = f"; tried {backoff.failures} times in {backoff.seconds:.0f} s"
+        if not self.reason and self.is_retryable and is_private_socket(address):
+            return DaemonUnreachableError(
+                f"{name} failed, because the private daemon at {address} does not respond"
+                f" ({self.text}{tried}): check that the program that began the job still runs on"
+                " this host, and read its log"
+            )
         if not self.reason and self.is_retryable:
             return DaemonUnreachableError(
                 f"{name} failed, because no daemon responds at {address} ({self.text}{tried}):"

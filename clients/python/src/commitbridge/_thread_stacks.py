@@ -6,10 +6,11 @@ import gc
 import os
 import sys
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from types import FrameType
+from typing import TypeVar
 
+_Result = TypeVar("_Result")
 _lock = threading.RLock()
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(
@@ -17,8 +18,7 @@ if hasattr(os, "register_at_fork"):
     )
 
 
-@contextmanager
-def collector_paused() -> Iterator[None]:
+def with_collector_paused(read: Callable[[], _Result]) -> _Result:
     """Makes it safe to read `f_back` and `f_locals` of another thread's frame.
 
     Up to Python 3.11, a garbage collection can start inside these getters and let that thread run.
@@ -29,7 +29,7 @@ def collector_paused() -> Iterator[None]:
         was_enabled = gc.isenabled()
         try:
             gc.disable()
-            yield
+            return read()
         finally:
             if was_enabled:
                 gc.enable()
@@ -37,5 +37,4 @@ def collector_paused() -> Iterator[None]:
 
 def innermost_frames() -> list[FrameType]:
     """Returns the running frame of each thread."""
-    with collector_paused():
-        return list(sys._current_frames().values())
+    return list(with_collector_paused(sys._current_frames).values())

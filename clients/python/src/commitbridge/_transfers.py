@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import threading
 from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor
 from typing import TypeVar
 
 import urllib3
 
+from commitbridge._limits import affordable_threads
+from commitbridge._threads import PerProcess, Pool, Work
 from commitbridge._trust import store_context
 
 BYTES_AT_ONCE = 128 * 1024 * 1024
@@ -24,24 +24,24 @@ _Result = TypeVar("_Result")
 
 
 class Transfers:
-    """Uploads parts in the background, within a memory limit."""
+    """Uploads parts in the background, within a memory limit. Only shielded code may use it."""
 
     def __init__(self) -> None:
-        self._threads = ThreadPoolExecutor(PARTS_AT_ONCE, "commitbridge-upload")
-        self._has_thread = False
+        threads = affordable_threads(PARTS_AT_ONCE)
+        self._threads = Pool(threads)
         self._capacity = threading.Condition()
         self._bytes = 0
         self._spares: list[bytearray] = []
         self.streaming = threading.Semaphore(STREAMED_AT_ONCE)
         self.http = urllib3.PoolManager(
             num_pools=2,  # Each host keeps its idle sockets, and macOS allows 256 open files.
-            maxsize=PARTS_AT_ONCE,
+            maxsize=threads,
             retries=False,
             ssl_context=store_context(),
             cert_reqs="CERT_REQUIRED",  # Older urllib3 does not verify certificates by default.
         )
 
-    def submit(self, size: int, work: Callable[[], _Result]) -> Future[_Result]:
+    def submit(self, size: int, work: Callable[[], _Result]) -> Work[_Result]:
         """Waits until `size` bytes fit into the limit, then queues the work.
 
         A part that exceeds the limit is accepted once no other part is queued or in flight.
@@ -54,37 +54,13 @@ class Transfers:
             while sum(map(len, self._spares[:-1])) > max(0, BYTES_AT_ONCE - self._bytes):
                 del self._spares[0]
 
-        future: Future[_Result] = Future()
-
-        def run() -> None:
-            if not future.set_running_or_notify_cancel():
-                return
+        def run() -> _Result:
             try:
-                try:
-                    result = work()
-                finally:
-                    self._release(size)
-            except BaseException as error:
-                future.set_exception(error)
-            else:
-                future.set_result(result)
-
-        try:
-            self._enqueue(run)
-        except BaseException:
-            if future.cancel():
+                return work()
+            finally:
                 self._release(size)
-            raise
-        return future
 
-    def _enqueue(self, run: Callable[[], None]) -> None:
-        try:
-            self._threads.submit(run)
-            self._has_thread = True
-        except RuntimeError as error:
-            # The executor queues the work before it adds a thread, so an existing one will run it.
-            if not self._has_thread or "can't start new thread" not in str(error):
-                raise
+        return self._threads.submit(run)
 
     def keep(self, stored: bytearray) -> None:
         """Keeps a buffer for reuse, because new memory costs a page fault for every 4 KiB."""
@@ -109,25 +85,4 @@ class Transfers:
             self._capacity.notify_all()
 
 
-_transfers: Transfers | None = None
-_lock = threading.Lock()
-
-
-def transfers() -> Transfers:
-    global _transfers
-    with _lock:
-        _transfers = _transfers or Transfers()
-        return _transfers
-
-
-def _forget() -> None:
-    """Resets a forked child, which lacks the parent's threads and must not use its connections."""
-    global _transfers
-    _transfers = None
-    _lock.release()
-
-
-if hasattr(os, "register_at_fork"):
-    # If the process forked while another thread loads certificates for Transfers, the child would
-    # inherit a lock of OpenSSL that is never released.
-    os.register_at_fork(before=_lock.acquire, after_in_parent=_lock.release, after_in_child=_forget)
+transfers = PerProcess(Transfers)

@@ -12,6 +12,7 @@ from commitbridge._checksum import checksums_to_sign
 from commitbridge._client import AttemptClient
 from commitbridge._errors import CommitbridgeError, UploadError
 from commitbridge._put import put
+from commitbridge._threads import Latch
 from commitbridge._transfers import transfers
 from commitbridge.v1.common_pb2 import PartChecksum, PendingFile, SignedPart, UploadedPart
 
@@ -26,7 +27,7 @@ _log = logging.getLogger("commitbridge")
 
 
 class Upload:
-    """A multipart upload that starts with its first part. Threads may send parts concurrently."""
+    """A multipart upload that starts with its first part. Only shielded code may send parts."""
 
     def __init__(
         self, client: AttemptClient, uri: str, content_type: str, part_bytes: int | None
@@ -42,7 +43,7 @@ class Upload:
         self._signed: dict[int, SignedPart] = {}
         self._first_part_bytes = 0
         self._lock = threading.Lock()
-        self._stopped = threading.Event()
+        self._stopped = Latch()
 
     def part_bytes(self, number: int) -> int:
         """Returns the size of this part. Only the last part of a file may be smaller.
@@ -102,11 +103,11 @@ class Upload:
         backoff = Backoff(PATIENCE_SECONDS, pause=self._stopped.wait)
         refused = 0
         pending = self._open()
-        while not self._stopped.is_set():
+        while not self._stopped.is_set:
             if pending.streamed:
                 with transfers().streaming:
                     # The file may have been discarded while this part waited for its turn.
-                    if self._stopped.is_set():
+                    if self._stopped.is_set:
                         break
                     return self._client.upload_part(pending, number, body)
             # Get a new signature for every retry. A store that rejects a signature may close the

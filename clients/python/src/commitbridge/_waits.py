@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import logging
-import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 from commitbridge._errors import CommitbridgeError
+from commitbridge._threads import Latch, start
 from commitbridge.v1.job_service_pb2 import CommitProgress, GetCommitStatusResponse
 
 _INTERVAL_SECONDS = 2.0
@@ -51,7 +51,7 @@ def reporting_waits(
     destination: str, status: Callable[[], GetCommitStatusResponse]
 ) -> Iterator[None]:
     """Polls `status` while the block runs, and logs what it learns."""
-    ended = threading.Event()
+    ended = Latch()
 
     def watch() -> None:
         report = _Report(destination)
@@ -60,10 +60,8 @@ def reporting_waits(
             with suppress(CommitbridgeError):
                 report.add(status())
 
-    # A job may end in an exit handler, where Python starts no more threads.
-    with suppress(RuntimeError):
-        threading.Thread(target=watch, name="commitbridge-waits", daemon=True).start()
     try:
+        start(watch)
         yield
     finally:
         ended.set()

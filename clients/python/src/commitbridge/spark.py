@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import sys
 from collections.abc import Sequence
 from pathlib import Path
@@ -20,7 +21,7 @@ _JARS = Path(__file__).with_name("jars")
 _CLASSES = "io.commitbridge.spark"
 _EXTENSIONS = "spark.sql.extensions"
 _leases: list[Lease] = []
-"""These leases are never released, because a session may write until the process ends."""
+"""These leases last until the exit, because a session may write at any time."""
 
 
 def configure(
@@ -88,6 +89,12 @@ def jar() -> str:
             " `npm run build:python` builds"
         )
     return str(found[-1])
+
+
+@atexit.register
+def _release_leases() -> None:
+    while _leases:
+        _leases.pop().release()
 
 
 def _own_daemon(destinations: Sequence[str], staging: str | None, store: Options | None) -> Daemon:
