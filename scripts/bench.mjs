@@ -25,6 +25,7 @@ const benchmarks = {
   'same-rows': { tools: java, make: withSpark },
   data: { tools: java, make: withSpark },
   first: { tools: [...java, 'python'], make: withEveryWriter },
+  polars: { tools: ['python'], make: withWheel },
 };
 
 const [name, ...args] = process.argv.slice(2);
@@ -52,7 +53,12 @@ try {
 
 async function withEveryWriter() {
   await buildBundle();
-  await fetchPrograms(['spark', 'jobs', 'python-build']);
+  await fetchPrograms(['spark', 'jobs']);
+  await withWheel();
+}
+
+async function withWheel() {
+  await fetchPrograms(['python-build']);
   await installWheel(join(root, '.cache/bench-wheel'));
 }
 

@@ -7,7 +7,7 @@ import type { Usage, Workplace } from './job.js';
 
 /** Runs a command under GNU time, which reports the kernel's own figure for the peak memory. Sampling could miss that. */
 export async function runProcess(
-  { sink: { access }, home }: Workplace,
+  { sink: { access }, home }: Pick<Workplace, 'sink' | 'home'>,
   command: readonly string[],
   variables: Readonly<Record<string, string>>,
 ): Promise<{ usage: Usage; stdout: string }> {
