@@ -148,5 +148,9 @@ func (d Daemon) identify(ctx context.Context) (context.Context, error) {
 	}
 	// Some editors begin a file with a byte order mark.
 	text := strings.TrimSpace(strings.TrimPrefix(string(token), "\ufeff"))
+	// gRPC would report this with the status of a broken connection.
+	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return nil, fmt.Errorf("%s must hold one bearer token and nothing else", d.TokenFile)
+	}
 	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+text), nil
 }

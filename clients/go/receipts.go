@@ -8,9 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	v1 "commitbridge.io/commitbridge/v1"
 )
 
@@ -29,7 +26,7 @@ func (j *Job) checkReceipts(ctx context.Context) error {
 		}
 	}
 	answer, err := j.jobs.FindOmittedTasks(ctx, &v1.FindOmittedTasksRequest{Job: j.ref, KnownTasks: known})
-	isOutdated := status.Code(err) == codes.Unimplemented
+	isOutdated := ReasonOf(err) == "UNSUPPORTED"
 	if err != nil && !isOutdated {
 		return err
 	}

@@ -16,6 +16,8 @@ export interface Connection {
   /** Opening a file with {@link FileRequest.whole} saves a call. */
   readonly wantsWholeFiles?: true;
   limits(destination: string): Promise<Limits>;
+  /** Resolves if a daemon answers. An engine in this process has no such call. */
+  readonly ping?: () => Promise<unknown>;
   /** @param signal ends the job's waits for the repair of other jobs. */
   setupJob(job: JobRef, setup: JobSetup, signal?: AbortSignal): Promise<JobAnswer>;
   commitJob(job: JobRef, winners: readonly AttemptRef[], listPaths: boolean): Promise<Committed>;

@@ -24,6 +24,22 @@ export class CommitbridgeError extends Error {
   }
 }
 
+/** The failure of a call to a daemon that may succeed if it is sent again. */
+export class TransientError extends CommitbridgeError {
+  readonly retryAfterMs: number;
+  /** Whether the call had been running for a while, and then ended without a daemon's response. */
+  readonly isCut: boolean;
+
+  constructor(
+    { reason, message, cause }: CommitbridgeError,
+    { retryAfterMs = 0, isCut = false }: { readonly retryAfterMs?: number; readonly isCut?: boolean },
+  ) {
+    super(reason, message, { cause });
+    this.retryAfterMs = retryAfterMs;
+    this.isCut = isCut;
+  }
+}
+
 export function failure(reason: Reason, message: string, cause?: unknown): CommitbridgeError {
   return new CommitbridgeError(reason, message, cause === undefined ? undefined : { cause });
 }

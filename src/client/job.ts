@@ -11,7 +11,7 @@ import { fileWriter } from './file-writer.js';
 import { conflictModeOf, setupOf, shortened } from './job-options.js';
 import { JobOutput } from './job-output.js';
 import { watchForOtherWriters } from './other-writers.js';
-import { retry } from './retry.js';
+import { retryJobEnd } from './retry.js';
 import { Session } from './session.js';
 
 export interface JobRequest {
@@ -189,7 +189,7 @@ async function commit(
   };
   signal.addEventListener('abort', interrupt);
   try {
-    return await session.call(commitJob);
+    return await retryJobEnd(connection, commitJob, { signal });
   } catch (error) {
     await interruption;
     try {
@@ -198,7 +198,7 @@ async function commit(
         throw refusal;
       });
       // Either only the commit's response was lost, or the job has replaced files and cannot be rolled back.
-      if (mustFinish) return await retry(commitJob);
+      if (mustFinish) return await retryJobEnd(connection, commitJob);
     } catch (cause) {
       const repair = jobCommand('repair', token, [job.destination, ...(connection.commandOptions ?? [])]);
       // The engine's own advice also has the options that locate the job.
@@ -220,5 +220,5 @@ async function commit(
 
 /** Aborts the job, with retries. Returns true if the job had already been published, so nothing was aborted. */
 function abort({ connection, job }: Session, cause: unknown, patienceMs?: number): Promise<boolean> {
-  return retry(() => connection.abortJob(job, shortened(messageOf(cause))), { patienceMs });
+  return retryJobEnd(connection, () => connection.abortJob(job, shortened(messageOf(cause))), { patienceMs });
 }

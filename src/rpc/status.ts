@@ -91,7 +91,9 @@ export function countedStatusOf(metrics: Metrics, error: CommitterError): Return
 }
 
 /** Reads the details that {@link statusOf} has put into the trailers. Errors of gRPC itself have none. */
-export function detailsOf(trailers: Metadata): { reason: string; advice?: Advice[] } | undefined {
+export function detailsOf(
+  trailers: Metadata,
+): { reason: string; advice?: Advice[]; retryAfterMs?: number } | undefined {
   const [encoded] = trailers.get(statusDetailsKey);
   if (!(encoded instanceof Uint8Array)) return undefined;
   const { details } = StatusShape.decode(encoded) as unknown as {
@@ -103,10 +105,21 @@ export function detailsOf(trailers: Metadata): { reason: string; advice?: Advice
     reason: string;
     metadata: { advice?: string };
   };
+  const retry = details.find((detail) => detail.type_url.endsWith('/google.rpc.RetryInfo'));
   return {
     reason,
+    ...(retry !== undefined && { retryAfterMs: delayMsOf(retry.value) }),
     ...(metadata.advice !== undefined && { advice: JSON.parse(metadata.advice) as Advice[] }),
   };
+}
+
+function delayMsOf(retryInfo: Uint8Array): number {
+  const { retry_delay: delay } = RetryInfoShape.toObject(RetryInfoShape.decode(retryInfo), {
+    longs: Number,
+  }) as {
+    retry_delay?: { seconds?: number; nanos?: number };
+  };
+  return (delay?.seconds ?? 0) * 1_000 + (delay?.nanos ?? 0) / 1_000_000;
 }
 
 /** The advice gets the room that the message leaves in the trailers. */

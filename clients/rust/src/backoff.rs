@@ -1,5 +1,18 @@
 use std::time::{Duration, Instant};
 
+#[cfg(not(test))]
+use tokio::time::sleep;
+
+#[cfg(test)]
+pub(crate) use crate::retry_contract::now;
+#[cfg(test)]
+use crate::retry_contract::sleep;
+
+#[cfg(not(test))]
+pub(crate) fn now() -> Instant {
+    Instant::now()
+}
+
 /// How long a call or a part is retried after its first failure. A daemon can restart in that time.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
 const FIRST: Duration = Duration::from_millis(100);
@@ -20,14 +33,15 @@ impl Backoff {
 
     /// Sleeps after a failure. Returns false immediately if the time for retries is over.
     pub async fn wait(&mut self, at_least: Duration) -> bool {
-        let first = *self.first_failure.get_or_insert_with(Instant::now);
+        let first = *self.first_failure.get_or_insert_with(now);
         let longest = LONGEST.min(FIRST * 2u32.pow(self.failures.min(10)));
         self.failures += 1;
-        if first.elapsed() > self.patience {
+        let left = self.patience.saturating_sub(now() - first);
+        if left.is_zero() {
             return false;
         }
         let chance = f64::from(random::<1>()[0]) / 255.0;
-        tokio::time::sleep(at_least.max(longest.mul_f64(0.5 + chance / 2.0))).await;
+        sleep(at_least.min(left).max(longest.mul_f64(0.5 + chance / 2.0))).await;
         true
     }
 }

@@ -31,7 +31,7 @@ use tokio_rustls::{
 };
 use tonic::{Status, body::Body};
 
-use crate::{Daemon, Error, error::with_causes};
+use crate::{Daemon, Error, error::with_causes, failure::status_of_page};
 
 /// How often a connection with a call in flight is pinged, and how long the daemon has to respond.
 const PING: Duration = Duration::from_secs(60);
@@ -91,7 +91,11 @@ impl tower_service::Service<Request<Body>> for Channel {
             let unavailable = |error: BoxError| Status::unavailable(with_causes(error.as_ref()));
             let mut sender = inner.connected().await.map_err(unavailable)?;
             sender.ready().await.map_err(|error| unavailable(error.into()))?;
-            sender.send_request(request).await.map_err(|error| unavailable(error.into()))
+            let response = sender.send_request(request).await.map_err(|error| unavailable(error.into()))?;
+            if response.status().is_success() || response.headers().contains_key("grpc-status") {
+                return Ok(response);
+            }
+            Err(status_of_page(response.status()))
         })
     }
 }

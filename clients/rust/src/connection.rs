@@ -4,24 +4,28 @@ use std::{
         Arc, LazyLock, Mutex,
         atomic::{AtomicUsize, Ordering::Relaxed},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use http::uri::PathAndQuery;
 use prost::Message;
-use tonic::{Code, Request, Status, client::Grpc};
+use tonic::{Request, Status, client::Grpc};
 use tonic_prost::ProstCodec;
-use tonic_types::StatusExt;
 
 use crate::{
     Daemon, Error,
-    backoff::{Backoff, PATIENCE},
+    backoff::{Backoff, PATIENCE, now},
     channel::Channel,
     daemon::ENDPOINTS,
+    failure::Failure,
+    v1::{GetServerInfoRequest, GetServerInfoResponse},
 };
 
 /// The timeout of one try of an ordinary call.
 pub(crate) const TRY: Duration = Duration::from_secs(60);
+
+/// The calls whose work survives a cut.
+const JOB_ENDS: [&str; 2] = ["JobService/CommitJob", "JobService/AbortJob"];
 
 /// The timeout of one try of a call, and how long the call is retried.
 #[derive(Clone, Copy)]
@@ -62,36 +66,71 @@ impl Connection {
         Ok(opened)
     }
 
-    /// Makes a call with one message or a stream of messages. Retries until the call succeeds, fails permanently, or
-    /// the time for retries is over. Every RPC is safe to retry unchanged.
+    /// Makes a call with one message or a stream of messages. Retries it and fails over to the next
+    /// endpoint as proto/README.md specifies.
     pub async fn call<Q, A>(&self, method: &str, messages: &[Q], limits: Limits) -> Result<A, Error>
     where
         Q: Message + Clone + 'static,
         A: Message + Default + 'static,
     {
         let mut waits = Backoff::new(limits.patience);
+        let begun = now();
+        let mut answered = begun;
         loop {
-            let turn = self.turn.load(Relaxed);
-            let channel = &self.channels[turn % self.channels.len()];
-            let started = Instant::now();
-            let once = tokio::time::timeout(limits.one_try, self.once(channel, method, messages));
-            let status = match once.await {
-                Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(status)) => status,
-                Err(_) => Status::deadline_exceeded(format!("no response within {:?}", limits.one_try)),
+            let (failure, endpoint) = match self.try_next(method, messages, limits.one_try).await {
+                Ok(answer) => return Ok(answer),
+                Err(failed) => failed,
             };
-            let failure = Failure::of(&status);
-            if started.elapsed() > limits.patience {
-                // This try ran for so long that its failure is unrelated to the earlier ones.
+            let continues = JOB_ENDS.contains(&method) && failure.is_cut();
+            if (continues || failure.lasted > limits.patience) && now() - begun < limits.one_try {
+                if continues && now() - answered > limits.patience {
+                    // A proxy that waits in vain for a connection to a daemon cuts calls too.
+                    self.ping().await?;
+                    answered = now();
+                }
                 waits = Backoff::new(limits.patience);
             }
             if !failure.may_repeat() || !waits.wait(failure.delay).await {
-                return Err(failure.error(method, channel.endpoint(), waits.failures));
-            }
-            if failure.should_fail_over() {
-                let _ = self.turn.compare_exchange(turn, turn.wrapping_add(1), Relaxed, Relaxed);
+                return Err(failure.error(method, endpoint, waits.failures));
             }
         }
+    }
+
+    /// Succeeds if a daemon answers. This has its own loop, because the compiler cannot prove that a
+    /// recursive future is `Send`.
+    async fn ping(&self) -> Result<GetServerInfoResponse, Error> {
+        let method = "AdminService/GetServerInfo";
+        let mut waits = Backoff::new(PATIENCE);
+        loop {
+            let (failure, endpoint) = match self.try_next(method, &[GetServerInfoRequest::default()], TRY).await {
+                Ok(answer) => return Ok(answer),
+                Err(failed) => failed,
+            };
+            if !failure.may_repeat() || !waits.wait(failure.delay).await {
+                return Err(failure.error(method, endpoint, waits.failures));
+            }
+        }
+    }
+
+    /// Tries a call at the current endpoint, and moves on if another daemon might do better.
+    async fn try_next<Q, A>(&self, method: &str, messages: &[Q], timeout: Duration) -> Result<A, (Failure, &str)>
+    where
+        Q: Message + Clone + 'static,
+        A: Message + Default + 'static,
+    {
+        let turn = self.turn.load(Relaxed);
+        let channel = &self.channels[turn % self.channels.len()];
+        let started = now();
+        let status = match tokio::time::timeout(timeout, self.once(channel, method, messages)).await {
+            Ok(Ok(answer)) => return Ok(answer),
+            Ok(Err(status)) => status,
+            Err(_) => Status::deadline_exceeded(format!("no response within {timeout:?}")),
+        };
+        let failure = Failure::of(status, now() - started);
+        if failure.may_repeat() && failure.should_fail_over() {
+            let _ = self.turn.compare_exchange(turn, turn.wrapping_add(1), Relaxed, Relaxed);
+        }
+        Err((failure, channel.endpoint()))
     }
 
     async fn once<Q, A>(&self, channel: &Channel, method: &str, messages: &[Q]) -> Result<A, Status>
@@ -114,57 +153,5 @@ impl Connection {
         client.ready().await?;
         let answer = client.client_streaming(request, path, ProstCodec::<Q, A>::default()).await?;
         Ok(answer.into_inner())
-    }
-}
-
-/// One failed try of a call.
-struct Failure<'a> {
-    status: &'a Status,
-    /// The daemon's error reason. It is empty if the error did not come from a daemon.
-    reason: String,
-    delay: Duration,
-}
-
-impl<'a> Failure<'a> {
-    fn of(status: &'a Status) -> Self {
-        let details = status.get_error_details();
-        let reason = details.error_info().map(|info| info.reason.clone()).unwrap_or_default();
-        let delay = details.retry_info().and_then(|info| info.retry_delay).unwrap_or_default();
-        Self { status, reason, delay }
-    }
-
-    fn may_repeat(&self) -> bool {
-        match self.status.code() {
-            Code::Unavailable | Code::DeadlineExceeded => true,
-            // Without a reason, these codes mean that the connection broke during the call.
-            Code::Cancelled | Code::Internal | Code::Unknown => self.reason.is_empty(),
-            _ => self.reason == "CONCURRENT_OPERATION",
-        }
-    }
-
-    /// Whether the call might succeed on another daemon.
-    fn should_fail_over(&self) -> bool {
-        self.reason != "CONCURRENT_OPERATION" && self.reason != "STORE_UNAVAILABLE"
-    }
-
-    fn error(self, method: &str, endpoint: &str, failures: u32) -> Error {
-        let method = method.rsplit('/').next().unwrap_or_default();
-        let tried = if failures > 1 { format!("; tried {failures} times") } else { String::new() };
-        if self.status.code() == Code::Unimplemented && self.reason.is_empty() {
-            let text = format!("the daemon at {endpoint} is too old for the call {method}: update the daemon");
-            return Error::with_reason("UNSUPPORTED", text);
-        }
-        let text = self.status.message();
-        let is_silent = self.reason.is_empty() && self.status.code() != Code::DeadlineExceeded && self.may_repeat();
-        Error::with_reason(
-            self.reason,
-            match is_silent {
-                true => format!(
-                    "{method} failed, because no daemon responds at {endpoint} ({text}{tried}): start one, or set \
-                     {ENDPOINTS} to its address, and check whether it expects TLS"
-                ),
-                false => format!("{method} failed: {text}{tried}"),
-            },
-        )
     }
 }

@@ -16,8 +16,8 @@ impl Error {
         Self { reason: reason.into(), text: text.into() }
     }
 
-    /// The name of the daemon's `ErrorReason` without its prefix, such as `DUPLICATE_KEY`. It is empty if the error did
-    /// not come from the daemon.
+    /// The name of the daemon's `ErrorReason` without its prefix, such as `DUPLICATE_KEY`. It is empty if
+    /// no such reason applies, for example if no daemon responded.
     pub fn reason(&self) -> &str {
         &self.reason
     }

@@ -23,7 +23,7 @@ use crate::{
 /// The task for the files that the job's own process writes.
 const OWN_TASK: &str = "d-000000";
 /// CommitJob and AbortJob respond only after all their work is done.
-const JOB: Limits = Limits { one_try: Duration::from_secs(3600), patience: Duration::from_secs(120) };
+pub(crate) const JOB: Limits = Limits { one_try: Duration::from_secs(3600), patience: Duration::from_secs(120) };
 
 /// The numbers of files, bytes and tasks that a commit published.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

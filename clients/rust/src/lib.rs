@@ -26,12 +26,15 @@ mod checksum;
 mod connection;
 mod daemon;
 mod error;
+mod failure;
 mod file;
 mod job;
 mod outcome;
 mod progress;
 mod put;
 mod receipts;
+#[cfg(test)]
+mod retry_contract;
 mod setup;
 mod task;
 mod upload;

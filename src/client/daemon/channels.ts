@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
-import { Client, credentials, Metadata, status, type ServiceError } from '@grpc/grpc-js';
+import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
 import type { Wording } from '../../core/text/advice.js';
 import { textOf } from '../../core/text/text-file.js';
-import { detailsOf } from '../../rpc/status.js';
 import type { Daemon } from '../api.js';
-import { engineFailure, failure, messageOf } from '../errors.js';
+import { failure, messageOf } from '../errors.js';
 import { withDaemon } from '../wording.js';
+import { callFailure } from './call-failure.js';
 import { addressesOf } from './daemon-options.js';
 
 type Method<Request, Response> = Pick<
@@ -103,11 +103,13 @@ export class Channels {
     const turn = this.#turn;
     const address = this.#addresses[turn % this.#addresses.length] ?? '';
     const [client, metadata] = [this.#clientOf(address), this.#identity()];
+    const startMs = performance.now();
     try {
       return await send(client, metadata);
     } catch (thrown) {
       signal?.throwIfAborted();
-      const error = converted(thrown as ServiceError, path.split('/').at(-1) ?? '', address, this.wording);
+      const tried = { call: path.split('/').at(-1) ?? '', address, durationMs: performance.now() - startMs };
+      const error = callFailure(thrown as ServiceError, tried, this.wording);
       // Concurrent calls that fail on one daemon must move on by only one address.
       if (error.reason === 'DAEMON_UNREACHABLE' || error.reason === 'DRAINING')
         this.#turn = Math.max(this.#turn, turn + 1);
@@ -158,28 +160,5 @@ function read(path: string | undefined): Buffer | null {
       `cannot read a file for the connection to the daemon: ${messageOf(error)}`,
       error,
     );
-  }
-}
-
-function converted(
-  error: ServiceError,
-  call: string,
-  address: string,
-  wording: Wording,
-): ReturnType<typeof failure> {
-  // Every error of a daemon has a reason. An error without one comes from gRPC.
-  const details = detailsOf(error.metadata);
-  if (details !== undefined) return engineFailure({ ...details, message: error.details }, wording, error);
-  switch (error.code) {
-    case status.UNIMPLEMENTED:
-      return failure('UNSUPPORTED', `the daemon at ${address} is too old for ${call}: update it`, error);
-    case status.RESOURCE_EXHAUSTED:
-      return failure('LIMIT_EXCEEDED', `${call} failed: ${error.details}`, error);
-    default:
-      return failure(
-        'DAEMON_UNREACHABLE',
-        `no daemon answered ${call} at ${address} (${error.details}): check that a daemon is running at that address, and whether it expects TLS`,
-        error,
-      );
   }
 }

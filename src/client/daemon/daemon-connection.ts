@@ -21,6 +21,7 @@ export function connectToDaemon(daemon: Daemon, env: Environment, wording?: Word
   return {
     wantsWholeFiles: true,
     limits: (destination) => limitsOf(channels, destination),
+    ping: () => channels.call(adminService.GetServerInfo, [{}]),
     async setupJob(job, setup, signal) {
       const request = { ...setup, job: wireJob(job), options: wireOptions(setup.options) };
       try {

@@ -17,10 +17,10 @@ class Backoff:
     at the same moment.
     """
 
-    def __init__(self, patience: float, pause: Callable[[float], object] = time.sleep) -> None:
+    def __init__(self, patience: float, pause: Callable[[float], object] | None = None) -> None:
         """`patience` is the number of seconds after the first failure in which to retry."""
         self._patience = patience
-        self._pause = pause
+        self._pause = pause or time.sleep
         self._first_failure: float | None = None
         self.failures = 0
 

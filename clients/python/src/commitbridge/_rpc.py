@@ -1,4 +1,4 @@
-"""Makes one RPC, with retries and failover between the daemons."""
+"""Makes one RPC, with the retries and the failover that proto/README.md specifies."""
 
 from __future__ import annotations
 
@@ -35,9 +35,21 @@ Response = TypeVar("Response")
 Metadata = tuple[tuple[str, str | bytes], ...]
 Send = Callable[[grpc.Channel, float, Metadata], Response]
 """A function that tries a call once, given the channel, the timeout and the metadata."""
-# Matches gRPC's messages for a connection that broke during a call.
-_BROKEN_CONNECTION = re.compile("RST_STREAM|GOAWAY|stream|socket|connection", re.IGNORECASE)
+_CUT_SECONDS = 1.0
+"""A try that fails sooner was refused rather than cut."""
+_JOB_ENDS = ("CommitJob", "AbortJob")
+"""The calls whose work survives a cut."""
 _Code = grpc.StatusCode
+_UNANSWERED = (
+    _Code.UNAVAILABLE,
+    _Code.DEADLINE_EXCEEDED,
+    _Code.UNKNOWN,
+    _Code.INTERNAL,
+    _Code.CANCELLED,
+)
+"""Without a daemon's details, these statuses come from a proxy or a broken connection."""
+_turns: dict[Daemon, int] = {}
+"""The index of the endpoint that gets the next call."""
 _log = logging.getLogger("commitbridge")
 
 
@@ -53,31 +65,43 @@ def call(
     Every RPC is safe to retry unchanged, because the daemon detects what an earlier try did.
     """
     backoff = Backoff(patience)
-    give_up = time.monotonic() + seconds + patience
+    begun = answered = time.monotonic()
     addresses = daemon.addresses
-    turn = 0
     while True:
-        address = addresses[turn % len(addresses)]
+        turn = _turns.get(daemon, 0)
+        address = addresses[turn]
         started = time.monotonic()
         try:
             return with_channel(daemon, address, lambda to: send(to, seconds, _identity(daemon)))
         except grpc.RpcError as error:
-            failure = Failure.of(error, is_private=isinstance(daemon, PrivateAddress))
+            ended = time.monotonic()
+            is_private = isinstance(daemon, PrivateAddress)
+            failure = Failure.of(error, ended - started, is_private=is_private)
         if not failure.is_retryable:
             raise failure.exception(name, address)
-        if time.monotonic() - started > patience:
-            # This try ran for so long that its failure is unrelated to the earlier ones.
+        # Concurrent calls that fail on one daemon must move on by only one endpoint.
+        if failure.should_fail_over and len(addresses) > 1 and _turns.get(daemon, 0) == turn:
+            _turns[daemon] = (turn + 1) % len(addresses)
+        continues = name in _JOB_ENDS and failure.is_cut
+        if (continues or failure.seconds > patience) and ended - begun < seconds:
+            if continues and ended - answered > patience:
+                # A proxy that waits in vain for a connection to a daemon cuts calls too.
+                call(daemon, "GetServerInfo", _ping, patience=patience)
+                answered = time.monotonic()
             backoff.reset()
-        is_over = time.monotonic() > give_up
-        if is_over or not backoff.wait(at_least=failure.retry_seconds):
+        if not backoff.wait(at_least=failure.retry_seconds):
             raise failure.exception(name, address, backoff)
         if name == "SetupJob" and failure.reason == "STORE_UNAVAILABLE" and backoff.failures == 1:
             # The cause is often a wrong setting, and the user should not wait to learn of it.
             _log.warning("Retrying for up to %.0f s, because %s", patience, failure.text)
         else:
             _log.info("Retrying %s after a failure: %s at %s", name, failure.text, address)
-        if failure.should_fail_over:
-            turn += 1
+
+
+def _ping(channel: grpc.Channel, timeout: float, metadata: Metadata) -> object:
+    method = "/commitbridge.v1.AdminService/GetServerInfo"
+    stub: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(method)
+    return stub(b"", timeout=timeout, metadata=metadata)
 
 
 @dataclass(frozen=True)
@@ -89,9 +113,11 @@ class Failure:
     reason: str
     """The daemon's error reason. It is empty if the error did not come from a daemon."""
     retry_seconds: float
+    seconds: float
+    """How long the try lasted."""
 
     @staticmethod
-    def of(error: grpc.RpcError, *, is_private: bool) -> Failure:
+    def of(error: grpc.RpcError, seconds: float, *, is_private: bool) -> Failure:
         ended = cast(grpc.Call, error)
         reason = ""
         advice = []
@@ -107,16 +133,26 @@ class Failure:
                 elif detail.Unpack(retry):
                     retry_seconds = retry.retry_delay.ToTimedelta().total_seconds()
         text = reword(ended.details() or ended.code().name, advice, is_private=is_private)
-        return Failure(ended.code(), text.split("last error: ")[-1], reason, retry_seconds)
+        return Failure(ended.code(), text.split("last error: ")[-1], reason, retry_seconds, seconds)
 
     @property
     def is_retryable(self) -> bool:
-        if self.code in (_Code.UNAVAILABLE, _Code.DEADLINE_EXCEEDED):
-            return True
         if self.reason:
-            return self.reason == "CONCURRENT_OPERATION"
-        is_transport = self.code in (_Code.CANCELLED, _Code.INTERNAL, _Code.UNKNOWN)
-        return is_transport and _BROKEN_CONNECTION.search(self.text) is not None
+            return self.code in (_Code.UNAVAILABLE, _Code.ABORTED)
+        if self.code in _UNANSWERED:
+            return not self._is_http(_Code.UNKNOWN, 413)
+        return self._is_http(_Code.UNIMPLEMENTED, 404)
+
+    @property
+    def is_cut(self) -> bool:
+        """Whether the call had been running for a while, and ended without a daemon's response."""
+        is_deadline = self.code == _Code.DEADLINE_EXCEEDED
+        return not self.reason and not is_deadline and self.seconds >= _CUT_SECONDS
+
+    def _is_http(self, code: grpc.StatusCode, status: int) -> bool:
+        """gRPC maps several HTTP statuses to one code, and keeps the number only in its message."""
+        numbers = re.findall(r"\b\d{3}\b", self.text)
+        return not self.reason and self.code == code and numbers[:1] == [str(status)]
 
     @property
     def should_fail_over(self) -> bool:
@@ -135,10 +171,18 @@ class Failure:
                 f" ({self.text}{tried}): check that the program that began the job still runs on"
                 " this host, and read its log"
             )
+        if self._is_http(_Code.UNKNOWN, 413):
+            return CommitbridgeError(
+                f"{name} failed, because a proxy at {address} limits the size of requests (HTTP"
+                " status 413): remove that limit, with `client_max_body_size 0` in nginx or the"
+                ' annotation `proxy-body-size: "0"` in ingress-nginx',
+                "LIMIT_EXCEEDED",
+            )
         if not self.reason and self.is_retryable:
             return DaemonUnreachableError(
                 f"{name} failed, because no daemon responds at {address} ({self.text}{tried}):"
                 f" start one, or set {ENDPOINTS} to its address, and check whether it expects TLS"
+                f". To survive the loss of a daemon, list a second endpoint{self._cut_advice()}"
             )
         if self.code == _Code.UNIMPLEMENTED and not self.reason:
             return OutdatedDaemonError(
@@ -152,8 +196,20 @@ class Failure:
             return DestinationExistsError(message, self.reason)
         return CommitbridgeError(message, self.reason)
 
+    def _cut_advice(self) -> str:
+        if not self.is_cut:
+            return ""
+        return (
+            f". The last try was cut after {self.seconds:.0f} s. If a proxy did that, raise its"
+            " timeout, such as grpc_read_timeout in nginx"
+        )
+
 
 def _identity(daemon: Daemon) -> Metadata:
     if daemon.token_file is None:
         return ()
-    return (("authorization", f"Bearer {read_text(daemon.token_file).strip()}"),)
+    token = read_text(daemon.token_file).strip()
+    if not (token.isascii() and token.isprintable()):
+        # gRPC would report this with the status of a broken connection.
+        raise CommitbridgeError(f"{daemon.token_file} must hold one bearer token and nothing else")
+    return (("authorization", f"Bearer {token}"),)

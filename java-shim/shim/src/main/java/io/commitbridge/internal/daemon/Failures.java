@@ -17,16 +17,16 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.security.AccessControlException;
 
 /** What gRPC says, as IOExceptions whose sentences say what to do. */
 final class Failures {
-  /** How grpc-java words a connection that the server's end cut in the middle of a call. */
-  private static final Pattern CONNECTION_LOST = Pattern.compile(
-      "RST_STREAM|HTTP/2 error|GOAWAY|end[- ]of[- ]stream|connection (reset|closed)|broken pipe",
-      Pattern.CASE_INSENSITIVE);
+  /** A try that fails sooner was refused rather than cut. */
+  private static final long CUT_MS = 1_000;
+  private static final Pattern THREE_DIGITS = Pattern.compile("\\b\\d{3}\\b");
 
   /** How Netty words an answer that begins with "HTTP/". */
   private static final Pattern SPEAKS_HTTP_1 =
@@ -41,32 +41,58 @@ final class Failures {
     final Status status;
     final String reason;
     final long retryDelayMs;
+    /** How long the try lasted. */
+    final long lastedMs;
     private final boolean fromServer;
 
-    Failure(Status status, String reason, long retryDelayMs, boolean fromServer) {
+    Failure(Status status, String reason, long retryDelayMs, boolean fromServer, long lastedMs) {
       this.status = status;
       this.reason = reason;
       this.retryDelayMs = retryDelayMs;
       this.fromServer = fromServer;
+      this.lastedMs = lastedMs;
     }
 
-    /** Whether the same call may be sent again: every RPC is idempotent. */
+    /** Whether the same call may be sent again, by the retry contract of proto/README.md. */
     boolean mayRepeat() {
       switch (status.getCode()) {
         case UNAVAILABLE:
         case DEADLINE_EXCEEDED:
           return true;
         case ABORTED:
-          return "CONCURRENT_OPERATION".equals(reason);
+          return fromServer;
         case INTERNAL:
         case CANCELLED:
         case UNKNOWN:
-          // A connection that closed while a message was written is UNKNOWN, with the reason behind it.
-          return !fromServer && (isCausedBy(IOException.class) || status.getDescription() != null
-              && CONNECTION_LOST.matcher(status.getDescription()).find());
+          // Without a daemon's details, these statuses come from a proxy or a broken connection.
+          return !fromServer && !isOwnFault() && !isTooLarge();
         default:
-          return false;
+          return isHttp(Status.Code.UNIMPLEMENTED, "404");
       }
+    }
+
+    /** Whether the call had been running for a while, and ended without a daemon's response. */
+    boolean isCut() {
+      return !fromServer && !isDeadline() && !isConnectFailure() && lastedMs >= CUT_MS;
+    }
+
+    /** Whether a proxy has rejected the size of the request. */
+    boolean isTooLarge() {
+      return isHttp(Status.Code.UNKNOWN, "413");
+    }
+
+    /** gRPC maps several HTTP statuses to one code, and keeps the number only in its message. */
+    private boolean isHttp(Status.Code code, String httpStatus) {
+      Matcher number = THREE_DIGITS.matcher(String.valueOf(status.getDescription()));
+      return !fromServer && status.getCode() == code && number.find()
+          && number.group().equals(httpStatus);
+    }
+
+    /** Whether this JVM has cancelled the call, or failed to make it. */
+    private boolean isOwnFault() {
+      Throwable cause = status.getCause();
+      return (cause instanceof RuntimeException || cause instanceof Error)
+          && !isCausedBy(IOException.class);
     }
 
     /** Whether no answer came in the time that this side gave the call. */
@@ -110,7 +136,9 @@ final class Failures {
     String text() {
       StringBuilder text = new StringBuilder();
       String description = status.getDescription();
-      text.append(description == null ? status.getCode().name() : description);
+      // If the error is not a daemon's, the lines after the first are the error page of a proxy.
+      text.append(description == null ? status.getCode().name()
+          : fromServer ? description : description.split("\n", 2)[0]);
       Throwable cause = fromServer ? null : status.getCause();
       String last = text.toString();
       for (int depth = 0; cause != null && depth < 4; depth++, cause = cause.getCause()) {
@@ -127,6 +155,10 @@ final class Failures {
   }
 
   static Failure of(Throwable thrown) {
+    return of(thrown, 0);
+  }
+
+  static Failure of(Throwable thrown, long lastedMs) {
     Status status;
     com.google.rpc.Status details;
     if (thrown instanceof StatusRuntimeException) {
@@ -158,25 +190,28 @@ final class Failures {
         }
       }
     }
-    return new Failure(status, reason, delayMs, fromServer);
+    return new Failure(status, reason, delayMs, fromServer, lastedMs);
   }
 
   /** The exception for a call that isn't repeated, or no longer. */
   static IOException toIoException(Failure failure, String call, String endpoint, String tried) {
     Status.Code code = failure.status.getCode();
-    if (failure.reason.isEmpty() && failure.mayRepeat()) {
-      return new CommitbridgeException(CommitbridgeException.UNREACHABLE,
-          "No Commitbridge daemon answers " + call + " at " + endpoint + " (" + failure.text() + ")"
-              + tried + (failure.isConnectFailure()
-                  ? ". Start the daemon, or set " + ConfKeys.ENDPOINTS + " to the daemon's address"
-                  : ". Check that a daemon listens there (" + ConfKeys.ENDPOINTS
-                      + ") and whether it expects TLS (commitbridge.tls.*)"));
-    }
     if (SPEAKS_HTTP_1.matcher(failure.text()).find()) {
       return new CommitbridgeException(CommitbridgeException.UNREACHABLE,
           "No Commitbridge daemon answers " + call + " at " + endpoint + ": the server there speaks"
           + " HTTP/1, not gRPC. Set " + ConfKeys.ENDPOINTS + " to one of the daemon's `listen`"
           + " addresses, not to its admin port or to the store");
+    }
+    if (failure.reason.isEmpty() && failure.mayRepeat()) {
+      return new CommitbridgeException(CommitbridgeException.UNREACHABLE,
+          "No Commitbridge daemon answers " + call + " at " + endpoint + " (" + failure.text() + ")"
+              + tried + adviceIfUnanswered(failure));
+    }
+    if (failure.isTooLarge()) {
+      return new CommitbridgeException("LIMIT_EXCEEDED", call + " failed, because a proxy at "
+          + endpoint + " limits the size of requests (HTTP status 413). Remove that limit, with"
+          + " `client_max_body_size 0` in nginx or the annotation `proxy-body-size: \"0\"` in"
+          + " ingress-nginx");
     }
     String reason = failure.reason.isEmpty() ? code.name() : failure.reason;
     String message = call + " failed: " + failure.text() + " [" + reason + ", daemon at " + endpoint
@@ -196,6 +231,20 @@ final class Failures {
     }
     hadoops.initCause(exception);
     return hadoops;
+  }
+
+  private static String adviceIfUnanswered(Failure failure) {
+    String advice = failure.isConnectFailure()
+        ? ". Start the daemon, or set " + ConfKeys.ENDPOINTS + " to the daemon's address"
+        : ". Check that a daemon listens there (" + ConfKeys.ENDPOINTS
+            + ") and whether it expects TLS (commitbridge.tls.*)";
+    if (failure.isCut()) {
+      return advice + ". The last try was cut after " + failure.lastedMs / 1000 + " s. If a proxy"
+          + " did that, raise its timeout, such as grpc_read_timeout in nginx";
+    }
+    // By default, Spark may send every attempt of a task to the same node.
+    return advice + ". To survive a node that lacks its daemon, list a second endpoint, or in Spark"
+        + " set spark.excludeOnFailure.enabled=true";
   }
 
   /** What the server's own sentence can't know: keys of this side's configuration. */

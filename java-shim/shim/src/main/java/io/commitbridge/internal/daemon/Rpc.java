@@ -1,10 +1,15 @@
 package io.commitbridge.internal.daemon;
 
+import com.google.common.collect.ImmutableSet;
 import io.commitbridge.internal.daemon.Failures.Failure;
+import io.commitbridge.proto.v1.AdminServiceGrpc;
+import io.commitbridge.proto.v1.GetServerInfoRequest;
+import io.commitbridge.proto.v1.GetServerInfoResponse;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One call with its deadline, its repetitions and the change to another endpoint. The only place
- * that repeats calls: gRPC's own retry is off.
+ * that repeats calls: gRPC's own retry is off. proto/README.md has the rules.
  */
 final class Rpc {
   private static final Logger LOG = LoggerFactory.getLogger(Rpc.class);
@@ -24,6 +29,10 @@ final class Rpc {
   private static final long ALIVE_MS = 5_000;
   /** A try that the end of all time leaves less than this says nothing of the daemon. */
   private static final long TELLING_MS = 2_000;
+  private static final long PING_MS = 60_000;
+  /** The calls whose work survives a cut. */
+  private static final Set<String> JOB_ENDS =
+      ImmutableSet.of("CommitJob", "CommitJobWithPendingsets", "AbortJob", "RepairDestination");
 
   private Rpc() {}
 
@@ -97,6 +106,7 @@ final class Rpc {
     long start = Retry.nowMs();
     long firstFailure = -1;
     long silentSince = start;
+    long answered = start;
     int failures = 0;
     Failure told = null;
     String toldBy = null;
@@ -116,7 +126,7 @@ final class Rpc {
           // The request could not be read on this side, so the daemon is not at fault.
           throw ((UncheckedIOException) e.getCause()).getCause();
         }
-        failure = Failures.of(e.getCause());
+        failure = Failures.of(e.getCause(), Retry.nowMs() - tryStart);
       } catch (RuntimeException e) {
         failure = Failures.of(e);
       }
@@ -129,10 +139,19 @@ final class Rpc {
         toldBy = channels.size() == 1 || !failure.reason.isEmpty()
             ? channels.endpoint(index) : channels.toString();
       }
+      long end = start + limits.totalMs;
+      boolean continues = JOB_ENDS.contains(name) && failure.mayRepeat() && failure.isCut();
+      if (continues && Retry.nowMs() - answered > limits.windowMs && end - Retry.nowMs() > PING_MS) {
+        // A proxy that waits in vain for a connection to a daemon cuts calls too.
+        Limits ping = new Limits(PING_MS, limits.windowMs,
+            Math.min(limits.windowMs + PING_MS, end - Retry.nowMs()));
+        call(channels, "GetServerInfo", ping, progress, interrupts, Rpc::ping);
+        answered = Retry.nowMs();
+      }
       long now = Retry.nowMs();
       // Without a total limit, slow failures that each restart the window would never end.
-      boolean wasAlive = limits.totalMs != Limits.UNLIMITED
-          && now - tryStart > ALIVE_MS && !failure.isConnectFailure() && !failure.isDeadline();
+      boolean wasAlive = continues || limits.totalMs != Limits.UNLIMITED
+          && failure.lastedMs > ALIVE_MS && !failure.isConnectFailure() && !failure.isDeadline();
       if (firstFailure < 0 || wasAlive) {
         firstFailure = now;
         silentSince = wasAlive ? now : tryStart;
@@ -143,7 +162,6 @@ final class Rpc {
         firstFailure = now;
       }
       failures++;
-      long end = start + limits.totalMs;
       // One that swallows packets may take longer than the window; the others are tried all the same.
       long giveUp = mayStart || failures < channels.size() && failure.isEndpointsFault()
           ? end : Math.min(firstFailure + limits.windowMs, end);
@@ -166,6 +184,12 @@ final class Rpc {
     }
   }
 
+  private static Future<GetServerInfoResponse> ping(Channel channel, long deadlineMs) {
+    return AdminServiceGrpc.newFutureStub(channel)
+        .withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)
+        .getServerInfo(GetServerInfoRequest.getDefaultInstance());
+  }
+
   private static <T> T await(Future<T> future, Interrupts interrupts, Progress progress)
       throws ExecutionException, IOException {
     try {
@@ -175,7 +199,7 @@ final class Rpc {
         } catch (TimeoutException e) {
           progress.tick();
         } catch (CancellationException e) {
-          throw new ExecutionException(Status.CANCELLED.asRuntimeException());
+          throw new ExecutionException(Status.CANCELLED.withCause(e).asRuntimeException());
         } catch (InterruptedException e) {
           interrupts.caught();
         }
