@@ -128,6 +128,23 @@ it('the Helm chart applies the values that `helm create` generates', async () =>
   expect(await get('ingress/renamed', '..backend.service.name')).toBe('renamed');
 });
 
+it.each([
+  [null, '0'],
+  [{ 'nginx.ingress.kubernetes.io/proxy-body-size': '100m' }, '100m'],
+])(
+  'with the annotations %j, the Ingress has the size limit %s and long timeouts',
+  async (annotations, size) => {
+    const values = valuesOf({ ingress: { enabled: true, annotations } });
+    const text = await succeed('helm', 'template', chart, '--show-only', 'templates/ingress.yaml', ...values);
+    expect(parse(text)).toHaveProperty('metadata.annotations', {
+      'nginx.ingress.kubernetes.io/backend-protocol': 'GRPCS',
+      'nginx.ingress.kubernetes.io/proxy-body-size': size,
+      'nginx.ingress.kubernetes.io/proxy-read-timeout': '3600',
+      'nginx.ingress.kubernetes.io/proxy-send-timeout': '3600',
+    });
+  },
+);
+
 it('the Helm chart listens on IPv6, leaves the user to the cluster, and keeps a list without names closed', async () => {
   const config = { listen: '[::]:7500', roots: [{ ...roots[0], principals: null }] };
   const values = valuesOf({ config, replicaCount: 3, securityContext: { runAsUser: null } });

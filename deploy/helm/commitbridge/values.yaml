@@ -55,12 +55,29 @@ securityContext: {}
 service:
   type: ClusterIP
   port: 7420
+  # An AWS NLB, with `type: LoadBalancer`:
+  #   service.beta.kubernetes.io/aws-load-balancer-type: external
+  #   service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip
+  #   service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+  # Envoy under Contour, together with the annotations of the Ingress:
+  #   projectcontour.io/upstream-protocol.h2: grpc
   annotations: {}
 
-# The daemon speaks gRPC over TLS, so tell your controller that, as with nginx.ingress.kubernetes.io/backend-protocol: GRPCS.
+# The daemon speaks gRPC over TLS, and its calls can be large and long (docs/tasks/deployment.md). No Ingress controller
+# and no cloud's load balancer has been run with this chart.
 ingress:
   enabled: false
   className: ''
+  # For ingress-nginx, the chart sets backend-protocol to GRPCS, proxy-body-size to 0, and proxy-read-timeout and
+  # proxy-send-timeout to 3600. Each key here replaces that default.
+  # An AWS ALB, whose idle timeout applies to all Ingresses that share it:
+  #   alb.ingress.kubernetes.io/target-type: ip
+  #   alb.ingress.kubernetes.io/listen-ports: '[{"HTTPS": 443}]'
+  #   alb.ingress.kubernetes.io/backend-protocol: HTTPS
+  #   alb.ingress.kubernetes.io/backend-protocol-version: GRPC
+  #   alb.ingress.kubernetes.io/load-balancer-attributes: idle_timeout.timeout_seconds=3600
+  # Envoy under Contour:
+  #   projectcontour.io/response-timeout: 1h
   annotations: {}
   # For example: [{ host: commitbridge.example.com, paths: [{ path: /, pathType: Prefix }] }]
   hosts: []
