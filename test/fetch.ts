@@ -21,6 +21,7 @@ import { installNginx } from './support/servers/nginx.js';
 import { installOzone } from './support/servers/ozone.js';
 import { installSeaweedFs } from './support/servers/seaweedfs.js';
 import { installSwift } from './support/servers/swift.js';
+import { installTraefik } from './support/servers/traefik.js';
 import { chosenMetastore, installHive4 } from './e2e/spark-matrix/differential/metastore.js';
 import {
   hadoopCloudVersions,
@@ -59,6 +60,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   'platform-tools': installPlatformTools,
   promtool: installPromtool,
   nginx: installNginx,
+  traefik: installTraefik,
   spark: installSparkJars,
   'oss-clients': installOssClients,
   'python-package': () =>

@@ -36,7 +36,7 @@ export async function testRustClient() {
   return sumOf(checked, await runTests(rustHome, command, rustEnv));
 }
 
-const rustEnv = {
+export const rustEnv = {
   CARGO_TARGET_DIR: join(root, '.cache/rust-target'),
   RUSTC_WORKSPACE_WRAPPER: 'clippy-driver',
 };

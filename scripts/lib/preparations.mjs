@@ -35,6 +35,7 @@ export const preparations = {
   promtool: fetching([], 'promtool'),
   'platform-tools': fetching([], 'platform-tools'),
   nginx: fetching([], 'nginx'),
+  traefik: fetching([], 'traefik'),
   chromium: { tools: [], make: installChromium },
   checkstyle: fetching(maven, 'checkstyle'),
   'python-package': fetching(['python'], 'python-package'),

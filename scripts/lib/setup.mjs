@@ -107,6 +107,7 @@ const fetched = {
   'python-build': 'Getting the tools that build the Python package (pip)',
   'platform-tools': 'Getting actionlint, grpcurl, Helm, etcd and kube-apiserver (micromamba)',
   nginx: 'Getting nginx (micromamba)',
+  traefik: 'Getting Traefik (micromamba)',
   pyspark: 'Getting PySpark (pip; about 450 MB)',
   aliyun: 'Getting hadoop-aliyun (Maven)',
   'azure-connector': 'Getting hadoop-azure (Maven)',

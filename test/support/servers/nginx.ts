@@ -18,17 +18,21 @@ export async function installNginx(): Promise<string> {
 }
 
 /** Starts nginx as a gRPC load balancer without TLS. Its access log has the path, status and daemon of each call. */
-export async function startNginx(options: NginxOptions): Promise<ProxyServer> {
+export function startNginx(options: NginxOptions): Promise<ProxyServer> {
+  return startNginxWith((port) => siteOf(options, port));
+}
+
+/** @param site returns the `upstream` and `server` blocks. */
+export async function startNginxWith(site: (port: number) => string): Promise<ProxyServer> {
   const nginx = await installNginx();
   return startProxyServer('nginx', (port, dir) => ({
     command: nginx,
     args: ['-p', dir, '-e', 'stderr', '-c', join(dir, 'nginx.conf')],
-    files: { 'nginx.conf': configOf(options, port) },
+    files: { 'nginx.conf': configOf(site(port)) },
   }));
 }
 
-function configOf(options: NginxOptions, port: number): string {
-  const { daemons, callTimeoutMs, maxRequestBytes, directives = '' } = options;
+function configOf(site: string): string {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
   // Under root, nginx looks for a group `nobody`, which Debian lacks.
   const user = process.getuid?.() === 0 ? 'user root root;' : '';
@@ -43,8 +47,18 @@ http {
   log_format calls '$uri $status $upstream_addr';
   access_log access.log calls;
   ${temporary.map((name) => `${name}_temp_path ${name};`).join(' ')}
+  ${site}
+}
+`;
+}
+
+function siteOf(options: NginxOptions, port: number): string {
+  const { daemons, callTimeoutMs, maxRequestBytes, directives = '' } = options;
+  // nginx avoids a daemon for 10 s after a cut. With a short timeout, it would soon avoid all of them.
+  const parameters = callTimeoutMs === undefined ? '' : ' max_fails=0';
+  return `
   upstream daemons {
-    ${daemons.map((address) => `server ${address};`).join(' ')}
+    ${daemons.map((address) => `server ${address}${parameters};`).join(' ')}
   }
   server {
     listen 127.0.0.1:${port};
@@ -55,7 +69,5 @@ http {
       ${maxRequestBytes === undefined ? '' : `client_max_body_size ${maxRequestBytes};`}
       ${directives}
     }
-  }
-}
-`;
+  }`;
 }
