@@ -47,7 +47,7 @@ export const unfencedFiles = [
   'publication/manifests.ts', // creates a manifest before the decision, only if there is none
   'directories/remove-directories.ts', // deletes real directories, which a store does only if they are empty
   'job/setup-job.ts', // deletes the old success marker, only if it is unchanged
-  'job/refuse-unwritable.ts', // deletes a key that does not exist
+  'support/delete-nothing.ts', // deletes a key that does not exist
   'reads/check-store.ts', // writes and deletes an empty object of its own
 ].map((file) => `src/app/${file}`);
 

@@ -53,7 +53,7 @@ const quickScenarios = [
   'restart with recovery, in publication',
   'queue, two overwrites',
 ].map((name) => `--only==${name}`);
-const guaranteeScenarios = ['a foreign', 'reads,', 'queue,', 'calls,', 'dead job,', 'key,'].map(
+const guaranteeScenarios = ['a foreign', 'a refused', 'reads,', 'queue,', 'calls,', 'dead job,', 'key,'].map(
   (start) => `--only=${start}`,
 );
 

@@ -137,6 +137,13 @@ export interface ObjectStore {
   obstacleTo?(file: FileToCome, call?: CallOptions): Promise<string | undefined>;
 
   /**
+   * Tries the operations that publish a file in this directory, and leaves nothing there. Only a disk has it.
+   *
+   * @returns why existing files cannot be replaced, if only new ones can be published.
+   */
+  tryPublishing?(directory: ObjectRef, call?: CallOptions): Promise<string | undefined>;
+
+  /**
    * Whether the bucket has {@link StoreCapabilities.realDirectories}. Fails with `access-denied` if the credentials may
    * not list them.
    *

@@ -1,6 +1,6 @@
 import { AttributeProbe } from '../adapters/probe/attribute-probe.js';
 import { KmsKeyProbe } from '../adapters/probe/kms-key-probe.js';
-import { OutputProbe } from '../adapters/probe/output-probe.js';
+import { OutputProbe, tryRenames } from '../adapters/probe/output-probe.js';
 import type { StoreProbe } from '../adapters/probe/store-probe.js';
 import type { Root } from '../app/records/roots.js';
 import type { Probes } from '../app/requests/context.js';
@@ -35,7 +35,7 @@ export function setupChecks(
   return {
     startProbe: async ({ uri }) => probeByUri.get(formatUri(uri))?.start(undefined),
     refuseSplitQueue: (root, destination) => refuseSplitQueue(root, destination, absent),
-    async tryOutput(root, destination) {
+    async tryOutput(root, destination, hasManifest = false) {
       const { uri } = root;
       const store = unfenced(root.store);
       const probe = probeByUri.get(formatUri(uri));
@@ -53,7 +53,7 @@ export function setupChecks(
         stagingMarkers.ensure(root),
       ]);
       for (const why of warnings) logger.warn('staging root needs attention', { why });
-      return missing;
+      return [...missing, ...(await tryRenames(store, destination, hasManifest))];
     },
     tryAttributes(root, directory, attributes) {
       const place = { store: unfenced(root.store), directory, scratch: scratchOf(root) };

@@ -45,6 +45,8 @@ const withoutOutput = [
   'an upload destroyed from outside',
   'an upload destroyed, with overwritten keys',
   'another object at our key',
+  // The store refuses the commit.
+  'a refused overwrite',
   // The table is emptied on purpose.
   'queue, an overwrite outside its destination',
   'reads, an overwrite outside its destination',

@@ -66,3 +66,58 @@ it('an AbortJob on another daemon finishes that rollback while the first daemon 
   await expectError(job.commit(), 'DESTINATION_EXISTS');
   expect([await until, job.visible()]).toEqual([{ published: false }, { same: 'other', gone: 'other' }]);
 });
+
+const denied = { fail: 'before', kind: 'access-denied' } as const;
+const isDataDelete = ({ op, key }: StoreCall): boolean => op === 'delete' && key.startsWith('t/');
+
+it.each([
+  ['its overwrite', 'access-denied', isOverwrite],
+  ['its overwrite', 'invalid', isOverwrite],
+  ['a new file', 'access-denied', ({ op, key }: StoreCall) => op === 'complete' && key === 't/new'],
+  ['its change record', 'invalid', ({ op, key }: StoreCall) => op === 'put' && key.includes('/.changes/')],
+] as const)('a job that reuses a name is rolled back if %s fails as %s', async (_, kind, isRefused) => {
+  const [, { job, daemon }] = await ready();
+  daemon.faults.watch((call) => (isRefused(call) ? { fail: 'before', kind } : undefined));
+  await expect(job.commit()).rejects.toThrow('was rolled back');
+  expect([job.visible(), job.openUploads()]).toEqual([{ same: 'other', gone: 'other' }, []]);
+});
+
+it('a job that could not delete its new files stays open, and is finished once the denial ends', async () => {
+  const [, { job, daemon }] = await ready();
+  daemon.faults.watch((call) => (isOverwrite(call) || isDataDelete(call) ? denied : undefined));
+  await expectError(job.commit(), 'STORE_ACCESS_DENIED');
+  daemon.faults.watch();
+  await job.commit();
+  expect(job.visible()).toEqual({ new: 'job', same: 'job' });
+});
+
+it('a job without new names is rolled back without the permission to delete', async () => {
+  const table = await new CrashedTable().start();
+  await table.put('same');
+  const { job, daemon } = await table.shared.job(['same'], replace, { on: table.daemon });
+  daemon.faults.watch((call) => (isOverwrite(call) || isDataDelete(call) ? denied : undefined));
+  await expectError(job.commit(), 'STORE_ACCESS_DENIED', /was rolled back/);
+  expect([job.visible(), job.openUploads()]).toEqual([{ same: 'other' }, []]);
+});
+
+it('a single denial of its overwrite does not fail the job', async () => {
+  const [, { job, daemon }] = await ready();
+  let overwrites = 0;
+  daemon.faults.watch((call) => (isOverwrite(call) && ++overwrites === 1 ? denied : undefined));
+  await job.commit();
+  expect(job.visible()).toEqual({ new: 'job', same: 'job' });
+});
+
+it('a finished job whose queue entries may not be deleted is not reported as unrepaired', async () => {
+  const table = await new CrashedTable().start();
+  const isCleanup = ({ op }: StoreCall): boolean => op === 'deleteMany';
+  const first = await table.shared.job(['a'], replace, { token: 'first' });
+  first.daemon.faults.watch((call) => (isCleanup(call) ? denied : undefined));
+  await first.job.commit();
+  await first.daemon.idle();
+  table.aheadMs = 0;
+  table.daemon.faults.watch((call) => (isCleanup(call) ? denied : undefined));
+  await (await table.shared.job(['b'], {}, { on: table.daemon })).job.commit();
+  expect(table.shared.queued().join()).toContain('/first/');
+  expect(table.daemon.logs.map(({ message }) => message)).not.toContain('job not repaired');
+});

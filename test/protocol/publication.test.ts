@@ -286,10 +286,8 @@ describe('a job that overwrites', () => {
       op === 'complete' && key === keyOf('c') ? { fail: 'before', kind: 'access-denied' } : undefined,
     );
     await expectError(job.commit(), 'STORE_ACCESS_DENIED');
-    expect(job.visible()).toEqual({ a: 'a', b: 'b', c: 'old' });
-    daemon.faults.watch();
-    await job.commit();
-    await expectEnd({ a: 'a', b: 'b', c: 'new' });
+    expect(await job.abort()).toEqual({ published: false });
+    await expectEnd({ c: 'old' });
   });
 });
 

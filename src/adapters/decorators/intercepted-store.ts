@@ -137,6 +137,10 @@ export abstract class InterceptedStore implements ObjectStore {
     return this.through('head', file, call, async (at) => this.inner.obstacleTo?.(file, at));
   }
 
+  tryPublishing(directory: ObjectRef, call?: CallOptions): Promise<string | undefined> {
+    return this.through('head', directory, call, async (at) => this.inner.tryPublishing?.(directory, at));
+  }
+
   hasRealDirectories(directory: ObjectRef, call?: CallOptions): Promise<boolean> {
     const send: Send<boolean> = async (at) => (await this.inner.hasRealDirectories?.(directory, at)) === true;
     return this.through('head', directory, call, send);

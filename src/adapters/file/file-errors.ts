@@ -2,22 +2,25 @@ import { settings } from '../../core/text/advice.js';
 import { isStoreError, StoreError, type StoreErrorKind } from '../../ports/object-store.js';
 
 const rights = 'give the daemon’s user write permission for this path';
+const needsLinks = 'the file system must support hard links and symbolic links';
 const inTheWay =
   'a file exists where a directory is needed, or the reverse: delete it, or choose another name';
 
-/** Error codes that are not listed here, such as EIO, ESTALE and EMFILE, are treated as transient. */
+/** Error codes that are not listed here, such as EIO and ESTALE, are treated as transient. */
 const KNOWN: ReadonlyMap<string, readonly [StoreErrorKind, string]> = new Map([
   ['EACCES', ['access-denied', rights]],
   ['EROFS', ['access-denied', rights]],
-  ['EPERM', ['access-denied', `${rights}, and the file system must support hard links and symbolic links`]],
-  ['ENOTSUP', ['invalid', 'the file system must support hard links and symbolic links']],
+  ['EPERM', ['access-denied', `${rights}, and ${needsLinks}`]],
+  ['ENOTSUP', ['invalid', needsLinks]],
+  ['ENOSYS', ['invalid', needsLinks]],
   [
     'EXDEV',
     [
       'invalid',
-      `job state must be on the same mount as the files: set ${settings.staging} to a directory there. A daemon needs a root for each mount`,
+      `job state must be on the same mount as the files, and under the same directory quota: set ${settings.staging} to a directory there. A daemon needs a root for each mount`,
     ],
   ],
+  ['EMFILE', ['unavailable', 'raise the limit of open files, with ulimit -n or LimitNOFILE']],
   ['ENOSPC', ['invalid', 'the disk is full']],
   ['EDQUOT', ['invalid', 'the daemon’s user has exceeded its disk quota']],
   ['EFBIG', ['invalid', 'the file is larger than the file system allows']],
@@ -29,10 +32,10 @@ const KNOWN: ReadonlyMap<string, readonly [StoreErrorKind, string]> = new Map([
 ]);
 
 export function refusal(code: string, what: string): StoreError {
-  const [kind, advice] = KNOWN.get(code) ?? ['unavailable'];
-  return new StoreError(kind, advice === undefined ? what : `${what} (${advice})`, {
+  const [kind, advice] = KNOWN.get(code) ?? ['unavailable', 'check the file system if the error persists'];
+  return new StoreError(kind, `${what} (${advice})`, {
     code,
-    hasAdvice: advice !== undefined,
+    hasAdvice: true,
     ...(advice === inTheWay && { isNameClash: true }),
   });
 }

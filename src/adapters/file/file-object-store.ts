@@ -37,7 +37,7 @@ import {
   checkPartNumber,
   checkPut,
 } from '../requests/check-request.js';
-import { listKeptUploads, type KeptUploads } from '../uploads/list-uploads.js';
+import { listKeptUploads } from '../uploads/list-uploads.js';
 import { noPartUrls } from '../uploads/parts.js';
 import { RootPlaces } from '../uploads/root-places.js';
 import { randomId } from '../uploads/upload-description.js';
@@ -49,6 +49,7 @@ import { FILE_CAPABILITIES, type FileStoreOptions } from './file-options.js';
 import { FileTree } from './file-tree.js';
 import { FileUploads } from './file-uploads.js';
 import { Files, type StillWanted } from './files.js';
+import { tryPublishing } from './publish-trial.js';
 import { Reserve } from './reserve.js';
 
 /** The number of files that `deleteMany` deletes concurrently. Concurrent deletions share directory flushes. */
@@ -118,7 +119,9 @@ export class FileObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<UploadPage> {
     return this.#run(call, () =>
-      listKeptUploads(this.#tree.places, { bucket, prefix }, page, (...at) => this.#kept(...at)),
+      listKeptUploads(this.#tree.places, { bucket, prefix }, page, (...at) =>
+        this.#uploads.listKept(this.#listings, ...at),
+      ),
     );
   }
 
@@ -154,6 +157,10 @@ export class FileObjectStore implements ObjectStore {
       if (isStoreError(error, 'invalid', 'access-denied')) return error.message;
       throw error;
     }
+  }
+
+  tryPublishing(directory: ObjectRef, call?: CallOptions): Promise<string | undefined> {
+    return this.#run(call, () => tryPublishing(this.#tree, this.#disk, directory, randomId(this.random)));
   }
 
   async delete(object: ObjectRef, options: DeleteOptions, call?: CallOptions): Promise<'deleted' | 'absent'> {
@@ -246,13 +253,6 @@ export class FileObjectStore implements ObjectStore {
 
   #stagingOf(object: ObjectRef): string {
     return this.#tree.pathOf(this.#tree.places.of(object).staging.key);
-  }
-
-  async #kept(bucket: string, prefix: string, page: ListPageOptions): Promise<KeptUploads> {
-    const { prefixes, next } = await this.#listings.list(bucket, prefix, { ...page, delimiter: '/' });
-    const uploads = [];
-    for (const key of prefixes) uploads.push(await this.#uploads.listed({ bucket, key }));
-    return { uploads: uploads.filter((upload) => upload !== undefined), next };
   }
 
   /** Like `#run`, but job state and the probes of the store may use the reserve. Each new job refills it. */

@@ -8,6 +8,7 @@ import {
   type CompleteOptions,
   type InitiateOptions,
   type ListedUpload,
+  type ListPageOptions,
   type ObjectRef,
   type PartInfo,
   type PartPage,
@@ -15,6 +16,7 @@ import {
   type PutResult,
   type UploadRef,
 } from '../../ports/object-store.js';
+import type { KeptUploads } from '../uploads/list-uploads.js';
 import { pageOfParts, parseParts, partOf } from '../uploads/parts.js';
 import { isUploadId, noSuchUpload } from '../uploads/root-places.js';
 import {
@@ -25,6 +27,7 @@ import {
 } from '../uploads/upload-description.js';
 import type { Disk } from './disk.js';
 import { hasCode, ifThere } from './file-errors.js';
+import type { FileListings } from './file-listings.js';
 import type { FileTree } from './file-tree.js';
 import { statOf, type Files, type StillWanted } from './files.js';
 
@@ -128,11 +131,23 @@ export class FileUploads {
     return this.#whileOpen(upload, async (directory) => pageOfParts(await readdir(directory), page));
   }
 
+  async listKept(
+    listings: FileListings,
+    bucket: string,
+    prefix: string,
+    page: ListPageOptions,
+  ): Promise<KeptUploads> {
+    const { prefixes, next } = await listings.list(bucket, prefix, { ...page, delimiter: '/' });
+    const uploads = [];
+    for (const key of prefixes) uploads.push(await this.#listed({ bucket, key }));
+    return { uploads: uploads.filter((upload) => upload !== undefined), next };
+  }
+
   /**
    * Describes an upload for a listing. If a daemon crashed while creating or removing the upload, its key is unknown.
    * It is then listed under the key of its root, so that it can still be aborted.
    */
-  async listed(kept: ObjectRef): Promise<(ListedUpload & ObjectRef) | undefined> {
+  async #listed(kept: ObjectRef): Promise<(ListedUpload & ObjectRef) | undefined> {
     const directory = this.tree.pathOf(kept.key);
     const uploadId = basename(directory);
     const stats = (await statOf(join(directory, descriptionName))) ?? (await statOf(directory));

@@ -71,6 +71,25 @@ export class OutputProbe {
   }
 }
 
+/**
+ * A directory on a disk may have a quota of its own, so this test runs for every job.
+ *
+ * @param hasManifest a manifest is replaced after the point of no return, so that must not fail.
+ * @returns a warning if the job can only add files.
+ */
+export async function tryRenames(
+  store: ObjectStore,
+  destination: ObjectRef,
+  hasManifest: boolean,
+): Promise<string[]> {
+  if (store.capabilities.realDirectories !== 'always') return [];
+  const why = await store.tryPublishing?.(destination);
+  if (why === undefined) return [];
+  if (hasManifest)
+    throw new StoreError('invalid', `a manifest cannot be replaced: ${why}`, { hasAdvice: true });
+  return [`The job will fail if it reuses the name of a file, because a test of that has failed: ${why}`];
+}
+
 /** A plain file at the destination does not fail the upload, because a job may replace it. */
 async function tryUpload(t: Trial): Promise<void> {
   await t.part(await t.open({ mayReplaceParent: true }));

@@ -31,7 +31,7 @@ export async function addRemovals(
     return;
 
   refuseUsedToken(job.token, await job.decidedBy.readState());
-  await refuseUnwritable(ctx, job.root, job.destination, 'replace');
+  await refuseUnwritable(ctx, job.root, job.destination, { conflictMode: 'replace' });
   const record = { ...stored.value, removals };
   if (!(await job.replaceJob(record, stored.etag, inTime(ctx))))
     throw new CommitterError(

@@ -1,13 +1,14 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobOptions } from '../../core/records/job-record.js';
-import { probePrefix } from '../../core/layout/staging-layout.js';
-import { formatUri, joinKey, type StoreUri } from '../../core/uri.js';
+import { formatUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
-import { unfenced } from '../../ports/signed-writes.js';
 import type { Root } from '../records/roots.js';
+import { deleteNothing } from '../support/delete-nothing.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
 import type { JobContext } from './context.js';
+
+type Writing = Pick<JobOptions, 'conflictMode' | 'publishManifest'>;
 
 /** The results of the checks that change no table, and so may run before a job is known to be new. */
 interface EarlyChecks {
@@ -21,20 +22,22 @@ export async function checkEarly(
   ctx: JobContext,
   root: Root,
   destination: StoreUri,
-  conflictMode: JobOptions['conflictMode'],
+  { conflictMode, publishManifest }: Writing,
 ): Promise<EarlyChecks> {
   if (ctx.startProbe !== undefined) await ctx.startProbe(root);
   // The probe may still be running, so a trial counts only if it had a condition that the store turns out to support.
   const hasCondition = (): boolean => root.store.capabilities.conditionalDelete;
   const [queue, output, tried] = await allDone(
     deferFailure(conflictMode === 'append' ? undefined : ctx.refuseSplitQueue?.(root, destination)),
-    deferFailure(ctx.tryOutput?.(root, destination)),
-    conflictMode === 'replace' && hasCondition() ? deferFailure(deleteNothing(root, destination)) : undefined,
+    deferFailure(ctx.tryOutput?.(root, destination, publishManifest)),
+    conflictMode === 'replace' && hasCondition()
+      ? deferFailure(deleteNothing(root.store, destination))
+      : undefined,
   );
   return {
     queue,
     output,
-    deletion: () => (tried && hasCondition() ? tried() : deleteNothing(root, destination)),
+    deletion: () => (tried && hasCondition() ? tried() : deleteNothing(root.store, destination)),
   };
 }
 
@@ -48,10 +51,10 @@ export async function refuseUnwritable(
   ctx: JobContext,
   root: Root,
   destination: StoreUri,
-  conflictMode: JobOptions['conflictMode'],
+  writing: Writing,
   early?: EarlyChecks,
 ): Promise<string[]> {
-  const { queue, output, deletion } = early ?? (await checkEarly(ctx, root, destination, conflictMode));
+  const { queue, output, deletion } = early ?? (await checkEarly(ctx, root, destination, writing));
   await queue();
   const uri = formatUri(destination);
   const store = `stores.${root.storeName}`;
@@ -63,22 +66,16 @@ export async function refuseUnwritable(
       denied(`the store refuses files at ${uri}: ${storeMessage}${hasAdvice ? '' : advice}`),
     ),
     // Without permission to delete, an overwrite would leave the old files next to the new ones.
-    refusalOf(conflictMode === 'replace' ? deletion() : undefined, ['access-denied'], (storeMessage) =>
-      denied(
-        `cannot overwrite ${uri}, because the store does not allow files to be deleted there: ${storeMessage}. Grant the delete permission, or append instead`,
-      ),
+    refusalOf(
+      writing.conflictMode === 'replace' ? deletion() : undefined,
+      ['access-denied'],
+      (storeMessage) =>
+        denied(
+          `cannot overwrite ${uri}, because the store does not allow files to be deleted there: ${storeMessage}. Grant the delete permission, or append instead`,
+        ),
     ),
   );
   return warnings;
-}
-
-/**
- * Tests the delete permission on a key that does not exist, since stores check permissions first. The condition keeps a
- * versioned bucket from creating a delete marker.
- */
-function deleteNothing({ store }: Root, { bucket, key }: StoreUri): Promise<unknown> {
-  const absent = { bucket, key: joinKey(key, `${probePrefix}absent`) };
-  return unfenced(store).delete(absent, store.capabilities.conditionalDelete ? { ifMatch: '"0"' } : {});
 }
 
 async function refusalOf<T>(

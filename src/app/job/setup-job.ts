@@ -84,7 +84,7 @@ export async function setupJob(
     listAttempts(attempt),
     appendsToFile(root, address.destination, input.options),
     Predecessors.find(ctx, newcomer),
-    jobAttempt === 0 ? checkEarly(ctx, root, address.destination, options.conflictMode) : undefined,
+    jobAttempt === 0 ? checkEarly(ctx, root, address.destination, options) : undefined,
     jobAttempt === 0 ? deferFailure(findMarker()) : findMarker,
   );
   refuseUnfitStaging(root);
@@ -95,7 +95,7 @@ export async function setupJob(
   if (known.includes(jobAttempt)) refuseRepeatedSetup(token, await attempt.readState());
 
   const missingRights = isFirst
-    ? await refuseUnwritable(ctx, root, address.destination, options.conflictMode, checks)
+    ? await refuseUnwritable(ctx, root, address.destination, options, checks)
     : [];
   if (!known.includes(jobAttempt))
     await requireAttributes(ctx, root, address.destination, input.options.attributes);

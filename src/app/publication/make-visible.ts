@@ -11,7 +11,7 @@ import { putInlineFiles } from './put-inline-files.js';
 
 /** Why a file can never be published. */
 export interface Failure {
-  readonly reason: 'DESTINATION_EXISTS' | 'FOREIGN_OBJECT';
+  readonly reason: 'DESTINATION_EXISTS' | 'FOREIGN_OBJECT' | 'STORE_ACCESS_DENIED' | 'LIMIT_EXCEEDED';
   readonly problem: string;
   readonly rejection?: Rejection;
 }

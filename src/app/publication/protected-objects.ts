@@ -2,35 +2,65 @@ import { isCommitterError } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf } from '../../core/records/attempt-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { byProtection } from '../../core/records/outcome.js';
-import { isStoreError } from '../../ports/object-store.js';
+import type { StoreError } from '../../ports/object-store.js';
 import { outputsOf } from '../records/files-of.js';
 import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import { eachWinner } from '../records/load-records.js';
 import { sameEtag } from '../records/record-set.js';
+import { deleteNothing } from '../support/delete-nothing.js';
 import { Limit } from '../support/limit.js';
 import { eachLimit } from '../support/map-limit.js';
-import type { Tolerance } from '../support/refusals.js';
+import { isRefusal, type Tolerance } from '../support/refusals.js';
+import { fallback, ignoring, isOutOfSpace } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
 import type { PublicationContext } from './context.js';
 import type { Failure } from './make-visible.js';
 
-/**
- * Asks for the rollback of a job whose first overwrites the store forbids. Rethrows any other failure of a publication. A
- * job that has overwritten an object stays open, so that it can be finished once the protection is lifted.
- */
-export async function yieldToProtection(
-  { ctx, deciding, decision, plan, tolerance }: Commit,
-  thrown: unknown,
-): Promise<Failure> {
+export function refusalIn(thrown: unknown): StoreError | undefined {
   const cause = isCommitterError(thrown, 'STORE_ACCESS_DENIED') ? thrown.cause : thrown;
+  return isRefusal(cause) ? cause : undefined;
+}
+
+/**
+ * Asks for the rollback of a job that is to overwrite objects, if the store refuses a request before the
+ * first overwrite. AbortJob rolls back only jobs that reuse no name. Rethrows any other failure. A job that
+ * has overwritten an object stays open, so that it can be finished once the cause is fixed.
+ */
+export async function yieldToRefusal(commit: Commit, thrown: unknown): Promise<Failure> {
+  const { ctx, deciding, decision, plan, tolerance } = commit;
+  const cause = refusalIn(thrown);
   const [example] = plan.overwrites;
-  if (!isStoreError(cause, 'immutable') || example === undefined) throw thrown;
-  if (await hasOverwritten(ctx, deciding, decision, tolerance)) throw thrown;
+  if (cause === undefined || example === undefined) throw thrown;
+  const isProtected = cause.kind === 'immutable';
+  if (!isProtected && !(await mayUndo(commit))) throw thrown;
+  if (await hasOverwritten(ctx, deciding, decision, tolerance).catch(fallback(isRefusal, true))) throw thrown;
+  const reuse = `the job reuses names such as ${example}: ${cause.message}`;
+  if (isProtected) {
+    const problem = `${byProtection}, and ${reuse}. Lift that protection, or give the files new names`;
+    return { reason: 'DESTINATION_EXISTS', problem };
+  }
+  const advice =
+    cause.kind === 'access-denied' && cause.details.hasAdvice !== true
+      ? "Check the bucket's policy. If it requires If-None-Match, give the files new names"
+      : 'Fix the cause, and run the job again';
   return {
-    reason: 'DESTINATION_EXISTS',
-    problem: `${byProtection}, and the job reuses names such as ${example}: ${cause.message}. Lift that protection, or give the files new names`,
+    reason: isOutOfSpace(cause) ? 'LIMIT_EXCEEDED' : 'STORE_ACCESS_DENIED',
+    problem: `${byProtection} or to write others, and ${reuse}. ${advice}`,
   };
+}
+
+/**
+ * A rollback rules out finishing the job, so only a caller that can carry it out may begin it. That also
+ * keeps another team's daemon from stopping a job while the entitled daemon begins to overwrite.
+ */
+async function mayUndo({ job, plan, decision, isForDriver }: Commit): Promise<boolean> {
+  // A job without new names has nothing to delete.
+  if (isForDriver && plan.overwrites.length === decision.files) return true;
+  const deleting = deleteNothing(job.root.store, job.destination);
+  return deleting
+    .catch(ignoring('precondition-failed', 'not-found'))
+    .then(() => true, fallback(isRefusal, false));
 }
 
 /** True if a rollback would not restore the old files. False also if another call has ended the job and deleted its records. */
@@ -44,7 +74,9 @@ export async function hasOverwritten(
   if (plan === undefined) return false;
   const overwrites = new Set(plan.overwrites);
   // A file in the way of a real directory is deleted before anything is published.
-  for (const deletion of plan.deletions) if (overwrites.has(uriOf(deletion))) return true;
+  for (const old of plan.deletions) {
+    if (overwrites.has(uriOf(old)) && (await ctx.roots.storeOf(old).head(old)) === undefined) return true;
+  }
   const limit = new Limit(ctx.options.recordConcurrency);
   let overwritten = 0;
   await eachWinner(ctx, deciding, plan.winners, tolerance, (set) =>

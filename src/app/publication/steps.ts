@@ -16,7 +16,7 @@ import { settleDirectories } from './emptied-directories.js';
 import { makeVisible, type Failure } from './make-visible.js';
 import { switchManifests } from './manifests.js';
 import { findOldMarker, removeOldMarkers, restoreOldMarker, type OldMarker } from './old-markers.js';
-import { yieldToProtection } from './protected-objects.js';
+import { refusalIn, yieldToRefusal } from './protected-objects.js';
 import { recordChanges } from './record-changes.js';
 import { beginRollback, Rollback } from './rollback.js';
 import { signMarkerEarly, writeMarker } from './success-marker.js';
@@ -33,8 +33,35 @@ export type StepsResult = 'done' | 'stopped' | Failure;
  * queue may have to run this function for a dead job. The job holds its turn until removeProcessed.
  */
 export async function runSteps(commit: Commit, knownMarker: OldMarker | undefined): Promise<StepsResult> {
-  const { ctx, queue, published } = commit;
+  const { ctx, published } = commit;
   if (published.isReached) return finish(commit, []);
+  const {
+    made,
+    oldMarker,
+    expiredChanges = [],
+  } = await beginPublishing(commit, knownMarker).catch((error: unknown) => beginAgain(commit, error));
+  if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
+  if (isOrphanedAppend(commit)) {
+    await beginRollback(ctx, commit.deciding, 'its driver died during the commit');
+    return 'stopped';
+  }
+  // `finish` signs its first writes and then waits for the outcome, whose PUT is thus their check. That saves a round.
+  const finishing = finish(commit, expiredChanges);
+  if ((await Promise.race([published.firstWaiter, finishing])) !== 'waiting') return finishing;
+  // The point of no return. After makeVisible, because a daemon that finds this outcome completes no more uploads.
+  await published.write(isoNow(ctx.clock));
+  return finishing;
+}
+
+interface Begun {
+  readonly made: 'visible' | 'stopped' | Failure;
+  readonly oldMarker?: OldMarker;
+  readonly expiredChanges?: readonly string[];
+}
+
+/** The steps that a rollback can undo, as long as they have overwritten nothing. */
+async function beginPublishing(commit: Commit, knownMarker: OldMarker | undefined): Promise<Begun> {
+  const { ctx, queue } = commit;
   queue.progress.begin('publishing', commit.decision.files);
   const [oldMarker, expiredChanges] = await allDone(
     // After the decision, if the job can have siblings. One that sees this job undecided may still write the marker.
@@ -47,18 +74,16 @@ export async function runSteps(commit: Commit, knownMarker: OldMarker | undefine
   // Data changes only after recordChanges and removeOldMarkers, or a reader would take half a table for a whole one.
   await deleteBlockers(commit);
   // After deleteBlockers, because a disk cannot create a directory where a file is.
-  const made = await makeVisible(commit).catch((error: unknown) => yieldToProtection(commit, error));
-  if (made !== 'visible') return made === 'stopped' ? made : rollBack(commit, made, oldMarker);
-  if (isOrphanedAppend(commit)) {
-    await beginRollback(ctx, commit.deciding, 'its driver died during the commit');
-    return 'stopped';
-  }
-  // `finish` signs its first writes and then waits for the outcome, whose PUT is thus their check. That saves a round.
-  const finishing = finish(commit, expiredChanges);
-  if ((await Promise.race([published.firstWaiter, finishing])) !== 'waiting') return finishing;
-  // The point of no return. After makeVisible, because a daemon that finds this outcome completes no more uploads.
-  await published.write(isoNow(ctx.clock));
-  return finishing;
+  const made = await makeVisible(commit);
+  return { made, oldMarker, expiredChanges };
+}
+
+/** A refusal rolls the job back only if it is repeated, because that discards the work of all its tasks. */
+async function beginAgain(commit: Commit, error: unknown): Promise<Begun> {
+  if (commit.plan.overwrites.length === 0 || refusalIn(error) === undefined) throw error;
+  return beginPublishing({ ...commit, decidedHere: false }, undefined).catch(async (again: unknown) => ({
+    made: await yieldToRefusal(commit, again),
+  }));
 }
 
 /** None of these steps changes the destination before the job is published. A rollback could leave no data otherwise. */
@@ -115,12 +140,12 @@ async function writeDone(commit: Commit, seen: Stored<Outcome> | undefined): Pro
 }
 
 /** Rolls the job back, unless another call has published it first. */
-async function rollBack(commit: Commit, failure: Failure, marker: OldMarker): Promise<StepsResult> {
+async function rollBack(commit: Commit, failure: Failure, marker?: OldMarker): Promise<StepsResult> {
   const { ctx, deciding } = commit;
   if (!(await beginRollback(ctx, deciding, failure.problem))) return 'stopped';
   commit.queue.progress.begin('rolling-back');
   // The usual cause is an earlier commit, whose table is complete again without this job's files.
-  if (failure.rejection === 'outranked') await restoreOldMarker(commit, marker);
+  if (failure.rejection === 'outranked' && marker !== undefined) await restoreOldMarker(commit, marker);
   await commit.queue.fallQuiet();
   await new Rollback(ctx, deciding, commit.tolerance, commit.fence).finish(commit.decision);
   const mayBeLeft = isByProtection({ reason: failure.problem });

@@ -11,6 +11,7 @@ import { hasUnfinishedSibling } from '../turns/siblings.js';
 import type { Stored } from '../records/record-store.js';
 import type { FencedWrite, Signed } from '../fence/fence.js';
 import { allDone } from '../support/map-limit.js';
+import { isRefusal } from '../support/refusals.js';
 import type { Commit } from './commit.js';
 
 const maxTries = 6;
@@ -85,6 +86,7 @@ export async function writeMarker(
   // A call that resumes the job must first find out whether a later job has written the marker.
   let condition: PutOptions = isResumed ? ifAbsent(commit.deciding.root) : {};
   const mustLookFirst = isResumed && condition.ifNoneMatch === undefined;
+  let mayOnlyCreate = false;
   let stored: Stored<Outcome> | undefined;
   await commit.fence.send({
     writes: () => [signed ?? markerWrite(commit, record, condition)],
@@ -106,8 +108,15 @@ export async function writeMarker(
         (await commit.deciding.root.store.head(markerOf(record))) !== undefined
       )
         return 'done';
+      if (mayOnlyCreate && error.kind === 'precondition-failed') return 'done';
+      // A policy may require If-None-Match, and a disk may allow links but no renames.
+      if (isRefusal(error) && !mayOnlyCreate && commit.deciding.root.store.capabilities.conditionalPut) {
+        mayOnlyCreate = true;
+        condition = { ifNoneMatch: '*' };
+        return 'retry';
+      }
       if (tries >= maxTries || !isStoreError(error, 'precondition-failed', 'conflict')) throw error;
-      condition = {};
+      if (!mayOnlyCreate) condition = {};
       // A resumed job finds either its own marker or that of a job that was published later. Keep the later one.
       return isResumed && (await hasYoungerMarker(commit, record)) ? 'done' : 'retry';
     },

@@ -211,6 +211,8 @@ async function isOvertaken(error: unknown, job: JobAttempt, before: JobState): P
       'JOB_ABORTED',
       'TABLE_DAMAGED',
       'DESTINATION_EXISTS',
+      'STORE_ACCESS_DENIED',
+      'LIMIT_EXCEEDED',
     )
   )
     return false;

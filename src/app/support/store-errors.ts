@@ -134,7 +134,9 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
   }
 }
 
-function adviceOnOutage({ details: { code } }: StoreError): string {
+function adviceOnOutage({ details: { code, hasAdvice } }: StoreError): string {
+  if (hasAdvice === true) return 'try again';
+  if (code === 'EMFILE') return 'raise the limit of open files, or lower stores.*.maxConnections';
   if (code === 'EPROTO') return 'check stores.*.endpoint, which may need http:// instead of https://';
   return 'try again, and check stores.*.endpoint if the error persists';
 }

@@ -64,7 +64,7 @@ export function decodeOutcome(body: Uint8Array, where: string): Outcome {
   return outcome;
 }
 
-/** Begins the reason of a rollback whose cause is that the store forbids the job's overwrites. */
+/** Begins the reason of a rollback that a refused request has caused, in a job that reuses names. */
 export const byProtection = 'the store refuses to replace existing files';
 
 export function isByProtection({ reason }: Pick<Rollback, 'reason'>): boolean {

@@ -1,8 +1,7 @@
 import { caughtBy } from './damage.js';
 import type { Mutation } from './mutation.js';
 
-/** The rules for requests that the store refuses for good. */
-export const denialMutations: readonly Mutation[] = caughtBy(
+const deniedRequests = caughtBy(
   'denied requests',
   [
     'a rollback ignores a denied abort',
@@ -46,5 +45,21 @@ export const denialMutations: readonly Mutation[] = caughtBy(
     'found?.denial !== undefined',
     'false',
   ],
+  [
+    'a job that has overwritten a file is rolled back',
+    'app/publication/protected-objects.ts',
+    'return overwritten > 0;',
+    'return false;',
+  ],
   ['a denial names no way out', 'app/job/stuck-commit.ts', '!isImpasse(thrown)', 'true'],
 );
+
+const refusedOverwrites = caughtBy('a refused overwrite', [
+  'only a retention policy rolls the job back',
+  'app/publication/protected-objects.ts',
+  '!isProtected && !(await mayUndo(commit))',
+  '!isProtected',
+]);
+
+/** The rules for requests that the store refuses for good. */
+export const denialMutations: readonly Mutation[] = [...deniedRequests, ...refusedOverwrites];

@@ -20,6 +20,7 @@ import { raceScenarios } from './races.js';
 import { readScenarios } from './reads.js';
 import { deferredRecordScenarios } from './deferred-records.js';
 import { recordGroupScenarios } from './record-groups.js';
+import { refusedOverwriteScenarios } from './refused-overwrites.js';
 import { restartScenarios } from './restarts.js';
 import { setupScenarios } from './setup.js';
 import { staleReadScenarios } from './stale-reads.js';
@@ -46,6 +47,7 @@ const ordinary: readonly Scenario[] = [
   ...setupScenarios,
   ...cleanupScenarios,
   ...outrankedScenarios,
+  ...refusedOverwriteScenarios,
   ...outsideScenarios,
   ...storeScenarios,
   ...queueScenarios,

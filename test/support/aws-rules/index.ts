@@ -17,6 +17,7 @@ export {
   type Statement,
 } from './policy.js';
 export { checkRequest, checksumAlgorithmOf, signatureField } from './request-rules.js';
+export { requireIfMatchOnDeletes, requireIfNoneMatch } from './required-conditions.js';
 export { awsRefusal, batchOf, callOf, Refusal, refusal, textOf } from './s3-call.js';
 export type { KnownCall, S3Answer, S3Call } from './s3-call.js';
 export { isOn, isVersioned, ownBehaviour, type AwsRule, type AwsSettings } from './settings.js';
