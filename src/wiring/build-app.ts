@@ -1,7 +1,9 @@
 import { decorate } from '../adapters/decorators/decorate.js';
+import { IfMatchDeletesStore } from '../adapters/decorators/if-match-deletes-store.js';
 import { UploadTrackingStore } from '../adapters/probe/upload-tracking-store.js';
 import { SystemClock } from '../adapters/system/clock.js';
 import { systemHost } from '../adapters/system/host.js';
+import { openFileShares } from '../adapters/system/open-files.js';
 import { SystemRandom } from '../adapters/system/random.js';
 import { CommitterApp, type AppDependencies } from '../app/app.js';
 import { collectGarbage } from '../app/gc/collect-garbage.js';
@@ -136,15 +138,20 @@ interface StoreDeps {
 }
 
 async function buildStore(store: StoreConfig, config: Config, deps: StoreDeps): Promise<ObjectStore> {
+  const { requests, transfers } = openFileShares();
   const decorated = decorate(await buildAdapter(store, config, deps), {
     ...deps,
     name: store.name,
     retry: config.retry,
-    limit: { requests: store.maxConnections, transfers: store.maxConnections },
+    limit: {
+      requests: Math.min(store.maxConnections, requests),
+      transfers: Math.min(store.maxConnections, transfers),
+    },
     timeout: config.timeouts,
     ignoredProxyVariable: store.ignoredProxyVariable,
   });
-  return new UploadTrackingStore(decorated, store.name, deps.logger);
+  const deleting = store.type === 's3' ? new IfMatchDeletesStore(decorated) : decorated;
+  return new UploadTrackingStore(deleting, store.name, deps.logger);
 }
 
 function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {

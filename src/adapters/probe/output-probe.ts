@@ -9,7 +9,7 @@ import {
 } from '../../ports/object-store.js';
 import { MissingRights } from './missing-rights.js';
 import { probeIn } from './probe-key.js';
-import { allEnded, likeMarker, signedSeconds, text, Trial } from './trial.js';
+import { allEnded, likeMarker, otherEtag, signedSeconds, text, Trial } from './trial.js';
 
 export interface OutputPlace {
   readonly store: ObjectStore;
@@ -97,7 +97,9 @@ async function tryUpload(t: Trial): Promise<void> {
 
 async function tryWholeFile(t: Trial): Promise<void> {
   await t.upload();
-  if (t.store.capabilities.presign) await trySignedDelete(t, {});
+  const { presign, conditionalDelete } = t.store.capabilities;
+  // A commit sends the condition too, and a policy may require it.
+  if (presign) await trySignedDelete(t, conditionalDelete ? { ifMatch: otherEtag } : {});
 }
 
 /**

@@ -13,9 +13,9 @@ import { attemptOf } from '../records/job-attempt.js';
 import { Job } from '../records/job.js';
 import type { Root } from '../records/roots.js';
 import { eachLimit } from '../support/map-limit.js';
-import { isUnreadable } from '../support/refusals.js';
+import { isRefusal, isUnreadable } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
-import { toError } from '../support/store-errors.js';
+import { fallback, toError } from '../support/store-errors.js';
 import { endAbandoned, isAdopted } from './end-abandoned.js';
 
 /**
@@ -76,7 +76,8 @@ async function repairServed(
     // recovered the uploads of a superseded attempt, and a rollback still needs its records for its delayed check.
     const { state } = await attempt.readState();
     if (state === 'done' || state === 'aborted') abortLeftovers(ctx, attempt);
-    await removeEntries(ctx, root, stale);
+    // The job has ended, so entries that may not be deleted block nothing.
+    await removeEntries(ctx, root, stale).catch(fallback(isRefusal, undefined));
   } else if (job !== undefined && (await mustEnd(ctx, root, stale, nowMs)))
     await endStaleJob(ctx, job, livenessOf(ctx, stale, nowMs));
 }

@@ -149,6 +149,6 @@ function adviceOnDenial({ kind, details: { code, deniedByPolicy: denied } }: Sto
   const policy =
     "check stores.*.credentials and the bucket's policy, which may also require stores.*.acl, encryption or requesterPays";
   return denied?.key.includes(`${defaultStagingKey}/`) === true
-    ? `${policy}. The denied path holds job state, which you can move with ${settings.staging}`
+    ? `${policy}. The denied path holds job state, which you can move with ${settings.staging}, and for which no policy may require If-None-Match`
     : policy;
 }

@@ -13,6 +13,7 @@ import { checkJobOutput } from './job-output.js';
 import { checkLeftovers } from './leftovers.js';
 import { checkAbortRules, checkArchiveRules, checkExpirationRules, onMinio } from './lifecycle-rules.js';
 import { checkOldVersions } from './old-versions.js';
+import { findRequiredCondition } from './required-condition.js';
 import { conditionRaces } from './simultaneous-conditions.js';
 import { placeOfStaging, unfitStaging, type StagingNeed } from './staging-roots.js';
 import { checkUpload } from './trial-upload.js';
@@ -49,9 +50,16 @@ export async function checkRoot(
   const subject =
     side === 'staging' ? `roots[${root.index}].staging ${formatUri(root.staging)}` : subjectOf(root);
   const findings: Finding[] = [];
+  let policy: Promise<Outcome | undefined> | undefined;
   for (const [check, run] of probe.checks()) {
     deps.stop?.throwIfAborted();
-    const outcome = await run().catch((error: unknown) => explain(error, root));
+    const outcome = await run().catch(async (error: unknown) => {
+      const isDenied = isStoreError(error) && error.details.deniedByPolicy !== undefined;
+      return (
+        (isDenied ? await (policy ??= findRequiredCondition(root, store, deps.random)) : undefined) ??
+        explain(error, root)
+      );
+    });
     const isSame = (other: Finding): boolean =>
       other.status === outcome.status && causeIn(other.message) === causeIn(outcome.message);
     const isRefusal = outcome.status === 'failed' || outcome.status === 'unmet';

@@ -21,6 +21,14 @@ export async function checkJobOutput(root: RootConfig, t: Trial): Promise<Outcom
     try {
       await t.upload([last]);
     } catch (error) {
+      if (isStoreError(error, 'access-denied')) {
+        return {
+          status: 'warn',
+          message:
+            `the store accepts new files, but denies overwrites (${error.message}), as under a policy that requires ` +
+            'If-None-Match. A job is rolled back if it reuses the name of a file.',
+        };
+      }
       if (!isStoreError(error, 'immutable')) throw error;
       if (error.details.code === 'FileAlreadyExists')
         return { status: 'warn', message: `a job fails if it reuses the name of a file: ${error.message}.` };

@@ -1,6 +1,7 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import type { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { openFileShares } from '../../adapters/system/open-files.js';
 import { eachLimit } from '../../app/support/map-limit.js';
 import { MemoryBudget } from '../../app/support/memory-budget.js';
 import type { FileWriter } from '../../client/api.js';
@@ -37,7 +38,8 @@ export async function uploadSource(
 ): Promise<void> {
   const uploaded = new Inventory();
   const memory = new MemoryBudget(bytesInFlight);
-  await eachLimit(sourceFiles(source), partsInFlight, async (file) => {
+  const filesAtOnce = Math.min(partsInFlight, openFileShares().localFiles);
+  await eachLimit(sourceFiles(source), filesAtOnce, async (file) => {
     await memory.run(Math.min(file.size + overheadBytes, maxBytesPerFile), () =>
       uploadFile(writer, `${source.directory}/${file.path}`, file, listener),
     );

@@ -73,7 +73,7 @@ export const store = section('One store: an endpoint with one set of credentials
   maxConnections: integer(
     1,
     10_000,
-    'Maximum number of connections to the store. Parts that go through the daemon have a separate limit of the same size, and the heartbeats of commits do not count. Keep it above `limits.completeConcurrency`, so that a commit leaves connections for other calls.',
+    'Maximum number of connections to the store. Parts that go through the daemon have a separate limit of the same size, and the heartbeats of commits do not count. Keep it above `limits.completeConcurrency`, so that a commit leaves connections for other calls. On Linux, a low `ulimit -n` reduces it.',
   ).prefault(384),
   caFile: path(
     'PEM file with CA certificates to trust for `endpoint`, in addition to the public ones. It is reloaded ' +
