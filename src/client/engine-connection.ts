@@ -1,4 +1,5 @@
 import type { AppContext } from '../app/app.js';
+import { previewCommit } from '../app/decision/preview-commit.js';
 import { withSpaceHolders } from '../app/gc/space-holders.js';
 import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';
@@ -70,6 +71,14 @@ export function connectToEngine(
     dataFiles: (destination, only) => dataFiles(ctx, destination, only, wording),
     previewSetup: (destination, options) =>
       call(destination, () => previewSetup(ctx, destination, options, principal)),
+    previewCommit: (destination, options, paths) =>
+      call(destination, () =>
+        previewCommit(
+          ctx,
+          { destination: parseUri(destination, 'destination'), record: { options, principal } },
+          paths,
+        ),
+      ),
     // The caller would take an error here to mean that its job is not published.
     close: () =>
       app.close().catch((error: unknown) => emitWarnings([`the cleanup failed: ${messageOf(error)}`])),

@@ -1,5 +1,7 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { StoreError } from '../../src/ports/object-store.js';
+import { startCommandLake } from '../support/daemon/command-lake.js';
 import {
   bucket,
   closeAllDaemons,
@@ -143,4 +145,48 @@ it('a writer that may list only its own partition commits', async () => {
     prefix === 't/' ? Promise.reject(new StoreError('access-denied', 'denied')) : list(name, prefix, page);
   await job.commit();
   expect(names(job)).toEqual(['p=1/new']);
+});
+
+it.each(['p=New York', 'p=New%20York'])(
+  'if both spellings have data, %s is replaced with a warning',
+  async (own) => {
+    const job = await prepare(['p=New York/old', 'p=New%20York/old'], [`${own}/new`]);
+    expect(await warningsOf(job)).toEqual([expect.stringContaining('another spelling')]);
+    expect(names(job).filter((name) => name.startsWith(own))).toEqual([`${own}/new`]);
+  },
+);
+
+it.each([
+  ['p=9.0', 'p=9'],
+  ['p=9', 'p=9.00'],
+  ['p=New%20York', 'p=New York'],
+  ['p=Zürich', 'p=Z%C3%BCrich'],
+  ['p=a b%3Aü', 'p=a%20b%3A%C3%BC'],
+  ['p=a%20b,c', 'p=a b,c'],
+  ['p=2026-01-02 03%3A04%3A05', 'p=2026-01-02%2003%3A04%3A05.000000'],
+])('in a table of many pages, an overwrite finds %s for %s without listing them all', async (old, own) => {
+  const others = Array.from({ length: 40 }, (_, index) => `p=${1_000 + index}/old`);
+  const job = await prepare([...others, `${old}/old`], [`${own}/new`]);
+  const list = daemon.memory.list.bind(daemon.memory);
+  let listings = 0;
+  daemon.memory.list = (name, prefix, page) => {
+    if (prefix.startsWith('t/')) listings++;
+    return list(name, prefix, { ...page, maxKeys: 2 });
+  };
+  expect(await warningsOf(job).then(String, String)).toContain(`"${old}"`);
+  expect(listings).toBeLessThan(12);
+});
+
+it.each([
+  ['another spelling', 'p=a%20b/old', '--mode overwrite --scope partitions'],
+  ['unique file names', 'new', '--manifest'],
+])('a dry run of publish fails like the run, which says "%s"', async (text, old, options) => {
+  const { s3, source, run } = await startCommandLake();
+  await s3.memory.put({ bucket: 'lake', key: `t/${old}` }, Buffer.from('old'), {});
+  mkdirSync(`${source}/p=a b`);
+  writeFileSync(`${source}/p=a b/new`, 'new');
+  for (const more of [' --dry-run', '']) {
+    const { code, stderr } = await run(`publish ${source} s3://lake/t ${options}${more}`);
+    expect([code, stderr]).toEqual([3, expect.stringContaining(text)]);
+  }
 });

@@ -7,7 +7,7 @@ import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
-import type { DecisionContext } from './context.js';
+import type { DecisionContext, Writer } from './context.js';
 import { keptFilesWarnings } from './kept-files.js';
 import { listConflicts, type Directory } from './list-conflicts.js';
 import { markerAndManifestsOf } from './marker-and-manifests.js';
@@ -107,7 +107,7 @@ async function* removedObjects(
 }
 
 /** The directories that the job's conflict mode applies to. */
-export async function directoriesOf(job: Job, outputs: OutputKeys): Promise<Directory[]> {
+export async function directoriesOf(job: Writer, outputs: OutputKeys): Promise<Directory[]> {
   const { conflictScope, conflictPaths, allowOtherLocations } = job.record.options;
   switch (conflictScope) {
     case 'destination':

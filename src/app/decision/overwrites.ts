@@ -9,7 +9,7 @@ import type { CommitQueue } from '../turns/commit-queue.js';
 import type { Job } from '../records/job.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';
-import type { DecisionContext } from './context.js';
+import type { DecisionContext, Writer } from './context.js';
 import { existingKeys, type Existing } from './existing-keys.js';
 import type { OutputKeys } from './output-keys.js';
 
@@ -26,7 +26,7 @@ export async function findOverwrites(ctx: DecisionContext, outputs: OutputKeys):
 }
 
 /** Rejects forbidden overwrites, including those outside the conflict scope and those of hidden files. */
-export function refuseOverwrites({ record, destination }: Job, overwrites: readonly string[]): void {
+export function refuseOverwrites({ record, destination }: Writer, overwrites: readonly string[]): void {
   const isNamed = (uri: string): boolean => isDataFile(destination.key, parseUri(uri, 'uri').key);
   const named = record.options.publishManifest === true ? overwrites.find(isNamed) : undefined;
   if (named !== undefined) {

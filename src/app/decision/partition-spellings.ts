@@ -1,47 +1,50 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
-import { decodedName, hasOtherSpellings, typedName } from '../../core/destination/partition-names.js';
+import { decodedName, hasOtherSpellings } from '../../core/destination/partition-names.js';
 import { CommitterError } from '../../core/errors.js';
 import { formatUri, isWithin, joinKey, parentKey, quote, prefixOf, type StoreUri } from '../../core/uri.js';
-import type { Job } from '../records/job.js';
 import { Limit } from '../support/limit.js';
-import { listAll, listPrefixes } from '../support/list-all.js';
+import { listAll } from '../support/list-all.js';
 import { allDone, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import { directoriesOf } from './conflicts.js';
-import type { DecisionContext } from './context.js';
+import type { DecisionContext, Writer } from './context.js';
 import { maxListings } from './list-conflicts.js';
 import { OutputDirectories } from './output-directories.js';
 import type { OutputKeys } from './output-keys.js';
+import { SiblingDirectories, type ListNames, type NamePage } from './sibling-directories.js';
 
 /**
  * Looks for old rows of a replaced partition in a directory that another library has spelled differently. The commit
  * keeps that directory, so readers would get both the old rows and the new ones.
  *
- * @returns a warning if the column's type or a catalog decides whether the directories are one partition.
- * @throws CommitterError DESTINATION_EXISTS if they certainly are.
+ * @returns a warning if the column's type or a catalog decides whether the directories are one partition, or if
+ * both have data already.
+ * @throws CommitterError DESTINATION_EXISTS if the job would certainly split a partition.
  */
 export async function checkPartitionSpellings(
   ctx: DecisionContext,
-  job: Job,
+  job: Writer,
   keys: OutputKeys,
 ): Promise<string[]> {
   const { destination, record } = job;
   const written = new OutputDirectories(destination, keys);
   const limit = Math.min(maxListings, ctx.options.completeConcurrency);
-  const table = new Table(ctx, job, new Limit(limit));
-  const found = await mapLimit(await emptiedDirectories(job, keys), limit, async (own) => {
-    const pairs: { own: string; other: string }[] = [];
+  const emptied = await emptiedDirectories(job, keys);
+  const table = new Table(ctx, job, new Limit(limit), emptied);
+  const found = await mapLimit(emptied, limit, async (own) => {
+    const pairs: { own: string; other: string; isSplit: boolean }[] = [];
     if (!(await written.has(table.uriOf(own)))) return pairs;
-    for (const other of await table.spellingsOf(own))
-      if (!(await written.has(table.uriOf(other))) && (await table.keepsDataIn(other)))
-        pairs.push({ own, other });
+    for (const other of await table.spellingsOf(own)) {
+      if ((await written.has(table.uriOf(other))) || !(await table.keepsDataIn(other))) continue;
+      // A job that may write to other locations has a catalog, which need not list the other directory.
+      const isSame = !record.options.allowOtherLocations && decodedName(own) === decodedName(other);
+      // If both spellings have data, no name that the job could choose would be accepted.
+      pairs.push({ own, other, isSplit: isSame && !(await table.hasDataIn(own)) });
+    }
     return pairs;
   });
   const pairs = found.flat();
-  // A job that may write to other locations has a catalog, which need not list the other directory.
-  const certain = record.options.allowOtherLocations
-    ? undefined
-    : pairs.find(({ own, other }) => decodedName(own) === decodedName(other));
+  const certain = pairs.find(({ isSplit }) => isSplit);
   const shown = certain ?? pairs[0];
   if (shown === undefined) return [];
   const [own, other] = [quote(shown.own), quote(shown.other)];
@@ -58,7 +61,7 @@ export async function checkPartitionSpellings(
 }
 
 /** The directories below the destination that the job replaces, removes or requires to be empty, as relative paths. */
-async function emptiedDirectories(job: Job, keys: OutputKeys): Promise<Set<string>> {
+async function emptiedDirectories(job: Writer, keys: OutputKeys): Promise<Set<string>> {
   const { destination, record } = job;
   const paths = new Set(record.removals?.directories);
   if (record.options.conflictMode !== 'append' && record.options.conflictScope === 'partitions') {
@@ -71,15 +74,23 @@ async function emptiedDirectories(job: Job, keys: OutputKeys): Promise<Set<strin
 
 /** The existing directories of a job's destination. Paths are relative to it. */
 class Table {
-  /** Maps a directory to its subdirectories, which are grouped by {@link typedName}. */
-  readonly #children = new Map<string, Promise<ReadonlyMap<string, readonly string[]>>>();
+  readonly #children = new Map<string, SiblingDirectories>();
+  /** How many of the job's partitions are in or below each directory, by its decoded path. */
+  readonly #partitions = new Map<string, number>();
   readonly #removed: ReadonlySet<string>;
 
   constructor(
     private readonly ctx: DecisionContext,
-    private readonly job: Job,
+    private readonly job: Writer,
     private readonly listings: Limit,
+    partitions: Iterable<string>,
   ) {
+    for (let path of partitions) {
+      while (path !== '') {
+        path = parentKey(path);
+        this.#partitions.set(decodedName(path), (this.#partitions.get(decodedName(path)) ?? 0) + 1);
+      }
+    }
     const { files = [], directories = [] } = job.record.removals ?? {};
     this.#removed = new Set([...files, ...directories].map((path) => this.uriOf(path).key));
   }
@@ -95,19 +106,23 @@ class Table {
     const parent = parentKey(path);
     const name = path.slice(path.lastIndexOf('/') + 1);
     const spellingsIn = async (directory: string): Promise<readonly string[]> =>
-      hasOtherSpellings(name)
-        ? ((await this.#childrenOf(directory)).get(typedName(name)) ?? [])
-        : [joinKey(directory, name)];
+      (hasOtherSpellings(name) ? await this.#childrenOf(directory).spellingsOf(name) : [name]).map((each) =>
+        joinKey(directory, each),
+      );
     // All levels are listed at once, so a table with one spelling costs a single round trip.
     const [parents] = await allDone(this.spellingsOf(parent), spellingsIn(parent));
     return (await allDone(...parents.map(spellingsIn))).flat();
   }
 
-  async keepsDataIn(path: string): Promise<boolean> {
+  keepsDataIn(path: string): Promise<boolean> {
+    return this.hasDataIn(path, (key) => !this.#isRemoved(key));
+  }
+
+  async hasDataIn(path: string, counts: (key: string) => boolean = () => true): Promise<boolean> {
     const uri = this.uriOf(path);
     return this.#ifListable(uri, false, async () => {
       for await (const { key } of listAll(this.ctx.roots.storeOf(uri), uri.bucket, prefixOf(uri)))
-        if (isDataFile(uri.key, key) && !this.#isRemoved(key)) return true;
+        if (isDataFile(uri.key, key) && counts(key)) return true;
       return false;
     });
   }
@@ -116,23 +131,22 @@ class Table {
     return this.#removed.has(key) || (key !== '' && this.#isRemoved(parentKey(key)));
   }
 
-  #childrenOf(directory: string): Promise<ReadonlyMap<string, readonly string[]>> {
-    const children = this.#children.get(directory) ?? this.#listChildren(directory);
+  #childrenOf(directory: string): SiblingDirectories {
+    const uri = this.uriOf(directory);
+    const prefix = prefixOf(uri);
+    const list: ListNames = (start, page) =>
+      this.#ifListable<NamePage>(uri, { names: [] }, async () => {
+        const options = { ...page, delimiter: '/', etagsOptional: true } as const;
+        const { prefixes, next } = await this.ctx.roots
+          .storeOf(uri)
+          .list(uri.bucket, prefix + start, options);
+        return { names: prefixes.map((each) => each.slice(prefix.length, -1)), next };
+      });
+    const children =
+      this.#children.get(directory) ??
+      new SiblingDirectories(list, this.#partitions.get(decodedName(directory)) ?? 1);
     this.#children.set(directory, children);
     return children;
-  }
-
-  async #listChildren(directory: string): Promise<Map<string, string[]>> {
-    const uri = this.uriOf(directory);
-    const list = (): Promise<string[]> =>
-      listPrefixes(this.ctx.roots.storeOf(uri), uri.bucket, prefixOf(uri));
-    const groups = new Map<string, string[]>();
-    for (const prefix of await this.#ifListable(uri, [], list)) {
-      const name = prefix.slice(prefixOf(uri).length, -1);
-      const group = typedName(name);
-      groups.set(group, [...(groups.get(group) ?? []), joinKey(directory, name)]);
-    }
-    return groups;
   }
 
   /** A writer may have access to its own partitions only, which is enough to commit. */

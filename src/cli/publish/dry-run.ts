@@ -1,6 +1,8 @@
 import { statSync } from 'node:fs';
 import type { JobOptions } from '../../client/api.js';
 import type { Connection } from '../../client/connection.js';
+import { emitWarnings } from '../../client/errors.js';
+import { setupOf } from '../../client/job-options.js';
 import { existingData } from '../../client/job.js';
 import { Partitions } from '../../core/destination/partitions.js';
 import { formatUri } from '../../core/uri.js';
@@ -40,6 +42,15 @@ export async function checkChanges(
 ): Promise<void> {
   const changes = plannedChanges(connection, source, options);
   while ((await changes.next()).done !== true);
+}
+
+/** Throws if the commit would refuse the names of the source's files, and otherwise emits its warnings. */
+export async function checkNames(connection: Connection, source: Source, options: JobOptions): Promise<void> {
+  function* paths(): Generator<string> {
+    for (const { path } of sourceFiles(source)) yield path;
+  }
+  const destination = formatUri(source.destination);
+  emitWarnings((await connection.previewCommit?.(destination, setupOf(options).options, paths())) ?? []);
 }
 
 function isFile(path: string): boolean {

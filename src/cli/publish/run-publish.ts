@@ -21,7 +21,7 @@ import { openClientLogger, openLogger } from '../open-logger.js';
 import type { ParsedCommand } from '../options.js';
 import { stopOnSignal } from '../stop-signals.js';
 import { withConfiguration, withoutConfiguration } from '../wording.js';
-import { checkChanges, plannedChanges } from './dry-run.js';
+import { checkChanges, checkNames, plannedChanges } from './dry-run.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
 import { Inventory, pathOf, sourceFiles, type Source } from './source.js';
@@ -184,6 +184,7 @@ async function preview(
     if (change.action === 'delete') deleted++;
     output(change, `${change.action} ${change.path}`);
   }
+  await checkNames(connection, request.source, request.options);
   if (connection.dataFiles !== undefined || request.options.conflictMode === 'append') return deleted;
   note(io, 'Existing files were not checked, because a daemon lists them only for a running job.');
   return undefined;

@@ -33,6 +33,24 @@ export function typedName(name: string): string {
   return decoded.slice(0, start) + (typedValue(value) ?? value);
 }
 
+/** The characters that each library encodes: Dask none, Hive and Spark, Polars, and PyArrow and DuckDB. */
+const escapedSets = [/$^/g, /[\p{Cc}"#%'*/:=?\\{[\]^]/gu, /[^!-~]|[%/:=]/gu, /[^\w.~-]/gu];
+
+/** Listing the names with these beginnings finds the spellings that known libraries give to this partition. */
+export function spellingPrefixes(name: string): string[] {
+  const decoded = Buffer.from(decodedName(name), 'latin1').toString();
+  const column = name.slice(0, name.indexOf('=') + 1);
+  const value = decoded.slice(decoded.indexOf('=') + 1);
+  // `p=1.0/` and `p=1/` sort before `p=10/`, so they are on the first page.
+  const start = decimalValue(value) ?? timestamp.exec(value)?.[1];
+  if (start !== undefined) return [column + start];
+  const escape = (text: string): string =>
+    Buffer.from(text).toString('hex').toUpperCase().replace(/../g, '%$&');
+  const spellings = escapedSets.map((set) => column + value.replace(set, escape));
+  // A decoded value may not be usable in a key.
+  return [...new Set([name, ...spellings])].filter((each) => !/[/\p{Cc}]/u.test(each));
+}
+
 function typedValue(text: string): string | undefined {
   if (boolean.test(text)) return text.toLowerCase();
   if (scientific.test(text)) return String(Number(text));
