@@ -7,7 +7,7 @@ import {
   isStagingEntry,
   stagingMarkerName,
 } from '../core/layout/staging-layout.js';
-import { respelledUri } from '../core/queue/spellings.js';
+import { recordedUri } from '../core/queue/spellings.js';
 import { decodeJobRecord } from '../core/records/job-record.js';
 import { isWithin, parseUri, type StoreUri } from '../core/uri.js';
 import type { CallOptions, ListedObject, ObjectStore } from '../ports/object-store.js';
@@ -44,7 +44,8 @@ export async function recognizeStaging(
       const found = await store.get({ bucket, key: job.key }, call);
       if (found === undefined) return false;
       const { destination } = decodeJobRecord(found.body, job.key);
-      return isWithin(directory, parseUri(respelledUri(directory, destination), 'destination'));
+      const written = recordedUri({ uri: directory, staging: { bucket } }, destination, true);
+      return isWithin(directory, parseUri(written, 'destination'));
     } catch (error) {
       // Another team's key may hide the record. Passing over its staging root would split the queue.
       if (isRefusal(error)) return true;

@@ -12,6 +12,7 @@ afterEach(closeAllDaemons);
 
 const forget = (key = 'monday'): Promise<ForgottenKey> =>
   forgetKey(table.daemon.app.context, key, parseUri(table.uri, 'destination'));
+/** A key has two: the original, and the copy for other names of the bucket. */
 const receipts = (): string[] => table.keys('.used-keys/');
 
 it('forget-key frees one key of one destination, also in a former staging root and if it is damaged', async () => {
@@ -21,7 +22,7 @@ it('forget-key frees one key of one destination, also in a former staging root a
   await table.commit(['c'], keyed, 'p=1');
   await table.start({ roots: [{ uri: `s3a://${bucket}`, staging: '.moved', formerStaging: staging }] });
   expect([await forget(), await forget()]).toMatchObject([{ forgotten: true }, { forgotten: false }]);
-  expect(receipts()).toHaveLength(2);
+  expect(receipts()).toHaveLength(4);
   await table.commit(['d'], keyed);
   expect(table.shared.names()).toEqual(['a', 'b', 'd', 'p=1/c']);
 });
@@ -48,7 +49,7 @@ it('a slow forget-key keeps the receipt of a later run', async () => {
   await table.commit(['b'], keyed);
   release();
   await expect(slow).rejects.toThrow('another job has just used it');
-  expect(receipts()).toHaveLength(1);
+  expect(receipts()).toHaveLength(2);
 });
 
 it.each(['before', 'after'] as const)(

@@ -177,7 +177,7 @@ describe('a key', () => {
     await costOf(append);
     const { requests, rounds, reruns } = await costOf(append);
     expect(reruns).toBe(0);
-    expect(await costOf(keyed)).toEqual({ requests: requests + 2, rounds: rounds + 2, reruns: 3 });
+    expect(await costOf(keyed)).toEqual({ requests: requests + 5, rounds: rounds + 2, reruns: 6 });
   });
 });
 

@@ -177,7 +177,7 @@ describe('a dead run', () => {
   );
 
   it.each([
-    [['day=1/compacted'], 1],
+    [['day=1/compacted'], 2],
     [[], 0],
   ])('that appended under old names and is replaced by %j has %i receipts', async (others, receipts) => {
     await table.put(...names);

@@ -60,7 +60,7 @@ it('gc keeps a receipt that it may not read', async () => {
     op === 'get' && key.includes('.used-keys/') ? { fail: 'before', kind: 'access-denied' } : undefined,
   );
   await collect(scene, 'daemon');
-  expect(receiptsOf(scene)).toHaveLength(1);
+  expect(receiptsOf(scene)).toHaveLength(2);
 });
 
 it('automatic gc reads a bounded number of kept receipts, and still expires newer ones', async () => {
@@ -77,6 +77,6 @@ it('automatic gc reads a bounded number of kept receipts, and still expires newe
   );
   scene.later(31 * day);
   await collect(scene, 'daemon');
-  expect(receiptsOf(scene)).toHaveLength(1_301);
+  expect(receiptsOf(scene)).toHaveLength(1_302);
   expect(scene.operator.faults.calls.filter(({ op }) => op === 'get').length).toBeLessThan(1_100);
 });

@@ -3,7 +3,7 @@ import { isCommitterError } from '../../core/errors.js';
 import { damageKey, type DamageName } from '../../core/layout/damage-layout.js';
 import { intentFor } from '../../core/queue/layout.js';
 import { areasOverlap } from '../../core/queue/order.js';
-import { respelledUri } from '../../core/queue/spellings.js';
+import { recordedUri } from '../../core/queue/spellings.js';
 import { decodeDamage, type DamageEntry, type DamageRecord } from '../../core/records/damage-record.js';
 import { formatUri, parseUri } from '../../core/uri.js';
 import type { QueueContext } from '../queue/context.js';
@@ -164,8 +164,7 @@ export class Damage {
     }
   }
 
-  /** Only a staging root inside the bucket proves that another scheme names the same bucket. */
   #spelled(uri: string): string {
-    return this.root.staging.scheme === undefined ? respelledUri(this.root.uri, uri) : uri;
+    return recordedUri(this.root, uri, `${uri}/`.startsWith(`${this.destination}/`));
   }
 }

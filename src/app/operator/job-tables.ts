@@ -4,7 +4,7 @@ import { Damage, type DamagedFiles } from '../damage/damage.js';
 import { findTroubles, type Trouble } from '../damage/troubles.js';
 import type { JobContext } from '../job/context.js';
 import { listDamage, type Queue } from '../queue/list-queue.js';
-import { isCopy } from '../records/copies.js';
+import { isCopy, mayBeOriginal } from '../records/copies.js';
 import { stagingName, type Root } from '../records/roots.js';
 import type { JobSummary } from './job-summary.js';
 
@@ -15,11 +15,8 @@ export function withTable<T extends JobSummary>(
   job: T,
   troubles: readonly Trouble[],
 ): T {
-  if (
-    job.destination !== '' &&
-    isCopy(ctx.roots, { root, destination: parseUri(job.destination, 'destination') })
-  )
-    return { ...job, state: 'copy' };
+  const place = job.destination !== '' && { root, destination: parseUri(job.destination, 'destination') };
+  if (place !== false && isCopy(ctx.roots, place) && !mayBeOriginal(place)) return { ...job, state: 'copy' };
   const trouble = troubles.find(({ token }) => token === job.token);
   if (trouble === undefined) return job;
   const destination = job.destination === '' ? trouble.destination : job.destination;

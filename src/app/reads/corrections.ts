@@ -1,7 +1,8 @@
 import { PackedList } from '../../core/collections/packed-list.js';
 import { TextSet } from '../../core/collections/text-set.js';
 import type { ListedDirectories } from '../../core/destination/listed-directories.js';
-import { respelledUri } from '../../core/queue/spellings.js';
+import { everywhere } from '../../core/queue/layout.js';
+import { recordedUri } from '../../core/queue/spellings.js';
 import { decodeChanges, type Change } from '../../core/records/change-record.js';
 import { isBeingWritten } from '../../core/layout/staging-layout.js';
 import type { Context } from '../context.js';
@@ -85,8 +86,7 @@ export class Corrections {
   #note(job: ListedChange, batch: readonly Change[], { added, removed, asListed }: JobChanges): void {
     for (const change of batch) {
       const written = 'add' in change ? change.add : change.remove;
-      // Only a staging root inside the bucket proves that another scheme names the same bucket.
-      const uri = job.root.staging.scheme === undefined ? respelledUri(job.root.uri, written) : written;
+      const uri = recordedUri(job.root, written, job.area !== everywhere);
       if (this.directories.positionsOf(uri).length === 0) continue;
       if (this.#changed.has(uri)) throw new Disturbed(job);
       this.#changed.add(uri);

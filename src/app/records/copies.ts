@@ -1,4 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
+import { mayBeOneBucket } from '../../core/queue/spellings.js';
+import { jobCommand } from '../../core/text/job-command.js';
 import { formatUri, isWithin } from '../../core/uri.js';
 import type { Job } from './job.js';
 import type { Root, Roots } from './roots.js';
@@ -13,11 +15,20 @@ export function isCopy(roots: Roots, { root, destination }: Pick<Job, 'root' | '
   return owners.length > 0 && !owners.map(stagingUri).includes(stagingUri(root));
 }
 
-export function copyRefusal({ root, token, record }: Job): CommitterError {
+/** True if the job may be no copy, but the original, which another name of its bucket shows a second time. */
+export function mayBeOriginal({ root, destination }: Pick<Job, 'root' | 'destination'>): boolean {
+  const { scheme = root.uri.scheme, bucket } = root.staging;
+  return bucket !== destination.bucket && mayBeOneBucket({ scheme, bucket }, destination);
+}
+
+export function copyRefusal(job: Job): CommitterError {
+  const { root, token, record } = job;
   const staging = stagingUri(root);
   return new CommitterError(
     'UNSUPPORTED',
-    `job ${token} in ${staging} counts as a copy and was not changed, because jobs for ${record.destination} use another staging root. If it is a copy, delete ${staging}/.queue/${token}/ and ${staging}/${token}/. If the staging root has moved, add the old one to roots[].formerStaging`,
+    mayBeOriginal(job)
+      ? `job ${token} in ${staging} was not changed, because it writes to ${record.destination}, and an access point's alias does not show whether that is the same bucket. End the job with \`${jobCommand('repair', token, [record.destination])}\``
+      : `job ${token} in ${staging} counts as a copy and was not changed, because jobs for ${record.destination} use another staging root. If it is a copy, delete ${staging}/.queue/${token}/ and ${staging}/${token}/. If the staging root has moved, add the old one to roots[].formerStaging`,
   );
 }
 

@@ -2,6 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import { readMarginMs, settledMs, type Read } from '../../core/job/stale-read.js';
 import { areaOf } from '../../core/layout/change-layout.js';
 import { notesPrefix, parseNoteKey } from '../../core/layout/rerun-layout.js';
+import { withoutBucket } from '../../core/queue/layout.js';
 import { Scope } from '../../core/queue/scope.js';
 import { respelledScope } from '../../core/queue/spellings.js';
 import { decodeNote, type RepairNote } from '../../core/records/repair-note.js';
@@ -37,7 +38,7 @@ export async function findRepairSince(
 }
 
 async function repairsIn(ctx: QueueContext, root: Root, directory: StoreUri, read: Read): Promise<Repair[]> {
-  const listed = await listNotes(root, areaOf(directory));
+  const listed = await listNotes(root, withoutBucket(areaOf(directory)));
   if (listed.length === 0) return [];
   // The store's time is a little old when it arrives. That makes a note look newer, which is the safe side.
   const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
@@ -74,7 +75,8 @@ async function listNotes({ store, staging }: Root, area: string): Promise<Listed
   const objects = listAll(store, staging.bucket, notesPrefix(staging.key), { etagsOptional: true });
   for await (const { key, lastModifiedMs } of objects) {
     const name = parseNoteKey(staging.key, key);
-    if (name !== undefined && (name.area.startsWith(area) || area.startsWith(name.area)))
+    const path = withoutBucket(name?.area ?? '');
+    if (name !== undefined && (path.startsWith(area) || area.startsWith(path)))
       notes.push({ key, token: name.token, writtenMs: lastModifiedMs });
   }
   return notes;

@@ -1,4 +1,10 @@
-import { hashOfKey, hashOfKeyOnVolume, receiptKey } from '../../core/layout/rerun-layout.js';
+import {
+  hashOfKey,
+  hashOfKeyInBucket,
+  hashOfKeyOnVolume,
+  receiptKey,
+} from '../../core/layout/rerun-layout.js';
+import { hasAccessPoints, isStagedInOwnBucket } from '../../core/queue/spellings.js';
 import { decodeReceipt, encodeReceipt, type Receipt } from '../../core/records/receipt.js';
 import type { KeyHashes } from '../../core/records/ticket.js';
 import type { StoreUri } from '../../core/uri.js';
@@ -15,17 +21,22 @@ export interface Target {
   readonly destination: StoreUri;
 }
 
-export function keyHashesOf({ root: { staging }, destination }: Target, key: string | undefined): KeyHashes {
+export function keyHashesOf(target: Target, key: string | undefined): KeyHashes {
   if (key === undefined) return {};
-  return {
-    keyHash: hashOfKey(destination, key, staging.scheme),
-    volumeKeyHash:
-      destination.scheme === 'file' ? hashOfKeyOnVolume(destination, key, staging.key) : undefined,
-  };
+  const keyHash = hashOfKey(target.destination, key, target.root.staging.scheme);
+  return { keyHash, volumeKeyHash: hashForOtherNames(target, key) };
+}
+
+/** Other writers may reach the table at another mount point, or through the alias of an access point. */
+function hashForOtherNames({ root, destination }: Target, key: string): string | undefined {
+  if (destination.scheme === 'file') return hashOfKeyOnVolume(destination, key, root.staging.key);
+  return hasAccessPoints(destination.scheme) && isStagedInOwnBucket(root)
+    ? hashOfKeyInBucket(destination, key)
+    : undefined;
 }
 
 /**
- * On a disk, this writes a copy for other mount points, and the original for older releases. An existing receipt stays.
+ * This writes a copy for the table's other names, and the original for older releases. An existing receipt stays.
  * It is not decoded, so that a damaged one cannot keep a job from ending.
  */
 export async function writeReceipt(
@@ -66,8 +77,11 @@ export async function readReceipt(
   target: Target,
   key: string,
 ): Promise<Receipt | undefined> {
-  const found = await mapLimit(receiptPlaces(target, key), ctx.options.recordConcurrency, ({ root, hash }) =>
+  const places = receiptPlaces(target, key);
+  const found = await mapLimit(places, ctx.options.recordConcurrency, ({ root, hash }) =>
     new RecordStore(root).read(receiptKey(root.staging.key, hash), decodeReceipt),
   );
-  return found.find((each) => each !== undefined)?.value;
+  // The `jobs forget-key` of an older release removes only the original, so its own copy must not revive a key.
+  return found.find((each) => each !== undefined && !places.some(({ hash }) => hash === each.value.copyOf))
+    ?.value;
 }

@@ -1,4 +1,5 @@
 import { areaOf } from '../layout/change-layout.js';
+import { withoutBucket } from '../queue/layout.js';
 import { isDataFile } from './data-objects.js';
 import { formatUri, type StoreUri } from '../uri.js';
 
@@ -22,7 +23,7 @@ export class ListedDirectories {
     for (const [index, uri] of directories) {
       if (this.#indexes.get(prefixOf(uri))?.push(index) === undefined)
         this.#indexes.set(prefixOf(uri), [index]);
-      this.#areas.add(areaOf(uri));
+      this.#areas.add(withoutBucket(areaOf(uri)));
     }
     for (const area of this.#areas) for (const start of startsOf(area)) this.#areasAbove.add(start);
     this.outermost = [...directories]
@@ -35,9 +36,10 @@ export class ListedDirectories {
     return this.#containing(uri).filter(({ path }) => path !== '' && isDataFile('', path));
   }
 
-  /** False if a job with this area cannot change any of the directories. */
+  /** False if a job with this area cannot change any of the directories, under any name of their bucket. */
   overlaps(area: string): boolean {
-    return this.#areasAbove.has(area) || startsOf(area).some((start) => this.#areas.has(start));
+    const path = withoutBucket(area);
+    return this.#areasAbove.has(path) || startsOf(path).some((start) => this.#areas.has(start));
   }
 
   /** The outermost directory comes first. */

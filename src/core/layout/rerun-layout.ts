@@ -32,6 +32,11 @@ export function hashOfKeyOnVolume(destination: StoreUri, idempotencyKey: string,
   return sha256Hex(JSON.stringify([posix.relative(`/${stagingKey}`, `/${destination.key}`), idempotencyKey]));
 }
 
+/** For a staging root in the destination's own bucket. The result is the same under every name of that bucket. */
+export function hashOfKeyInBucket(destination: StoreUri, idempotencyKey: string): string {
+  return hashOfKey({ ...destination, bucket: '' }, idempotencyKey);
+}
+
 export function receiptKey(stagingKey: string, keyHash: string): string {
   return joinKey(stagingKey, `${receiptsDirectory}/${keyHash}`);
 }

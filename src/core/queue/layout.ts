@@ -56,6 +56,11 @@ export function intentFor(destination: StoreUri, isExclusive: boolean): Intent {
   return { isExclusive, destination: sha256Hex(formatUri(destination)).slice(0, 16), area: hashes.join('') };
 }
 
+/** The part of an area that is the same under every name of its bucket. */
+export function withoutBucket(area: string): string {
+  return area.slice(4);
+}
+
 export function intentKey(stagingKey: string, name: QueueName, intent: Intent, caller: string): string {
   const mode = intent.isExclusive ? 'exclusive' : 'shared';
   return keyOf(stagingKey, name, `intent.${mode}.${intent.destination}.${intent.area}.${caller}`);

@@ -1,10 +1,12 @@
 import type { StoreUri } from '../uri.js';
-import { intentFor, type Intent } from './layout.js';
+import { everywhere, intentFor, withoutBucket, type Intent } from './layout.js';
 import { Scope } from './scope.js';
+
+type Bucket = Pick<StoreUri, 'scheme' | 'bucket'>;
 
 /**
  * Cloud Storage and OSS also speak S3, so one bucket can be `gs://lake` to one writer and `s3a://lake` to another. Both
- * then share a queue. These functions translate the other writer's entries into the scheme of the reader's root.
+ * then share a queue. These functions translate the other writer's entries into the names of the reader's root.
  */
 const otherSchemes: Readonly<Record<string, readonly string[]>> = {
   s3: ['gs', 'oss'],
@@ -12,29 +14,68 @@ const otherSchemes: Readonly<Record<string, readonly string[]>> = {
   oss: ['s3'],
 };
 
-/** The result keeps the original intent, because its short hash may also be that of another bucket. */
+/** The alias of an access point is another name of a bucket, but does not say of which. */
+const accessPointAlias = /-(?:s3|oss)alias$/;
+
+export function hasAccessPoints(scheme: string): boolean {
+  return scheme === 's3' || scheme === 'oss';
+}
+
+export function mayBeOneBucket(a: Bucket, b: Bucket): boolean {
+  if (a.scheme !== b.scheme && otherSchemes[a.scheme]?.includes(b.scheme) !== true) return false;
+  return a.bucket === b.bucket || accessPointAlias.test(a.bucket) || accessPointAlias.test(b.bucket);
+}
+
+/** Adds the intent as it would be in the root's bucket. A hash does not show an alias, so the tickets decide. */
 export function intentSpeller(root: StoreUri): (intent: Intent) => Intent[] {
   const areaOf = (scheme: string): string => intentFor({ scheme, bucket: root.bucket, key: '' }, false).area;
   const own = areaOf(root.scheme);
   const others = (otherSchemes[root.scheme] ?? []).map(areaOf);
+  const mayBeHere = ({ area }: Intent): boolean =>
+    hasAccessPoints(root.scheme)
+      ? area !== everywhere && !area.startsWith(own)
+      : others.some((other) => area.startsWith(other));
   return (intent) =>
-    others.some((other) => intent.area.startsWith(other))
-      ? [intent, { ...intent, area: own + intent.area.slice(own.length) }]
-      : [intent];
+    mayBeHere(intent) ? [intent, { ...intent, area: own + withoutBucket(intent.area) }] : [intent];
 }
 
 export function respelledScope({ scheme, bucket }: StoreUri, scope: Scope): Scope {
   const isAlias = (uri: StoreUri): boolean =>
-    uri.bucket === bucket && otherSchemes[scheme]?.includes(uri.scheme) === true;
+    (uri.scheme !== scheme || uri.bucket !== bucket) && mayBeOneBucket({ scheme, bucket }, uri);
   const aliases = [...scope].filter(({ uri }) => isAlias(uri));
   if (aliases.length === 0) return scope;
   return new Scope([
     ...scope,
-    ...aliases.map(({ uri, isShallow }) => ({ uri: { ...uri, scheme }, isShallow })),
+    ...aliases.map(({ uri, isShallow }) => ({ uri: { ...uri, scheme, bucket }, isShallow })),
   ]);
 }
 
 export function respelledUri({ scheme, bucket }: StoreUri, uri: string): string {
   const other = otherSchemes[scheme]?.find((each) => uri.startsWith(`${each}://${bucket}/`));
   return other === undefined ? uri : scheme + uri.slice(other.length);
+}
+
+/** A root, as far as the names in its staging root depend on it. */
+interface Staged {
+  readonly uri: StoreUri;
+  readonly staging: { readonly scheme?: string; readonly bucket: string };
+}
+
+/** All writers that find such a staging root in their own bucket have the same bucket, whatever they call it. */
+export function isStagedInOwnBucket({ uri, staging }: Staged): boolean {
+  return staging.scheme === undefined && staging.bucket === uri.bucket;
+}
+
+/**
+ * Translates a URI from a record in the root's staging root. Only a staging root inside the bucket proves
+ * that another name means the same bucket.
+ *
+ * @param isInDestination false if the URI may be in another bucket than the destination of the record's job.
+ */
+export function recordedUri(root: Staged, uri: string, isInDestination: boolean): string {
+  if (root.staging.scheme !== undefined) return uri;
+  const [start = '', scheme = '', bucket = ''] = /^(\w+):\/\/([^/]+)/.exec(uri) ?? [];
+  return isInDestination && isStagedInOwnBucket(root) && mayBeOneBucket(root.uri, { scheme, bucket })
+    ? `${root.uri.scheme}://${root.uri.bucket}${uri.slice(start.length)}`
+    : respelledUri(root.uri, uri);
 }

@@ -23,7 +23,7 @@ export interface Receipt {
   /** The job wrote no data, so a run that has data does not repeat it. */
   readonly isEmpty?: true | undefined;
   readonly writeName?: string | undefined;
-  /** Set in the second copy of a receipt on a disk. It is the hash that names the first. */
+  /** Set in the copy for a table's other names. It is the hash that names the first. */
   readonly copyOf?: string | undefined;
   readonly retention?: KeyRetention | undefined;
   readonly at: string;

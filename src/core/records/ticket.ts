@@ -14,7 +14,7 @@ export interface Ticket {
    * still read the ticket. They can ignore it, since their jobs have no key.
    */
   readonly keyHash?: string | undefined;
-  /** On a disk, a second hash that is the same wherever the volume is mounted. */
+  /** A second hash that is the same at every mount point of a volume, and under every name of a bucket. */
   readonly volumeKeyHash?: string | undefined;
 }
 

@@ -69,7 +69,7 @@ it(`a daemon of ${olderRelease} rejects a keyed job, and serves other jobs next 
   expect(await gc.exit(), gc.child.output).toBe(0);
   expect(
     double.memory.objects(bucket).filter(({ key }) => /\/\.(used-keys|repairs)\//.test(key)),
-  ).toHaveLength(2);
+  ).toHaveLength(3);
   expect(await jobOf({ destination }).setup(keyed)).toMatchObject({ committedBy: first.token });
 });
 
