@@ -1,13 +1,19 @@
-"""Interrupts jobs at random moments, and retries them: `interrupted_worker.py TABLE COUNT SEED`.
+"""Interrupts and retries jobs, and prints their number: `interrupted_worker.py TABLE [COUNT SEED]`.
 
-It ends after COUNT interrupted jobs, and prints the number of all jobs.
+With COUNT, a time limit interrupts that many jobs at random moments. Without it, one job is
+interrupted at each place where its thread has just taken a lock.
 """
 
 import faulthandler
+import itertools
 import random
 import signal
 import sys
 import time
+import traceback
+from contextlib import suppress
+from types import FrameType
+from typing import Any
 
 import commitbridge
 
@@ -27,7 +33,32 @@ def write(table: str, number: int) -> None:
                 file.write(b"%09d\n" % number * rows)
 
 
-def main(table: str, count: str, seed: str) -> None:
+def after_each_lock(table: str) -> None:
+    """A signal handler runs when a C function has returned, which is when a profiler is called."""
+    kept: dict[object, BaseException] = {}
+
+    def interrupt(frame: FrameType, event: str, function: Any) -> None:
+        is_lock = event == "c_return" and function.__name__ in ("acquire", "__enter__")
+        if is_lock and frame.f_globals["__name__"] != "logging":
+            place = tuple(
+                each.f_code for each, _ in itertools.islice(traceback.walk_stack(frame), 3)
+            )
+            if place not in kept:
+                raise kept.setdefault(place, TimeLimitError())
+
+    for jobs in itertools.count():
+        faulthandler.dump_traceback_later(200, exit=True)
+        with suppress(TimeLimitError):
+            sys.setprofile(interrupt)
+            write(table, jobs)
+        sys.setprofile(None)
+        write(table, jobs)
+        if len(kept) == jobs:
+            print(jobs + 1)
+            return
+
+
+def at_random_moments(table: str, count: str, seed: str) -> None:
     moments = random.Random(seed)
     signal.signal(signal.SIGALRM, on_alarm)
     kept: list[BaseException] = []  # A traceback keeps all that the interrupted frames refer to.
@@ -48,4 +79,7 @@ def main(table: str, count: str, seed: str) -> None:
     print(jobs)
 
 
-main(*sys.argv[1:])
+if len(sys.argv) > 2:
+    at_random_moments(*sys.argv[1:])
+else:
+    after_each_lock(sys.argv[1])

@@ -183,15 +183,21 @@ def test_a_job_works_after_the_main_thread_has_ended(tmp_path: Path, start: str)
 
 
 @pytest.mark.parametrize(
-    ("is_local", "count"),
-    [(True, 25), *(pytest.param(each, 500, marks=pytest.mark.full) for each in (False, True))],
+    ("is_local", "moments"),
+    [
+        pytest.param(True, [], id="after each lock"),
+        pytest.param(True, [10, SEED], id="10 on a disk"),
+        pytest.param(True, [500, SEED], id="500 on a disk", marks=pytest.mark.full),
+        pytest.param(False, [500, SEED], id="500 on S3", marks=pytest.mark.full),
+    ],
 )
 @pytest.mark.usefixtures("aws")
 def test_a_worker_survives_time_limits_and_publishes_each_job_once(
-    lake: Lake, destination: str, tmp_path: Path, count: int, is_local: bool
+    lake: Lake, destination: str, tmp_path: Path, moments: list[object], is_local: bool
 ) -> None:
     program = (HERE / "interrupted_worker.py").read_text()
-    jobs = int(run(program, tmp_path if is_local else destination, count, SEED).stdout)
+    jobs = int(run(program, tmp_path if is_local else destination, *moments).stdout)
+    assert jobs > 1
     stored = files_in(tmp_path) if is_local else lake.read(destination)
     rows = Counter(line for content in stored.values() for line in content.split())
     assert rows == {b"%09d" % number: 1 + 3_000 for number in range(jobs)}

@@ -49,6 +49,10 @@ class Latch:
         return self.is_set
 
 
+def _nothing() -> None:
+    pass
+
+
 class Work(Generic[_Result]):
     """A function that runs once, and its result."""
 
@@ -58,7 +62,7 @@ class Work(Generic[_Result]):
         self._result: _Result
         self._error: BaseException | None = None
         self._is_cancelled = False
-        self._stop: Callable[[], object] = lambda: None
+        self._stop: Callable[[], object] = _nothing
 
     def run(self) -> None:
         outer = _running.set(self)
@@ -68,6 +72,8 @@ class Work(Generic[_Result]):
         except BaseException as error:
             self._error = error
         finally:
+            # This frees a gRPC call here, where no signal can interrupt its finalizer.
+            self._stop = _nothing
             _running.reset(outer)
             self.done.set()
 
