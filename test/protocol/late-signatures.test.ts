@@ -50,14 +50,8 @@ describe.each([
   });
 
   it('a commit fails with STORE_ACCESS_DENIED after the third rejected signature', async () => {
-    // A conditional DELETE gets one more try without its condition.
-    const job = await overwriteThatMeets([
-      late,
-      'conflict',
-      late,
-      late,
-      ...(request === 'delete' ? ([late] as const) : []),
-    ]);
+    // A conditional DELETE gets one more try without its condition, and the marker one with If-None-Match.
+    const job = await overwriteThatMeets([late, 'conflict', late, late, late]);
     await expectError(job.commit(), 'STORE_ACCESS_DENIED');
   });
 });
