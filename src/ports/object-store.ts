@@ -233,6 +233,12 @@ export interface ObjectStore {
   /** Returns the bucket's lifecycle rules, or `undefined` if the store does not report them. */
   lifecycle(bucket: string, call?: CallOptions): Promise<readonly LifecycleRule[] | undefined>;
 
+  /**
+   * Opens the connections that `count` concurrent requests to a bucket will need, and sends nothing on them.
+   * This is only a hint: it never fails, and it waits for at most a second.
+   */
+  connectAhead?(bucket: string, count: number): Promise<void>;
+
   /** Releases sockets and timers. The store must not be used afterwards. */
   close(): Promise<void>;
 }

@@ -218,6 +218,10 @@ export class AzureObjectStore implements ObjectStore {
     return Promise.resolve(undefined);
   }
 
+  connectAhead(bucket: string, count: number): Promise<void> {
+    return this.#blobs.connection.connectAhead(bucket, count);
+  }
+
   close(): Promise<void> {
     this.#blobs.connection.close();
     return Promise.resolve();

@@ -226,6 +226,11 @@ export abstract class InterceptedStore implements ObjectStore {
     return this.through('lifecycle', { bucket, key: '' }, call, (at) => this.inner.lifecycle(bucket, at));
   }
 
+  /** Connecting sends no request either. */
+  async connectAhead(bucket: string, count: number): Promise<void> {
+    await this.inner.connectAhead?.(bucket, count);
+  }
+
   close(): Promise<void> {
     return this.inner.close();
   }

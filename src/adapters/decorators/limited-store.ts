@@ -37,6 +37,10 @@ export class LimitedStore extends InterceptedStore {
     this.transfers = new Slots(options.transfers);
   }
 
+  override connectAhead(bucket: string, count: number): Promise<void> {
+    return super.connectAhead(bucket, Math.min(count, this.requests.capacity));
+  }
+
   protected around<T>({ kind }: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     const slots = call.isUrgent === true ? this.urgent : kind === 'part' ? this.transfers : this.requests;
     if (call.signal?.aborted === true) return Promise.reject(cancelled(call.signal));
@@ -79,6 +83,11 @@ export class Slots {
   constructor(private readonly count: number) {
     if (!(count >= 1)) throw new RangeError(`the request limit must be at least 1; got ${count}`);
     this.limit = count;
+  }
+
+  /** How many requests may be in flight at present. */
+  get capacity(): number {
+    return Math.floor(this.limit);
   }
 
   tryToTake(): boolean {

@@ -23,6 +23,8 @@ export interface TransportOptions extends SocketOptions {
 export interface Transport {
   /** @throws StoreError if no complete response arrives. */
   send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer>;
+  /** Opens connections to an origin that has had a request, until `count` are open. It never rejects. */
+  connectAhead?(origin: string, count: number): Promise<void>;
   close(): void;
 }
 
@@ -46,6 +48,10 @@ export class LeanTransport implements Transport {
     } catch (error) {
       return fail(error);
     }
+  }
+
+  async connectAhead(origin: string, count: number): Promise<void> {
+    await this.pools.get(origin)?.connectAhead(count);
   }
 
   close(): void {

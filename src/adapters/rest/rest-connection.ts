@@ -78,6 +78,8 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   private readonly requests: Transport;
   /** Part uploads have their own connections, so that large transfers do not delay small requests. */
   private readonly parts: Transport;
+  /** Where each bucket last responded. */
+  private readonly origins = new Map<string, string>();
 
   constructor(
     private readonly signer: Signer<Credentials>,
@@ -112,6 +114,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     for (let hasMoved = false; ; hasMoved = true) {
       const signed = await this.signer.sign(request, credentials, this.time.nowMs());
       const answer = await this.transmit(transport, signed, signal);
+      if (request.jsonPath === undefined) this.origins.set(request.bucket, signed.origin);
       const isRefused = answer.status >= 300 && isExpected?.(answer) !== true;
       if (!isRefused || hasMoved || this.signer.hasMoved?.(request.bucket, signed, answer) !== true)
         return this.checkResponse(answer, request, credentials, isExpected);
@@ -156,6 +159,12 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     return this.checkResponse(answer, { method, needs, headers }, credentials).catch((error: unknown) => {
       throw failureOfSignedUrl(error);
     });
+  }
+
+  /** Does nothing for a bucket that has never responded, because its address may still be wrong. */
+  async connectAhead(bucket: string, count: number): Promise<void> {
+    const origin = this.origins.get(bucket);
+    if (origin !== undefined) await this.requests.connectAhead?.(origin, count);
   }
 
   close(): void {

@@ -255,6 +255,10 @@ export abstract class RestObjectStore implements ObjectStore {
     return lifecycleOf(this.ask(call), bucket);
   }
 
+  connectAhead(bucket: string, count: number): Promise<void> {
+    return this.connection.connectAhead(bucket, count);
+  }
+
   close(): Promise<void> {
     this.connection.close();
     return Promise.resolve();

@@ -16,7 +16,7 @@ import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
 /** Returns an S3 adapter in which the AWS SDK builds, signs and sends every request. */
 export function awsSdkStore(options: S3StoreOptions, clock: Clock): S3ObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, sendByAwsSdk);
+  const transport = (): SdkTransport => new SdkTransport(options, sendByAwsSdk, clock);
   const connection = new RestConnection(new AwsSdkSigner(options, clock), options, clock, transport);
   return new S3ObjectStore(options, clock, connection);
 }

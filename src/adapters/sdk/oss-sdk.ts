@@ -16,7 +16,7 @@ import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
 /** Returns an OSS adapter in which ali-oss builds, signs and sends every request. */
 export function ossSdkStore(options: OssStoreOptions, clock: Clock): OssObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, sendByOssSdk);
+  const transport = (): SdkTransport => new SdkTransport(options, sendByOssSdk, clock);
   const connection = new RestConnection(new OssSdkSigner(options, clock), options, clock, transport);
   return new OssObjectStore(options, clock, undefined, connection);
 }

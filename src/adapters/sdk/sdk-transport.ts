@@ -2,6 +2,7 @@ import { Agent } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import { Readable } from 'node:stream';
 import type { CallSignal } from '../../ports/call-signal.js';
+import type { Clock } from '../../ports/clock.js';
 import { pieceBytes } from '../http/http1/connection.js';
 import type { OnHead } from '../http/http1/http.js';
 import { ClientClosed } from '../http/http1/pool.js';
@@ -20,7 +21,10 @@ export interface SdkResponse extends Omit<HttpAnswer, 'body'> {
   readonly body: AsyncIterable<Buffer>;
 }
 
-/** Adapts an SDK's HTTP client. The store's `caFile` and `proxy` apply, because this class opens the sockets. */
+/**
+ * Adapts an SDK's HTTP client. The store's `caFile` and `proxy` apply, because this class opens the sockets. It
+ * opens none ahead, because the SDK's CPU time per request limits a commit more than the handshakes do.
+ */
 export class SdkTransport implements Transport {
   private readonly agents = new Map<string, Agent>();
   private readonly inFlight = new Set<AbortController>();
@@ -29,6 +33,7 @@ export class SdkTransport implements Transport {
   constructor(
     private readonly options: TransportOptions,
     private readonly sendBySdk: SdkSend,
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {}
 
   async send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
@@ -69,7 +74,7 @@ export class SdkTransport implements Transport {
     if (this.isClosed) throw new ClientClosed();
     let agent = this.agents.get(origin);
     if (agent === undefined) {
-      const sockets = new Sockets(origin, this.options);
+      const sockets = new Sockets(origin, this.options, this.clock);
       agent = new (sockets.isTls ? TlsAgent : Agent)({
         keepAlive: true,
         maxSockets: this.options.maxSockets,

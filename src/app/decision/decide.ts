@@ -4,6 +4,7 @@ import type { JobState } from '../../core/job/job-state.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
 import { isoNow } from '../context.js';
+import { connectForFiles } from '../publication/connect-ahead.js';
 import { ensureManifests } from '../publication/manifests.js';
 import { findOldMarker } from '../publication/old-markers.js';
 import type { Known } from '../publication/publication.js';
@@ -170,6 +171,8 @@ async function queueAndJudge(
     hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),
     async read() {
       queue.progress.begin('planning');
+      // The handshakes overlap the remaining rounds. They start only now, because idle connections expire.
+      ctx.background.start('connect ahead', () => connectForFiles(ctx, winners.sets));
       const added = named.hasNoRows === true ? [] : winners.sets.added;
       const run = { key, writeName: job.record.writeName, added };
       const checked = checkRerun(ctx, job, run, named.read);

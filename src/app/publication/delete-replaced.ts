@@ -33,14 +33,10 @@ export async function deleteReplaced(commit: Commit): Promise<boolean> {
   // Another call's plan may be old. Timestamps then detect an object that was rewritten with identical bytes.
   const decidedMs = decidedHere ? Infinity : await deciding.decidedMs();
   if (decidedMs === undefined) return false;
-  const { completeConcurrency, commitRateBesideCalls } = ctx.options;
-  // A batch cannot compare timestamps or keep a steady rate. It gains nothing if all single deletes can run at once.
-  const triesBatches =
-    decidedHere && commitRateBesideCalls === undefined && deletions.length > completeConcurrency;
   let isFenceOpen = true;
   async function* groupsToDelete(phase: Iterable<Deletion>): AsyncGenerator<readonly Deletion[]> {
     for (const round of groupsOf(phase, filesPerRound)) {
-      const isBatched = triesBatches && !round.some(isDirectory);
+      const isBatched = triesBatches(commit) && !round.some(isDirectory);
       const left = isBatched ? await deleteInBatches(commit, round) : round;
       if (left === undefined) isFenceOpen = false;
       else progress.advance(round.length - left.length);
@@ -56,6 +52,12 @@ export async function deleteReplaced(commit: Commit): Promise<boolean> {
     });
   }
   return (await requireStreamLogsGone(commit)) && isFenceOpen;
+}
+
+/** A batch cannot compare timestamps or keep a steady rate. It gains nothing if all single deletes can run at once. */
+export function triesBatches({ ctx, plan, decidedHere }: Commit): boolean {
+  const { completeConcurrency, commitRateBesideCalls } = ctx.options;
+  return decidedHere && commitRateBesideCalls === undefined && plan.deletions.length > completeConcurrency;
 }
 
 /**

@@ -10,6 +10,7 @@ import { allDone } from '../support/map-limit.js';
 import { leniently } from '../support/refusals.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import { connectForCommit } from './connect-ahead.js';
 import { createDestination } from './create-destination.js';
 import { deleteBlockers, deleteReplaced } from './delete-replaced.js';
 import { settleDirectories } from './emptied-directories.js';
@@ -68,6 +69,8 @@ async function beginPublishing(commit: Commit, knownMarker: OldMarker | undefine
     knownMarker ?? findOldMarker(ctx, queue),
     // After the decision, because two calls may have made different plans.
     recordChanges(commit),
+    // Before the first change that a reader can see, or the handshakes would lengthen the commit window.
+    connectForCommit(commit),
   );
   // After findOldMarker, or a sibling's marker could land after the DELETE.
   await removeOldMarkers(commit, oldMarker);

@@ -33,6 +33,8 @@ const maxFilesAhead = 10_000;
 export class WinnerSets {
   /** Every file, for the change record. */
   readonly added = new PackedList<Change>();
+  /** The number of files in each bucket. An array is fast enough, because few jobs write to more than one. */
+  readonly buckets: { readonly first: StoreUri; files: number }[] = [];
   /** What the URIs of all files begin with. */
   #commonPrefix: string | undefined;
   /** All multipart uploads that the winners publish. */
@@ -79,6 +81,7 @@ export class WinnerSets {
     for (const file of outputsOf([set])) {
       const uri = formatUri(file);
       this.added.add({ add: uri, size: file.lengthBytes });
+      this.#count(file);
       this.#commonPrefix ??= uri;
       while (!uri.startsWith(this.#commonPrefix)) this.#commonPrefix = this.#commonPrefix.slice(0, -1);
     }
@@ -92,6 +95,12 @@ export class WinnerSets {
       this.#held.set(task, set);
     } else if (this.#holdsUploads && set.files.length > 0) this.#release();
     for (const file of set.files) this.uploads.add(file);
+  }
+
+  #count({ scheme, bucket, key }: StoreUri): void {
+    const known = this.buckets.find(({ first }) => first.bucket === bucket && first.scheme === scheme);
+    if (known === undefined) this.buckets.push({ first: { scheme, bucket, key }, files: 1 });
+    else known.files++;
   }
 
   /** Whether every file is below the directory. */

@@ -78,8 +78,8 @@ it('a hung part gets no time for a busy link if later parts finish', async () =>
 
 it.each([
   ['the built-in HTTP client', () => new LeanTransport({}, new VirtualClock())],
-  ['the HTTP client of the AWS SDK', () => new SdkTransport({}, sendByAwsSdk)],
-  ['the HTTP client of ali-oss', () => new SdkTransport({}, sendByOssSdk)],
+  ['the HTTP client of the AWS SDK', () => new SdkTransport({}, sendByAwsSdk, new VirtualClock())],
+  ['the HTTP client of ali-oss', () => new SdkTransport({}, sendByOssSdk, new VirtualClock())],
 ])('%s reports progress while it sends and while it receives', async (_name, newTransport) => {
   const progressed = vi.fn();
   let whileSending = 0;

@@ -10,7 +10,7 @@ const maxCopiedBytes = 64 * 1024;
 export const pieceBytes = 256 * 1024;
 
 /** How long the server is assumed to keep an idle connection open, unless its Keep-Alive header gives a timeout. */
-const defaultIdleMs = 5_000;
+export const defaultIdleMs = 5_000;
 
 /** An HTTP/1.1 connection. It carries at most one request at a time. */
 export class Http1Connection {

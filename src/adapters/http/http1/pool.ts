@@ -1,10 +1,12 @@
 import type { CallSignal } from '../../../ports/call-signal.js';
 import type { Clock } from '../../../ports/clock.js';
-import { Http1Connection } from './connection.js';
+import { spareDescriptors } from '../../system/open-files.js';
+import { defaultIdleMs, Http1Connection } from './connection.js';
 import { Exchange } from './exchange.js';
 import { headText, type HttpAnswer, type HttpRequest, type OnHead } from './http.js';
 import { afterNextPoll } from './next-poll.js';
 import { Sockets, type SocketOptions } from './sockets.js';
+import { WarmUp } from './warm-up.js';
 
 export interface PoolOptions extends SocketOptions {
   /** The maximum number of connections. Further requests wait for a free one. */
@@ -46,6 +48,9 @@ export class Http1Pool {
   /** Requests that wait for a connection. A Set iterates in insertion order, so this is a FIFO queue. */
   private readonly waiting = new Set<Exchange>();
   private readonly sockets: Sockets;
+  private readonly warmUp: WarmUp;
+  /** The idle limit in the server's last response. It is assumed for a connection that has carried no request. */
+  private idleLimitMs = defaultIdleMs;
   private cancelSweep: (() => void) | undefined;
   private isClosed = false;
 
@@ -54,7 +59,8 @@ export class Http1Pool {
     private readonly options: PoolOptions,
     private readonly clock: Pick<Clock, 'after' | 'monotonicMs'>,
   ) {
-    this.sockets = new Sockets(origin, options);
+    this.sockets = new Sockets(origin, options, clock);
+    this.warmUp = new WarmUp({ size: () => this.usableCount(), add: () => this.addUnused() }, clock);
   }
 
   /** Sends a request. Rejects with the connection's error, or with the signal's reason if the call is cancelled. */
@@ -70,10 +76,20 @@ export class Http1Pool {
     });
   }
 
+  /** Opens connections until the pool has `count` of them, as far as the limits allow. It never rejects. */
+  async connectAhead(count: number): Promise<void> {
+    if (this.isClosed || this.idleLimitMs <= idleMarginMs) return;
+    for (const connection of [...this.idle]) this.endIfOld(connection);
+    const size = this.usableCount();
+    if (count > size)
+      await this.warmUp.growTo(Math.min(count, this.options.maxSockets, size + spareDescriptors()));
+  }
+
   close(): void {
     const closed = new ClientClosed();
     this.isClosed = true;
     this.cancelSweep?.();
+    this.warmUp.stop();
     for (const pending of this.waiting) this.cancel(pending, closed);
     for (const connection of this.all) connection.destroy(closed);
   }
@@ -154,12 +170,30 @@ export class Http1Pool {
     });
   }
 
-  private open(): Http1Connection | undefined {
+  private usableCount(): number {
+    let count = 0;
+    for (const { isUsable } of this.all) if (isUsable) count++;
+    return count;
+  }
+
+  private addUnused(): Promise<boolean> {
+    return new Promise((resolve) => {
+      const connection = this.open((isEstablished) => {
+        resolve(isEstablished);
+        if (!isEstablished || connection === undefined) return;
+        connection.idleLimitMs = this.idleLimitMs;
+        this.freed(connection, false);
+      });
+      if (connection === undefined) resolve(false);
+    });
+  }
+
+  private open(onSettled?: (isEstablished: boolean) => void): Http1Connection | undefined {
     if (this.all.size >= this.options.maxSockets) return undefined;
     const socket = this.sockets.open();
     const connection = new Http1Connection(
       socket,
-      (free) => this.freed(free),
+      (free) => this.freed(free, true),
       (closed) => this.closed(closed),
     );
     this.all.add(connection);
@@ -169,12 +203,17 @@ export class Http1Pool {
         new ConnectTimeout(`connecting to the server timed out after ${connectTimeoutMs} ms`),
       ),
     );
-    socket.once(this.sockets.isTls ? 'secureConnect' : 'connect', cancelTimer);
-    socket.once('close', cancelTimer);
+    const settle = (isEstablished: boolean) => (): void => {
+      cancelTimer();
+      onSettled?.(isEstablished);
+    };
+    socket.once(this.sockets.isTls ? 'secureConnect' : 'connect', settle(true));
+    socket.once('close', settle(false));
     return connection;
   }
 
-  private freed(connection: Http1Connection): void {
+  private freed(connection: Http1Connection, hasAnswered: boolean): void {
+    this.idleLimitMs = connection.idleLimitMs;
     if (this.isClosed) {
       connection.destroy(new ClientClosed());
       return;
@@ -187,7 +226,9 @@ export class Http1Pool {
       return;
     }
     connection.rest(this.clock.monotonicMs());
-    this.idle.push(connection);
+    // Prefer a connection that has answered. A server with few workers may leave the others in its backlog.
+    if (hasAnswered) this.idle.push(connection);
+    else this.idle.unshift(connection);
     this.cancelSweep ??= this.clock.after(maxIdleMs / 2, () => this.sweep());
   }
 

@@ -1,7 +1,9 @@
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
+import type { Clock } from '../../../ports/clock.js';
 import { Authorities } from './authorities.js';
 import { contextOfBundles } from './ca-bundles.js';
+import { HostAddresses } from './host-addresses.js';
 import { ProxyTunnel, type Proxy } from './proxy-tunnel.js';
 
 export interface SocketOptions {
@@ -19,12 +21,17 @@ export class Sockets {
   readonly isTls: boolean;
   private readonly target: URL;
   private readonly authorities: Authorities | undefined;
+  /** The addresses of the proxy if there is one, because the proxy then looks up the origin. */
+  private readonly addresses: HostAddresses;
+  private defaultContext: SecureContext | undefined;
   private session: Buffer | undefined;
 
   constructor(
     origin: string,
     private readonly options: SocketOptions,
+    clock: Pick<Clock, 'monotonicMs'>,
   ) {
+    this.addresses = new HostAddresses(clock, options.lookup);
     this.target = new URL(origin);
     this.isTls = this.target.protocol === 'https:';
     this.authorities = options.caFile === undefined ? undefined : new Authorities(options.caFile);
@@ -39,16 +46,17 @@ export class Sockets {
     // Plain HTTP needs no tunnel, because the proxy reads and forwards each request.
     if (!this.isTls) return this.connect(proxy === undefined ? this.target : new URL(proxy.origin));
     const { host, port } = addressOf(this.target);
-    const secureContext = this.authorities?.context() ?? contextOfBundles(this.options.caBundles ?? []);
+    const { lookup } = this.addresses;
     const socket = connectTls({
-      ...(proxy === undefined ? { host, port, ...this.lookup() } : { socket: this.tunnel(proxy) }),
+      ...(proxy === undefined ? { port, lookup } : { socket: this.tunnel(proxy) }),
       ALPNProtocols: ['http/1.1'],
       servername: isIP(host) === 0 ? host : '',
       // If the host is an IP address, there is no server name, and Node checks the certificate against `host`.
       host,
       ...(this.session === undefined ? {} : { session: this.session }),
-      ...(secureContext === undefined ? {} : { secureContext }),
+      secureContext: this.secureContext(),
     });
+    if (proxy === undefined) this.reportAttempts(socket);
     let isSecure = false;
     socket.once('secureConnect', () => (isSecure = true));
     socket.on('session', (session) => (this.session = session));
@@ -59,6 +67,12 @@ export class Sockets {
     return socket;
   }
 
+  private secureContext(): SecureContext {
+    const own = this.authorities?.context() ?? contextOfBundles(this.options.caBundles ?? []);
+    // Without a context, Node would create one for each connection.
+    return own ?? (this.defaultContext ??= createSecureContext());
+  }
+
   private tunnel({ origin, authorization }: Proxy): ProxyTunnel {
     const { hostname } = this.target;
     const { port } = addressOf(this.target);
@@ -66,12 +80,23 @@ export class Sockets {
   }
 
   private connect(to: URL): Socket {
-    return connectTcp({ ...addressOf(to), ...this.lookup() });
+    const socket = connectTcp({ ...addressOf(to), lookup: this.addresses.lookup });
+    this.reportAttempts(socket);
+    return socket;
   }
 
-  private lookup(): { lookup?: LookupFunction } {
-    const { lookup } = this.options;
-    return lookup === undefined ? {} : { lookup };
+  /** An attempt has failed if Node goes on to the next address, or if the socket closes before it connects. */
+  private reportAttempts(socket: Socket): void {
+    let trying: string | undefined;
+    const next = (address?: string): void => {
+      if (trying !== undefined) this.addresses.failed(trying);
+      trying = address;
+    };
+    socket.on('connectionAttempt', next).once('close', () => next());
+    socket.once('connect', () => {
+      if (trying !== undefined) this.addresses.connected(trying);
+      trying = undefined;
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer as createTlsServer } from 'node:https';
-import { createServer, type AddressInfo, type LookupFunction } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { fileURLToPath } from 'node:url';
@@ -348,16 +348,15 @@ describe('Http1Pool: failures', () => {
   });
 
   it('the HTTP pool fails each request, without crashing the process, if opening a socket throws', async () => {
-    const named = new Http1Pool(
-      'http://store.test',
-      { maxSockets: 1, connectTimeoutMs: 1_000, lookup: 'no function' as unknown as LookupFunction },
-      new SystemClock(),
-    );
-    stops.push(() => named.close());
+    const origin = 'https://127.0.0.1:1';
+    const options = { maxSockets: 1, connectTimeoutMs: 1_000, caFile: '/nowhere.pem' };
+    const pool = new Http1Pool(origin, options, new SystemClock());
+    stops.push(() => pool.close());
+    await pool.connectAhead(1);
     for (let tries = 0; tries < 2; tries++)
       await expect(
-        named.send({ origin: 'http://store.test', path: '/', method: 'GET', headers: {} }, undefined),
-      ).rejects.toMatchObject({ code: 'ERR_INVALID_ARG_TYPE' });
+        pool.send({ origin, path: '/', method: 'GET', headers: {} }, undefined),
+      ).rejects.toMatchObject({ code: 'CA_UNREADABLE' });
   });
 
   it('closing the HTTP pool fails both in-flight and queued requests', async () => {

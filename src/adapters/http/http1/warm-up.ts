@@ -1,0 +1,71 @@
+import type { Clock } from '../../../ports/clock.js';
+import { afterNextPoll } from './next-poll.js';
+
+/** A TLS handshake takes milliseconds of CPU time, and other calls wait for the whole turn of the event loop. */
+const connectionsPerTurn = 8;
+/** A lost SYN is resent after a second. A commit gains nothing from waiting longer for its last connections. */
+const maxWaitMs = 1_000;
+
+export interface WarmedPool {
+  /** The number of connections that are open or being opened. */
+  size(): number;
+  /** Opens a connection without a request. Resolves to whether it was established. */
+  add(): Promise<boolean>;
+}
+
+/** Opens the connections of a pool ahead of a burst of requests. */
+export class WarmUp {
+  private wanted = 0;
+  /** Limits one run, so that a server that closes each new connection does not get an endless stream of them. */
+  private allowed = 0;
+  private connecting = 0;
+  private isScheduled = false;
+  private readonly waiters = new Set<() => void>();
+
+  constructor(
+    private readonly pool: WarmedPool,
+    private readonly clock: Pick<Clock, 'after'>,
+  ) {}
+
+  /**
+   * Resolves when the pool has `count` connections, when one has failed, or after {@link maxWaitMs}. It never
+   * rejects, because a request opens its own connection if it finds none, and then reports the failure.
+   */
+  growTo(count: number): Promise<void> {
+    this.wanted = Math.max(this.wanted, count);
+    this.allowed = this.wanted - this.pool.size();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancelTimer();
+        this.waiters.delete(end);
+        resolve();
+      };
+      const cancelTimer = this.clock.after(maxWaitMs, end);
+      this.waiters.add(end);
+      if (!this.isScheduled) this.step();
+    });
+  }
+
+  stop(): void {
+    this.wanted = this.allowed = 0;
+    for (const end of this.waiters) end();
+  }
+
+  private step(): void {
+    // Requests open connections too, so count again in each turn.
+    const count = Math.min(connectionsPerTurn, this.allowed, this.wanted - this.pool.size());
+    this.isScheduled = count > 0;
+    if (!this.isScheduled) {
+      if (this.connecting === 0) this.stop();
+      return;
+    }
+    this.allowed -= count;
+    this.connecting += count;
+    const ended = (isEstablished: boolean): void => {
+      this.connecting--;
+      if (!isEstablished || (this.connecting === 0 && !this.isScheduled)) this.stop();
+    };
+    for (let i = 0; i < count; i++) this.pool.add().then(ended, () => ended(false));
+    afterNextPoll(() => this.step());
+  }
+}
