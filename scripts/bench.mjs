@@ -20,6 +20,7 @@ const benchmarks = {
   heap: { tools: [], make: () => undefined },
   jobs: { tools: [], make: () => undefined },
   window: { tools: [], make: () => undefined },
+  network: { tools: java, make: () => undefined },
   scale: { tools: [], make: () => undefined },
   spark: { tools: java, make: withSpark },
   'same-rows': { tools: java, make: withSpark },

@@ -6,8 +6,10 @@ export const benchSpark: SparkVersion = { spark: '4.1.2', scala: '2.13', hadoop:
 
 /** Returns the jars that the settings of the other committers need. */
 export async function installPeerJars(): Promise<string[]> {
-  return [
-    await installHadoopCloudJar(benchSpark),
-    await installJar('com.globalmentor', 'hadoop-bare-naked-local-fs', '0.1.0'),
-  ];
+  return [await installHadoopCloudJar(benchSpark), await installLocalFileSystem()];
+}
+
+/** Returns the jar of the `fs.file.impl` that S3A's staging committers are tuned with. */
+export function installLocalFileSystem(): Promise<string> {
+  return installJar('com.globalmentor', 'hadoop-bare-naked-local-fs', '0.1.0');
 }

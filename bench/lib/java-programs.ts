@@ -2,8 +2,8 @@ import { delimiter, join } from 'node:path';
 import { bundleJar } from '../../test/support/java/bundle-jar.js';
 import { compileJar, installMavenJars } from '../../test/support/java/index.js';
 import { repoRoot } from '../../test/support/servers/index.js';
-import { installSparkJars } from '../../test/support/spark/index.js';
-import { benchSpark } from './bench-spark.js';
+import { defaultSpark, installSparkJars } from '../../test/support/spark/index.js';
+import { benchSpark, installLocalFileSystem } from './bench-spark.js';
 
 const sources = join(repoRoot, 'bench/java');
 
@@ -29,4 +29,22 @@ export async function dataPlane(): Promise<string[]> {
     purpose: 'the writer of bench:data',
   });
   return ['-cp', [program, bundleJar, join(jars, '*')].join(delimiter), 'DataPlane'];
+}
+
+/** Compiles the program that runs S3A's partitioned committer without Spark, and returns its `java` arguments. */
+export async function partitionedJobs(): Promise<string[]> {
+  const jars = await installSparkJars(defaultSpark);
+  const program = await compileJar({
+    name: 'bench-partitioned-jobs',
+    directory: join(sources, 'staging'),
+    jars,
+    version: defaultSpark,
+    purpose: 'the S3A jobs of bench:network',
+  });
+  return [
+    `-Dlog4j2.configurationFile=${join(repoRoot, 'test/support/spark/log4j2.properties')}`,
+    '-cp',
+    [program, await installLocalFileSystem(), join(jars, '*')].join(delimiter),
+    'PartitionedJobs',
+  ];
 }

@@ -11,6 +11,8 @@ export interface JobShape {
   readonly partition?: string;
   readonly files: number;
   readonly tasks: number;
+  /** How many files one OpenFile call opens. The default is 1. */
+  readonly filesPerCall?: number;
   readonly options?: wire.JobOptions;
   /** If set, the driver holds the task records, and `prepareJob` appends them to this array. */
   readonly pendingsets?: Buffer[] | undefined;
@@ -21,7 +23,7 @@ export interface JobShape {
  * does not check them.
  */
 export async function prepareJob(client: DaemonClient, shape: JobShape): Promise<wire.JobRef> {
-  const { token, destination, files, tasks, pendingsets, options = {} } = shape;
+  const { token, destination, files, tasks, pendingsets, options = {}, filesPerCall = 1 } = shape;
   const job: wire.JobRef = { tokens: [token], jobAttempt: 0, destination };
   await client.setupJob({
     job,
@@ -37,10 +39,13 @@ export async function prepareJob(client: DaemonClient, shape: JobShape): Promise
     const name = String(task).padStart(6, '0');
     const attempt = { task: `m-${name}`, attemptNumber: 0, attemptId: `attempt_${token}_m_${name}_0` };
     const closed: wire.ClosedFile[] = [];
-    for (let file = 0; file < count; file++) {
-      const uri = `${directory}/part-${name}-${file}-${token}.snappy.parquet`;
-      const { file: pending } = await client.openFile({ job, attempt, uri, partsToSign: 0 });
-      closed.push({ pending, parts: [{ partNumber: 1, etag: '"e"', sizeBytes: 1 }] });
+    const uriOf = (file: number): string => `${directory}/part-${name}-${file}-${token}.snappy.parquet`;
+    for (let file = 0; file < count; file += filesPerCall) {
+      const length = Math.min(filesPerCall, count - file) - 1;
+      const moreUris = Array.from({ length }, (_, index) => uriOf(file + 1 + index));
+      const first = await client.openFile({ job, attempt, uri: uriOf(file), moreUris, partsToSign: 0 });
+      for (const { file: pending } of [first, ...first.more])
+        closed.push({ pending, parts: [{ partNumber: 1, etag: '"e"', sizeBytes: 1 }] });
     }
     const { pendingset } = await client.commitTask({ job, attempt, fileCount: count }, ...batches(closed));
     pendingsets?.push(pendingset);

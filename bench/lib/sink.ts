@@ -11,6 +11,10 @@ export interface SinkSettings {
   latency_ms: number;
   /** The standard deviation of the latency's logarithm. The latency is log-normal, with `latency_ms` as its median. */
   sigma: number;
+  /** The network's round trip. It is added to each request, and twice to each new HTTPS connection. */
+  round_trip_ms: number;
+  /** How long a lookup takes in a process that has loaded `bench/network/preload.mjs`. */
+  lookup_ms: number;
   /** The rate limits per prefix, above which the sink responds with 503 SlowDown. 0 means no limit. */
   writes_per_second: number;
   reads_per_second: number;
@@ -42,6 +46,10 @@ export interface SinkState {
   complete_seconds: number;
   /** The time from the first to the last write or deletion of a Parquet file, since the counts were reset. */
   window_seconds: number;
+  /** The new HTTPS connections since the counts were reset. */
+  connections: number;
+  connections_in_window: number;
+  lookups: number;
 }
 
 /** A fake S3 server that uses little CPU; see `bench/go/cmd/sink`. */
@@ -86,6 +94,11 @@ export class Sink {
 
   async state(): Promise<SinkState> {
     return (await (await this.admin('GET')).json()) as SinkState;
+  }
+
+  /** Closes all HTTPS connections, as a store does with idle ones. */
+  async disconnect(): Promise<void> {
+    await fetch(`${this.access.endpoint}/_sink/disconnect`, { method: 'POST' });
   }
 
   /** Returns the requests since the counts were reset. */

@@ -30,6 +30,10 @@ type settings struct {
 	LatencyMs float64 `json:"latency_ms"`
 	// Sigma is the standard deviation of the latency's logarithm. LatencyMs is then the median.
 	Sigma float64 `json:"sigma"`
+	// RoundTripMs is the network's round trip. It is added to each request, and twice to each new HTTPS connection.
+	RoundTripMs float64 `json:"round_trip_ms"`
+	// LookupMs is how long a DNS lookup takes.
+	LookupMs float64 `json:"lookup_ms"`
 	// WritesPerSecond and ReadsPerSecond are rate limits per prefix. Excess requests get 503 SlowDown. 0 means no
 	// limit.
 	WritesPerSecond float64 `json:"writes_per_second"`
@@ -86,7 +90,7 @@ func (b *behaviour) delay(since time.Time) {
 	if s.Sigma > 0 {
 		ms *= math.Exp(rand.NormFloat64() * s.Sigma)
 	}
-	if rest := time.Duration(ms*float64(time.Millisecond)) - time.Since(since); rest > 0 {
+	if rest := milliseconds(ms+s.RoundTripMs) - time.Since(since); rest > 0 {
 		time.Sleep(rest)
 	}
 }
@@ -158,6 +162,7 @@ func (b *behaviour) serve(w http.ResponseWriter, r *http.Request, s *store) {
 		b.firstComplete.Store(0)
 		b.lastComplete.Store(0)
 		changes.reset()
+		network.reset()
 		b.trace.reset()
 	}
 	counts := map[string]int64{}
@@ -171,7 +176,9 @@ func (b *behaviour) serve(w http.ResponseWriter, r *http.Request, s *store) {
 	_ = json.NewEncoder(w).Encode(map[string]any{
 		"counts": counts, "slowed": b.slowed.Load(), "most_in_flight": b.most.Load(), "listed_keys": b.listed.Load(),
 		"objects": objects, "uploads": uploads, "window_seconds": changes.seconds(),
-		"complete_seconds": float64(b.lastComplete.Load()-b.firstComplete.Load()) / 1e6,
+		"connections": network.connections.Load(), "lookups": network.lookups.Load(),
+		"connections_in_window": changes.connections(),
+		"complete_seconds":      float64(b.lastComplete.Load()-b.firstComplete.Load()) / 1e6,
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// newCertificate creates a self-signed certificate for 127.0.0.1 and writes it to file, so that clients can trust it.
+// newCertificate creates a self-signed certificate for the sink and writes it to file, so that clients can trust it.
 func newCertificate(file string) (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -28,6 +28,7 @@ func newCertificate(file string) (tls.Certificate, error) {
 		NotAfter:              time.Now().Add(24 * time.Hour),
 		IsCA:                  true,
 		BasicConstraintsValid: true,
+		DNSNames:              []string{storeHost},
 		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1)},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, &template, &template, &key.PublicKey, key)

@@ -30,6 +30,12 @@ func main() {
 		case "/_sink/objects":
 			listObjects(w, r, s)
 			return
+		case "/_sink/lookup":
+			network.lookUp(b)
+			return
+		case "/_sink/disconnect":
+			network.disconnect()
+			return
 		}
 		started := time.Now()
 		call := newCall(w, r, s)
@@ -49,6 +55,7 @@ func main() {
 		}
 		answer()
 	})}
+	server.ConnState = network.track
 	listener := listen()
 	fmt.Printf("http://%s", listener.Addr())
 	if *certificate != "" {
@@ -58,8 +65,7 @@ func main() {
 		}
 		secure := listen()
 		fmt.Printf(" https://%s", secure.Addr())
-		// Offer only HTTP/1.1, as S3 does.
-		config := &tls.Config{Certificates: []tls.Certificate{made}, NextProtos: []string{"http/1.1"}}
+		config := network.tlsConfig(made, b)
 		go func() { log.Fatal(server.Serve(tls.NewListener(secure, config))) }()
 	}
 	fmt.Println()
