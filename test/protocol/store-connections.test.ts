@@ -7,7 +7,8 @@ import type { TestJob } from '../support/memory-daemon/index.js';
 import { replace, S3Scene, startDouble } from './s3-scene.js';
 
 const addresses = ['127.0.0.1', '127.0.0.2'];
-const concurrency = 24;
+/** The warm-up opens this many connections whatever the latency and the load are. */
+const concurrency = 16;
 
 /** Resolves every host name to {@link addresses}, and returns the names that were looked up. */
 function fakeResolver(): string[] {
@@ -78,8 +79,7 @@ it('a commit opens its connections before its decision, to all addresses and wit
   const job = await withFiles(newJob(), numbered(2 * concurrency));
   await commitCold(job, '/decision.json', concurrency);
   expect(Object.keys(job.visible())).toHaveLength(2 * concurrency);
-  expect(accepted.length).toBeLessThan(2 * concurrency);
-  expect(lookups.length).toBeLessThan(concurrency / 2);
+  expect(lookups.length).toBeLessThan(accepted.length - 4);
   expect(new Set(accepted.map(({ address }) => address))).toEqual(new Set(addresses));
 });
 

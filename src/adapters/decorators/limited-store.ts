@@ -37,6 +37,7 @@ export class LimitedStore extends InterceptedStore {
     this.transfers = new Slots(options.transfers);
   }
 
+  /** The request limit also keeps the connections within the process's limit of open files. */
   override connectAhead(bucket: string, count: number): Promise<void> {
     return super.connectAhead(bucket, Math.min(count, this.requests.capacity));
   }

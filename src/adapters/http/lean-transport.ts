@@ -23,7 +23,7 @@ export interface TransportOptions extends SocketOptions {
 export interface Transport {
   /** @throws StoreError if no complete response arrives. */
   send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer>;
-  /** Opens connections to an origin that has had a request, until `count` are open. It never rejects. */
+  /** Opens connections for `count` concurrent requests, if the origin has had a request before. It never rejects. */
   connectAhead?(origin: string, count: number): Promise<void>;
   close(): void;
 }

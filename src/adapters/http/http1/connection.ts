@@ -16,6 +16,8 @@ export const defaultIdleMs = 5_000;
 export class Http1Connection {
   /** When the connection last became idle, on the pool's clock. It is `undefined` for a new connection. */
   idleSinceMs: number | undefined;
+  /** When the current request could first be sent, on the pool's clock. */
+  busySinceMs = 0;
   /** How long the server keeps the connection open while it is idle. */
   idleLimitMs = defaultIdleMs;
   private exchange: Exchange | undefined;

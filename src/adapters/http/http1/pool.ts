@@ -1,6 +1,5 @@
 import type { CallSignal } from '../../../ports/call-signal.js';
 import type { Clock } from '../../../ports/clock.js';
-import { spareDescriptors } from '../../system/open-files.js';
 import { defaultIdleMs, Http1Connection } from './connection.js';
 import { Exchange } from './exchange.js';
 import { headText, type HttpAnswer, type HttpRequest, type OnHead } from './http.js';
@@ -76,13 +75,11 @@ export class Http1Pool {
     });
   }
 
-  /** Opens connections until the pool has `count` of them, as far as the limits allow. It never rejects. */
+  /** Opens connections for `count` concurrent requests, as far as the limits allow. It never rejects. */
   async connectAhead(count: number): Promise<void> {
     if (this.isClosed || this.idleLimitMs <= idleMarginMs) return;
     for (const connection of [...this.idle]) this.endIfOld(connection);
-    const size = this.usableCount();
-    if (count > size)
-      await this.warmUp.growTo(Math.min(count, this.options.maxSockets, size + spareDescriptors()));
+    if (count > this.usableCount()) await this.warmUp.growTo(Math.min(count, this.options.maxSockets));
   }
 
   close(): void {
@@ -153,7 +150,8 @@ export class Http1Pool {
   private begin(connection: Http1Connection, pending: Exchange): void {
     pending.connection = connection;
     const { idleSinceMs } = connection;
-    if (idleSinceMs === undefined || this.clock.monotonicMs() - idleSinceMs <= maxUnseenMs) {
+    const nowMs = (connection.busySinceMs = this.clock.monotonicMs());
+    if (idleSinceMs === undefined || nowMs - idleSinceMs <= maxUnseenMs) {
       connection.send(pending);
       return;
     }
@@ -205,6 +203,7 @@ export class Http1Pool {
     );
     const settle = (isEstablished: boolean) => (): void => {
       cancelTimer();
+      connection.busySinceMs = this.clock.monotonicMs();
       onSettled?.(isEstablished);
     };
     socket.once(this.sockets.isTls ? 'secureConnect' : 'connect', settle(true));
@@ -213,6 +212,8 @@ export class Http1Pool {
   }
 
   private freed(connection: Http1Connection, hasAnswered: boolean): void {
+    const nowMs = this.clock.monotonicMs();
+    if (hasAnswered) this.warmUp.noteLatency(nowMs - connection.busySinceMs);
     this.idleLimitMs = connection.idleLimitMs;
     if (this.isClosed) {
       connection.destroy(new ClientClosed());
@@ -222,10 +223,11 @@ export class Http1Pool {
     if (next !== undefined) {
       this.waiting.delete(next);
       next.connection = connection;
+      connection.busySinceMs = nowMs;
       connection.send(next);
       return;
     }
-    connection.rest(this.clock.monotonicMs());
+    connection.rest(nowMs);
     // Prefer a connection that has answered. A server with few workers may leave the others in its backlog.
     if (hasAnswered) this.idle.push(connection);
     else this.idle.unshift(connection);

@@ -93,14 +93,19 @@ it('an address that has failed is left out for 30 s, or until all have failed', 
 });
 
 /** Each request needs a new connection. The server listens only on 127.0.0.1, and the clock stands still. */
-async function transportTo(answers: string[][], optionsFor: (port: string) => TransportOptions = () => ({}), client = 'fast') {
+async function transportTo(
+  answers: string[][],
+  optionsFor: (port: string) => TransportOptions = () => ({}),
+  client = 'fast',
+) {
   const server = await startRawServer(({ socket }) => socket.end('HTTP/1.1 200 OK\r\n\r\n'));
   const { port } = new URL(server.origin);
   const hosts: string[] = [];
   const lookup: LookupFunction = (host, _options, callback) =>
     setImmediate(callback, null, recordsOf(answers[hosts.push(host) - 1] ?? []));
   const [options, clock] = [{ lookup, ...optionsFor(port) }, new VirtualClock()];
-  const transport = client === 'sdk' ? new SdkTransport(options, sendByAwsSdk, clock) : new LeanTransport(options, clock);
+  const transport =
+    client === 'sdk' ? new SdkTransport(options, sendByAwsSdk, clock) : new LeanTransport(options, clock);
   onTestFinished(() => {
     transport.close();
     return server.stop();
@@ -109,11 +114,14 @@ async function transportTo(answers: string[][], optionsFor: (port: string) => Tr
   return { hosts, get: async () => (await transport.send(request, undefined)).status };
 }
 
-it.each(['fast', 'sdk'])('the %s client shares a lookup, and skips an address that refuses connections', async (client) => {
-  const { get, hosts } = await transportTo([['127.0.0.2', '127.0.0.1']], undefined, client);
-  expect([await get(), await get(), await get()]).toEqual([200, 200, 200]);
-  expect(hosts).toEqual(['store.test']);
-});
+it.each(['fast', 'sdk'])(
+  'the %s client shares a lookup, and skips an address that refuses connections',
+  async (client) => {
+    const { get, hosts } = await transportTo([['127.0.0.2', '127.0.0.1']], undefined, client);
+    expect([await get(), await get(), await get()]).toEqual([200, 200, 200]);
+    expect(hosts).toEqual(['store.test']);
+  },
+);
 
 it('a host whose address refuses a connection is looked up again at once', async () => {
   const { get } = await transportTo([['127.0.0.2'], ['127.0.0.1']]);

@@ -1,6 +1,4 @@
-import { execFile } from 'node:child_process';
 import type { LookupFunction } from 'node:net';
-import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LimitedStore } from '../../../../src/adapters/decorators/limited-store.js';
 import { Http1Pool, type PoolOptions } from '../../../../src/adapters/http/http1/pool.js';
@@ -10,9 +8,11 @@ import { settle, VirtualClock } from '../virtual-clock.js';
 import { startRawServer } from './raw-server.js';
 
 async function scene(options: Partial<PoolOptions> = {}, header = 'x-a: b') {
-  const server = await startRawServer(({ socket }) =>
-    socket.write(`HTTP/1.1 200 OK\r\n${header}\r\ncontent-length: 0\r\n\r\n`),
-  );
+  const server = await startRawServer(({ socket }, request) => {
+    const respond = () => socket.write(`HTTP/1.1 200 OK\r\n${header}\r\ncontent-length: 0\r\n\r\n`);
+    if (request.startsWith('GET /slow')) void clock.advance(5).then(respond);
+    else respond();
+  });
   const origin =
     options.lookup === undefined ? server.origin : server.origin.replace('127.0.0.1', 'store.test');
   const clock = new VirtualClock();
@@ -21,15 +21,16 @@ async function scene(options: Partial<PoolOptions> = {}, header = 'x-a: b') {
     pool.close();
     return server.stop();
   });
-  const get = () => pool.send({ origin, path: '/', method: 'GET', headers: {} }, undefined);
-  const burst = (count: number) => Promise.all(Array.from({ length: count }, get));
+  const get = (path = '/') => pool.send({ origin, path, method: 'GET', headers: {} }, undefined);
+  const burst = (count: number) => Promise.all(Array.from({ length: count }, () => get()));
   return { ...server, clock, pool, get, burst };
 }
 
 it('a burst of requests uses the connections that were opened ahead, and opens no more', async () => {
   const { pool, get, burst, accepted } = await scene();
-  await get();
-  await Promise.all([pool.connectAhead(20), pool.connectAhead(12)]);
+  await get('/slow');
+  // A latency of 5 ms can keep 20 connections busy.
+  await Promise.all([pool.connectAhead(90), pool.connectAhead(12)]);
   await expect.poll(() => accepted.length).toBe(20);
   await get();
   expect(accepted.slice(1).map(({ received }) => received)).toEqual(Array(19).fill(''));
@@ -83,34 +84,35 @@ it('closing the pool ends a warm-up, and leaves no timer', async () => {
 });
 
 it.each([
-  ['refuses', false, 8],
-  ['closes', true, 40],
+  ['refuses', false, 4],
+  ['closes', true, 16],
 ])('a server that %s each connection gets a bounded number of them', async (_, isEstablished, most) => {
   const add = vi.fn(() => Promise.resolve(isEstablished));
   await new WarmUp({ size: () => 0, add }, new VirtualClock()).growTo(40);
   expect(add).toHaveBeenCalledTimes(most);
 });
 
+it.each([
+  [40, 0, 160],
+  [40, 4, 100],
+  [40, 100, 16],
+  [1, 0, 16],
+  [200, 2, 256],
+])(
+  'with a latency of %i ms and %i ms per handshake, a warm-up opens %i connections',
+  async (latencyMs, handshakeMs, expected) => {
+    let size = 0;
+    const clock = { monotonicMs: () => size * handshakeMs, after: () => () => undefined };
+    const warmUp = new WarmUp({ size: () => size, add: () => Promise.resolve(++size > 0) }, clock);
+    for (const ms of [0, 9_000, latencyMs]) warmUp.noteLatency(ms);
+    await Promise.all([warmUp.growTo(256), warmUp.growTo(256)]);
+    expect(size).toBe(expected);
+  },
+);
+
 it('a store opens no more connections ahead than it admits requests', async () => {
   const connectAhead = vi.fn(() => Promise.resolve());
   const adapter = Object.assign(new MemoryObjectStore({ buckets: ['b'] }), { connectAhead });
   await new LimitedStore(adapter, { requests: 5, transfers: 5 }).connectAhead('b', 256);
   expect(connectAhead).toHaveBeenCalledWith('b', 5);
-});
-
-it('under `ulimit -n 256`, a warm-up leaves half of the descriptors free', async () => {
-  const { origin } = await scene();
-  const program = `
-    import { readdirSync } from 'node:fs';
-    import { Http1Pool } from '${new URL('../../../../src/adapters/http/http1/pool.ts', import.meta.url).href}';
-    const clock = { monotonicMs: () => 0, after: () => () => undefined };
-    const pool = new Http1Pool('${origin}', { maxSockets: 999, connectTimeoutMs: 1 }, clock);
-    for (let i = 0; i < 3; i++) await pool.connectAhead(256);
-    console.log(readdirSync('/proc/self/fd').length);
-    pool.close();
-  `;
-  const node = [process.execPath, '--import', 'tsx', '--input-type=module', '--eval', program];
-  const { stdout } = await promisify(execFile)('sh', ['-c', 'ulimit -n 256 && exec "$@"', 'sh', ...node]);
-  expect(Number(stdout)).toBeGreaterThan(120);
-  expect(Number(stdout)).toBeLessThan(132);
 });
