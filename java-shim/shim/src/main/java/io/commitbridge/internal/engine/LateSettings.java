@@ -3,8 +3,7 @@ package io.commitbridge.internal.engine;
 import io.commitbridge.ConfKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.apache.hadoop.conf.Configuration;
 import org.slf4j.Logger;
@@ -43,13 +42,12 @@ public final class LateSettings {
 
   static List<String> of(Configuration conf, UnaryOperator<String> atTheStart) {
     List<String> found = new ArrayList<>();
-    Map<String, String> ours = new TreeMap<>(conf.getPropsWithPrefix(PREFIX + "commitbridge."));
-    for (Map.Entry<String, String> entry : ours.entrySet()) {
-      String key = PREFIX + "commitbridge." + entry.getKey();
+    for (String name : new TreeSet<>(conf.getPropsWithPrefix(PREFIX + "commitbridge.").keySet())) {
+      String key = PREFIX + "commitbridge." + name;
       // The session's check and consistent reads look their keys up under this name.
       if (!key.equals(PREFIX + ConfKeys.SPARK_CHECK)
           && !key.equals(PREFIX + ConfKeys.SPARK_CONSISTENT_READS)
-          && !entry.getValue().trim().equals(atTheStart.apply(key))) {
+          && !conf.getRaw(key).trim().equals(atTheStart.apply(key))) {
         found.add(key);
       }
     }

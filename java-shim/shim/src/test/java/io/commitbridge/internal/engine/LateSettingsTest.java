@@ -27,4 +27,14 @@ class LateSettingsTest {
     assertEquals(Collections.singletonList("spark.hadoop.commitbridge.conflict-mode"),
         LateSettings.of(write, key -> start.getOrDefault(key, "")));
   }
+
+  @Test
+  void aValueWithAVariableIsComparedAsItWasWritten() {
+    String endpoints = "${daemon.host}:7420";
+    Configuration write = new Configuration(false);
+    write.set("daemon.host", "127.0.0.1");
+    write.set("spark.hadoop.commitbridge.endpoints", endpoints);
+
+    assertEquals(Collections.emptyList(), LateSettings.of(write, key -> endpoints));
+  }
 }
