@@ -1,5 +1,6 @@
 package io.commitbridge.internal.committer;
 
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.settings.ObjectOptions;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
@@ -70,6 +71,7 @@ public final class PassThroughCommitter implements CommitterCalls {
   public void setupJob(JobContext context) throws IOException {
     if (path != null) {
       ObjectOptions.checkUnbridged(path, context.getConfiguration());
+      Destination.warnIfMounted(path, context.getConfiguration());
     }
     committer.setupJob(context);
   }

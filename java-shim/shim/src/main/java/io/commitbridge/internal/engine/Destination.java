@@ -42,6 +42,10 @@ public final class Destination {
   }
 
   private static boolean isBridgedScheme(Path path, Configuration conf) {
+    return isListed(path, conf) && !Mounts.redirect(qualify(path, conf), conf);
+  }
+
+  private static boolean isListed(Path path, Configuration conf) {
     String scheme = scheme(path, conf);
     Collection<String> bridged =
         conf.getTrimmedStringCollection(ConfKeys.SCHEMES);
@@ -50,10 +54,19 @@ public final class Destination {
     }
     for (String candidate : bridged) {
       if (candidate.equalsIgnoreCase(scheme)) {
-        return !Mounts.redirect(qualify(path, conf), conf);
+        return true;
       }
     }
     return false;
+  }
+
+  /** Warns if a write bypasses the daemon only because it names a bucket through a mount table. */
+  public static void warnIfMounted(Path path, Configuration conf) {
+    Path qualified = qualify(path, conf);
+    Path target = isListed(qualified, conf) ? null : Mounts.targetOf(qualified, conf);
+    if (target != null && isListed(target, conf)) {
+      Mounts.warn(target, qualified);
+    }
   }
 
   /** The scheme of a path, or of the default file system where it has none. */
@@ -80,7 +93,8 @@ public final class Destination {
     return isHivesName(path) && isBridged(path.getParent(), conf);
   }
 
-  private static boolean isHivesName(Path path) {
+  /** Whether Hive gives such a name to the staging directory of an insert. */
+  public static boolean isHivesName(Path path) {
     return path.getName().equals("-ext-10000") && path.getParent().getName().contains("_hive_");
   }
 

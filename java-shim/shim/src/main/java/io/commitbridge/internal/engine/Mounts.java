@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FilterFileSystem;
+import org.apache.hadoop.fs.FsConstants;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.viewfs.ViewFileSystem;
 import org.apache.hadoop.fs.viewfs.ViewFileSystem.MountPoint;
 import org.apache.hadoop.fs.viewfs.ViewFileSystemOverloadScheme;
 import org.slf4j.Logger;
@@ -57,6 +59,49 @@ public final class Mounts {
     }
     // A fallback link and a link with a pattern are not among the mount points.
     return isMoved(view, path, conf) && warn(root);
+  }
+
+  /** Returns the target of the mount that holds a path, or null if no mount table applies. */
+  static Path targetOf(Path path, Configuration conf) {
+    String scheme = path.toUri().getScheme();
+    String name = conf.getTrimmed("fs." + scheme + ".impl");
+    if (!scheme.equals(FsConstants.VIEWFS_SCHEME) && (name == null || !isView(name, conf))) {
+      return null;
+    }
+    try {
+      FileSystem fs = path.getFileSystem(conf);
+      if (!(fs instanceof ViewFileSystem)) {
+        return null;
+      }
+      for (MountPoint mount : ((ViewFileSystem) fs).getMountPoints()) {
+        if (contains(new Path(new Path(path, "/"), mount.getMountedOnPath()), path)) {
+          return new Path(mount.getTargetFileSystemURIs()[0]);
+        }
+      }
+      // Other links can only be resolved through a directory that exists.
+      Path existing = path;
+      while (!existing.isRoot() && !fs.exists(existing)) {
+        existing = existing.getParent();
+      }
+      return existing.isRoot() ? fallback(path, conf) : fs.resolvePath(existing);
+    } catch (IOException e) {
+      LOG.debug("Could not resolve {} in its mount table: {}", path, e.toString());
+      return null;
+    }
+  }
+
+  private static Path fallback(Path path, Configuration conf) {
+    String table = path.toUri().getHost();
+    String target = conf.getTrimmed(
+        "fs.viewfs.mounttable." + (table == null ? "default" : table) + ".linkFallback", "");
+    return target.isEmpty() ? null : new Path(target);
+  }
+
+  static void warn(Path target, Path path) {
+    if (!target.equals(LAST_WARNED.getAndSet(target))) {
+      LOG.warn("The write to {} bypasses Commitbridge, because a mount table redirects it to {}. To"
+          + " use Commitbridge, name the mount's target instead", path, target);
+    }
   }
 
   private static boolean isView(String name, Configuration conf) {

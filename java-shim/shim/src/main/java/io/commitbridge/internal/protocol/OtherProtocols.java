@@ -72,6 +72,7 @@ public final class OtherProtocols {
   public static void checkOptions(String path, Configuration conf) {
     try {
       ObjectOptions.checkUnbridged(path, conf);
+      Destination.warnIfMounted(new Path(path), conf);
     } catch (CommitbridgeException e) {
       throw DaemonProtocol.unchecked(e);
     }
