@@ -75,6 +75,26 @@ describe.each(hiveVersions())(
       expect(results.at(-1)?.state?.filter((fact) => fact.startsWith('t row'))).toEqual(['t row [1,7]']);
     });
 
+    it.each(['stored as textfile', 'stored as parquet'])(
+      'the key of a statement applies to a Hive table that is %s, and to no later insert',
+      async (format) => {
+        const hint = "/*+ COMMITBRIDGE_KEY('created') */";
+        const [option, inOption] = version.spark.startsWith('3.')
+          ? ['', "/*+ COMMITBRIDGE_KEY('inserted') */"]
+          : ["with ('commitbridge.job.idempotency-key' = 'inserted')", ''];
+        const statements = [
+          `create table $db.t ${format} as select ${hint} 1 id`,
+          `insert into $db.t select ${hint} 1`,
+          ...[2, 3].map((id) => `insert into $db.t ${option} select ${inOption} ${id}`),
+          'insert into $db.t select 4',
+        ].map((sql) => ({ sql }));
+        const results = await lab.run({ store: 'disk', conf: {}, statements });
+        expect(results.flatMap(({ error }) => error ?? [])).toEqual([]);
+        const rows = results.at(-1)?.state?.filter((fact) => fact.startsWith('t row'));
+        expect(rows).toEqual(['t row [1]', 't row [2]', 't row [4]']);
+      },
+    );
+
     it.each([
       ['to another location', '$here/t', '$here/moved', 'warned: saveAsTable moves the table'],
       // Spark refuses to create a managed table over the files that the external one left.

@@ -86,19 +86,20 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
     }
   });
 
-  it('the retry of a task that drops its partition and inserts is refused until its key is freed', async () => {
+  it('the retry of an insert whose partition someone else has removed is refused until its key is freed', async () => {
     await notebook.run('rows(0, 2).write.format("csv").partitionBy("p").saveAsTable(t)');
     const task = `
       ${newSession}
       spark.conf.set(KEY, t)
-      spark.sql(f"alter table {t} drop if exists partition (p = 2)")
+      spark.sql(f"alter table {t} drop if exists partition (p = 1)")
       spark.sql(f"insert into {t} values (2, 2)").collect()`;
     await notebook.run(task);
+    await notebook.reader.purge(`warehouse/${t}/p=2/`);
     const refusal = String(await notebook.run(task).catch(String));
     expect(refusal).toContain('p=2 has no data');
     await runInProcess(/`commitbridge (.+?)`/.exec(refusal)![1]!.split(' '), {});
     await notebook.run(task);
-    expect(await notebook.ids(`warehouse/${t}`)).toEqual([0, 1, 2]);
+    expect(await notebook.ids(`warehouse/${t}`)).toEqual([0, 2]);
   });
 
   it('a stream fails instead of dropping batches if all of them have the same key', async () => {
@@ -150,12 +151,12 @@ export function idempotencyKeys(notebook: Notebook, version: SparkVersion): void
     expect(await notebook.reader.listObjects(`${t}/`)).toEqual(before);
   });
 
-  it('an overwriting saveAsTable is refused, which keeps the table on Spark 4.1 and later', async () => {
-    await notebook.run('rows(0, 2).write.format("csv").saveAsTable(t)');
-    await expect(notebook.run(`${keyed}.mode("overwrite").saveAsTable(t)`)).rejects.toThrow(
-      'static or saveAsTable',
-    );
-    expect(await notebook.ids(`warehouse/${t}`)).toEqual(version.spark.startsWith('3.') ? [] : [0, 1]);
+  it('an overwriting saveAsTable is refused, unless Spark has already dropped the table', async () => {
+    await notebook.run('rows(8, 9).write.format("csv").saveAsTable(t)');
+    const outcome = await notebook.run(`${keyed}.mode("overwrite").saveAsTable(t)`).catch(String);
+    const dropsFirst = version.spark.startsWith('3.');
+    expect(outcome).toEqual(dropsFirst ? null : expect.stringContaining('static or saveAsTable'));
+    expect(await notebook.ids(`warehouse/${t}`)).toEqual(dropsFirst ? [0, 1] : [8]);
   });
 
   it('the daemon of an older release serves writes without a key, and refuses a key', async () => {

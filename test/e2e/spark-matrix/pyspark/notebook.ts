@@ -26,6 +26,9 @@ const helpers = `
   def rows(start, end): return spark.range(start, end, 1, 1).selectExpr("id", "int(id % 2) p")
   def ids(frame): return sorted(row.id for row in frame.select("id").collect())`;
 
+/** Keeps the tables in a metastore in Spark's home, so that they outlive a driver. */
+export const withHive = { 'spark.sql.catalogImplementation': 'hive' };
+
 interface Driver {
   child: ManagedChild;
   socket: Socket;
@@ -39,11 +42,12 @@ export class Notebook {
   reader!: StoreReader;
   daemon!: Daemon;
   disk!: string;
-  private spark!: PipSpark;
+  spark!: PipSpark;
   private driver: Driver | undefined;
   private readonly undo: (() => unknown)[] = [];
 
-  async start(version: PipSparkVersion): Promise<void> {
+  /** @param conf more settings of the application */
+  async start(version: PipSparkVersion, conf: Record<string, string> = {}): Promise<void> {
     this.disk = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-notebook-')));
     this.undo.push(() => rm(this.disk, { recursive: true, force: true }));
     this.server = await startVersityGw();
@@ -83,6 +87,7 @@ export class Notebook {
       'spark.sql.shuffle.partitions': '1',
       'spark.sql.sources.parallelPartitionDiscovery.parallelism': '2',
       'spark.sql.codegen.wholeStage': 'false',
+      ...conf,
     });
     this.undo.push(() => this.spark.remove());
   }

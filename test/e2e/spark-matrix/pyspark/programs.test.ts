@@ -2,8 +2,11 @@ import { afterAll, beforeAll, describe } from 'vitest';
 import { pipVersions } from '../versions.js';
 import { consistentReads } from './consistent-reads.js';
 import { idempotencyKeys } from './idempotency-keys.js';
+import { keyedPrograms } from './keyed-programs.js';
 import { killedWrites } from './killed-writes.js';
 import { Notebook } from './notebook.js';
+import { ownDeletions } from './own-deletions.js';
+import { statementOptions } from './statement-options.js';
 
 describe.each(pipVersions())('PySpark %s', (_name, version) => {
   const notebook = new Notebook();
@@ -12,5 +15,8 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
 
   describe('consistent reads', () => consistentReads(notebook));
   describe('idempotency keys', () => idempotencyKeys(notebook, version));
+  describe("an application's own deletions", () => ownDeletions(notebook));
+  describe('the options of a statement', () => statementOptions(notebook, version));
+  describe('generated programs with keys', () => keyedPrograms(notebook, { count: 2, hasMetastore: false }));
   describe('after a kill', () => killedWrites(notebook));
 });

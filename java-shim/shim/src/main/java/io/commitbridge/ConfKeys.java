@@ -325,6 +325,9 @@ public final class ConfKeys {
   /** Whether the commit applies the save mode of a write to a new directory again. Default true. */
   public static final String SPARK_SAVE_MODES = "commitbridge.spark.save-modes";
 
+  /** Whether a keyed write publishes again what its application has deleted. Default true. */
+  public static final String SPARK_OWN_DELETIONS = "commitbridge.spark.own-deletions";
+
   /** Whether a write fails if a repair may have changed what Spark has read there. Default true. */
   public static final String SPARK_STALE_READ_CHECK = "commitbridge.spark.stale-read-check";
 

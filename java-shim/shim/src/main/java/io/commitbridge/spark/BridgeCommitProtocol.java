@@ -11,6 +11,7 @@ import io.commitbridge.internal.protocol.HiveStaging;
 import io.commitbridge.internal.protocol.OtherProtocols;
 import io.commitbridge.internal.rules.AnyBucketFileSystem;
 import io.commitbridge.internal.rules.HiveInsert;
+import io.commitbridge.internal.rules.OwnDeletions;
 import io.commitbridge.internal.rules.SaveModes;
 import io.commitbridge.internal.rules.SparkRule;
 import java.io.Serializable;
@@ -104,6 +105,9 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
   public void setupJob(JobContext context) {
     AnyBucketFileSystem.forget(context.getConfiguration());
     TableOptions.ignore(context.getConfiguration());
+    if (path != null) {
+      OwnDeletions.beforeWrite(new Path(path), context.getConfiguration());
+    }
     deletions.passTo(protocol(context.getConfiguration()));
     if (protocol instanceof DaemonProtocol && SparkRule.SAVE_MODES.applies(context.getConfiguration(),
         "Two concurrent writes to a new directory both keep their rows, whatever their save mode")) {
@@ -150,6 +154,9 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
       throw DaemonProtocol.unchecked(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw DaemonProtocol.unchecked(e);
+    }
+    if (path != null) {
+      OwnDeletions.written(new Path(path), context.getConfiguration());
     }
   }
 

@@ -8,6 +8,8 @@ import io.commitbridge.internal.engine.RddWrites;
 import io.commitbridge.internal.engine.SparkSettings;
 import io.commitbridge.internal.protocol.DaemonProtocol;
 import io.commitbridge.internal.rules.GuardedRules;
+import io.commitbridge.internal.rules.OwnDeletions;
+import io.commitbridge.internal.rules.StatementRules;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,8 +65,9 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       }
       RddWrites.watch();
     }
-    extensions.injectResolutionRule(GuardedRules.Resolution::new);
-    extensions.injectPostHocResolutionRule(GuardedRules.Analysis::new);
+    StatementRules.Hints.inject(extensions);
+    extensions.injectResolutionRule(StatementRules.Resolution::new);
+    extensions.injectPostHocResolutionRule(StatementRules.Analysis::new);
     extensions.injectPostHocResolutionRule(GuardedRules.Lookups::new);
     extensions.injectCheckRule(session -> {
       AtomicBoolean isWatched = new AtomicBoolean();
@@ -72,7 +75,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       return plan -> {
         // Not before the first plan: the session's catalog is made after its rules.
         if (!isWatched.getAndSet(true)) {
-          DroppedTables.watch(session, GuardedRules::beforeDrop);
+          DroppedTables.watch(session, GuardedRules::beforeDrop, GuardedRules::onCatalogEvent);
         }
         reads.analyzed(plan);
         return check(session, plan);
@@ -109,8 +112,14 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
       String format =
           write.getClass().getMethod("fileFormat").invoke(write).getClass().getSimpleName();
       Configuration conf = GuardedRules.configuration(session);
-      return Destination.isBridged(path, conf)
+      String problem = Destination.isBridged(path, conf)
           ? settings.problem(format.startsWith("Parquet"), Destination.scheme(path, conf)) : null;
+      if (problem == null || !OwnDeletions.precede(path, conf)) {
+        return problem;
+      }
+      LOG.warn("The write to {} goes on, because this application has already deleted data there."
+          + " {}", path, problem);
+      return null;
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       // It's a check of configurations, no reason to fail a write that may be right.
       LOG.warn("The write's configuration could not be checked: {}", String.valueOf(e));

@@ -65,7 +65,9 @@ public interface CommitterCalls {
   /** Chooses by the destination's scheme. Nothing is sent. */
   static <C extends JobContext> CommitterCalls create(
       Path path, C context, PassThroughFactory<C> passThrough) throws IOException {
-    QueryEngine.INSTALLED.ifPresent(it -> it.ignoreTableOptions(context.getConfiguration()));
+    if (QueryEngine.INSTALLED.isPresent()) {
+      QueryEngine.INSTALLED.get().adjust(path, context.getConfiguration());
+    }
     if (!StrayCommitterFactory.diverts(path, context.getConfiguration())
         && Destination.isBridged(path, context.getConfiguration())
         && !HCatalogStaging.contains(path, context.getConfiguration())) {

@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
  * task runs. Remembers the token, since commitJob must name the same job.
  */
 public final class JobSetup {
+  /** Passes SetupJob's kept_directories to the tasks, one URI per line. */
+  public static final String KEPT_DIRECTORIES = "commitbridge.internal.kept-directories";
   private static final int MAX_DESCRIPTION = 200;
   private static final Logger LOG = LoggerFactory.getLogger(JobSetup.class);
 
@@ -98,7 +100,15 @@ public final class JobSetup {
       for (Path directory : new LinkedHashSet<>(directories)) {
         stores.requireSame(directory);
       }
-      return setUp(context, client, settings, all, info, rerun);
+      if (!rerun.deletions().isEmpty() && client.canRepair(destination)) {
+        // A first run that died in its commit has no receipt yet, so its key could not be freed.
+        client.repairDestination(destination);
+      }
+      SetupJobResponse response = setUp(context, client, settings, all, info, rerun);
+      if (response.getKeptDirectoriesCount() > 0) {
+        conf.set(KEPT_DIRECTORIES, String.join("\n", response.getKeptDirectoriesList()));
+      }
+      return response;
     }
   }
 
@@ -166,7 +176,7 @@ public final class JobSetup {
       throws IOException {
     String name = request.getJob().getTokens(0);
     try {
-      SetupJobResponse response = client.setupJob(request, rerun.read());
+      SetupJobResponse response = client.setupJob(request, rerun.read(), rerun::deletions);
       HiddenFiles.warnIfKept(request, response);
       token = name;
       LOG.info("Job set up: token={} destination={}", name, destination);

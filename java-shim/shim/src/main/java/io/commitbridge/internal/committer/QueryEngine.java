@@ -16,8 +16,12 @@ public interface QueryEngine {
   /** Starts to watch for writes that bypass the committer. It must not block. */
   void watchWrites();
 
-  /** Removes the options that a write's configuration has inherited from its table. */
-  void ignoreTableOptions(Configuration conf);
+  /**
+   * Adjusts a write's configuration to its table and to what the application has deleted there.
+   *
+   * @param destination null if the job has none
+   */
+  void adjust(Path destination, Configuration conf) throws IOException;
 
   /** Checks a write before SetupJob, on the thread of that write. */
   Rerun prepare(Path destination, Configuration conf, JobBinding binding) throws IOException;

@@ -2,8 +2,11 @@ package io.commitbridge.internal.committer;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.engine.SparkApplication;
+import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.ReadAge;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -27,6 +30,11 @@ public interface Rerun {
   /** Returns the age of the driver's reads of the destination, or null if there are none. */
   default Supplier<ReadAge> read() {
     return null;
+  }
+
+  /** Returns what the driver has deleted that a job with its key may have published. */
+  default List<OwnDeletion> deletions() {
+    return Collections.emptyList();
   }
 
   /** Returns the value for SetupJob's field write_name. */

@@ -31,6 +31,7 @@ import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.commitbridge.proto.v1.NeedsTaskCommitRequest;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
+import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.Protection;
 import io.commitbridge.proto.v1.ReadAge;
@@ -125,11 +126,12 @@ public final class DaemonClient {
   }
 
   /** @param read gives each try the age of the application's reads, or is null; also in commits */
-  public SetupJobResponse setupJob(SetupJobRequest request, Supplier<ReadAge> read)
-      throws IOException {
+  public SetupJobResponse setupJob(SetupJobRequest request, Supplier<ReadAge> read,
+      Supplier<List<OwnDeletion>> deletions) throws IOException {
     return watched("SetupJob", request.getJob(), usual(0).inSpiteOfInterrupts(),
         onJobService(stub -> stub.setupJob(
-            read == null ? request : request.toBuilder().setReadAge(read.get()).build())));
+            (read == null ? request.toBuilder() : request.toBuilder().setReadAge(read.get()))
+                .addAllOwnDeletions(deletions.get()).build())));
   }
 
   /** Whether the daemon is new enough for {@link #repairDestination}. */

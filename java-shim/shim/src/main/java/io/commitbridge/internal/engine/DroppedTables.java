@@ -44,7 +44,8 @@ public final class DroppedTables implements ExternalCatalogEventListener {
   }
 
   /** Watches the catalog that a session shares with others. */
-  public static void watch(SparkSession session, Consumer<CatalogTable> beforeDrop) {
+  public static void watch(
+      SparkSession session, Consumer<CatalogTable> beforeDrop, ExternalCatalogEventListener other) {
     try {
       // Of a class that differs between versions.
       ExternalCatalogWithListener catalog =
@@ -53,6 +54,7 @@ public final class DroppedTables implements ExternalCatalogEventListener {
       if (WATCHED.add(catalog)) {
         catalog.addListener(
             new DroppedTables(catalog, session.sparkContext().hadoopConfiguration(), beforeDrop));
+        catalog.addListener(other);
       }
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       LOG.debug("Could not register a listener with Spark's catalog: {}", e.toString());

@@ -21,6 +21,8 @@ import scala.collection.Iterator;
  * would make each {@code INSERT INTO} delete the table's rows.
  */
 public final class TableOptions {
+  /** Lists the options that the statement itself has set. They apply even if the table has them. */
+  public static final String OF_STATEMENT = "commitbridge.internal.statement-options";
   private static final String PREFIX = "commitbridge.";
   private static final Logger LOG = LoggerFactory.getLogger(TableOptions.class);
 
@@ -58,7 +60,7 @@ public final class TableOptions {
     for (String key : stored) {
       // Spark's maps of options hand their keys out in lower case.
       String ours = key.toLowerCase(Locale.ROOT);
-      if (ours.startsWith(PREFIX)) {
+      if (ours.startsWith(PREFIX) && !conf.getStringCollection(OF_STATEMENT).contains(ours)) {
         for (String name : new String[] {key, ours}) {
           String value = valueWithout.apply(name);
           if (value == null) {

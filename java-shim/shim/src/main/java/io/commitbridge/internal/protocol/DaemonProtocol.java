@@ -2,6 +2,7 @@ package io.commitbridge.internal.protocol;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.JobCommands;
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.PropertySources;
 import io.commitbridge.internal.rules.ReplacedTable;
 import io.commitbridge.internal.settings.IdempotencyKey;
@@ -54,6 +55,7 @@ public final class DaemonProtocol extends PortableProtocol {
   /** What the commit replaces; collected on the driver, before setupJob. */
   private final transient List<Path> replaced = new ArrayList<>();
   private transient ProtocolCalls calls;
+  private transient KeptDirectories kept;
   /** This task attempt's files in partitions, and whether each is at a custom location. */
   private final Map<String, Boolean> partitionFiles = new HashMap<>();
 
@@ -126,9 +128,9 @@ public final class DaemonProtocol extends PortableProtocol {
 
   @Override
   void commitJob(JobContext context, Iterator<TaskCommitMessage> commits) {
-    List<byte[]> attempts = new ArrayList<>();
+    List<Object> attempts = new ArrayList<>();
     while (commits.hasNext()) {
-      attempts.add((byte[]) commits.next().obj());
+      attempts.add(commits.next().obj());
     }
     try {
       if (context.getConfiguration().get(ReplacedTable.DROP_BEFORE_COMMIT) != null) {
@@ -140,12 +142,17 @@ public final class DaemonProtocol extends PortableProtocol {
     }
   }
 
-  void publish(JobContext context, List<byte[]> attempts) throws IOException {
+  /** @param messages what {@link #commitTask} has put into its messages */
+  void publish(JobContext context, List<?> messages) throws IOException {
+    Replacements replacements = new Replacements(path, context.getConfiguration());
+    List<byte[]> attempts =
+        messages.stream().map(replacements::detach).collect(Collectors.toList());
     if (RowReports.showNoRows(attempts)) {
       driver(context).noteNoRows();
     }
     driver(context).commitJob(
         context, attempts.stream().map(RowReports::detach).collect(Collectors.toList()));
+    replacements.record(dynamicPartitionOverwrite, replaced);
   }
 
   @Override
@@ -162,6 +169,7 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public void setupTask(TaskAttemptContext context) {
     partitionFiles.clear();
+    kept = null;
     calls = new ProtocolCalls(path, context, ProtocolBinding.ofTask(jobId, token));
     try {
       calls.setupTask(context);
@@ -180,6 +188,9 @@ public final class DaemonProtocol extends PortableProtocol {
       TaskAttemptContext context, Option<String> dir, FileNameSpec spec) {
     try {
       String name = names.of(context, spec);
+      if (isKept(context, dir.isEmpty() ? new Path(path) : new Path(path, dir.get()))) {
+        return kept.discardedFile(name);
+      }
       if (dir.isDefined()) {
         requireUnused(new Path(path, dir.get()), name, false);
       }
@@ -201,11 +212,19 @@ public final class DaemonProtocol extends PortableProtocol {
       TaskAttemptContext context, String absoluteDir, FileNameSpec spec) {
     try {
       String name = names.of(context, spec);
+      if (isKept(context, new Path(absoluteDir))) {
+        return kept.discardedFile(name);
+      }
       requireUnused(new Path(absoluteDir), name, true);
       return reachable(context, task(context).newFileAt(context, absoluteDir, name));
     } catch (IOException e) {
       throw unchecked(e);
     }
+  }
+
+  private boolean isKept(TaskAttemptContext context, Path directory) {
+    kept = kept == null ? new KeptDirectories(context.getConfiguration()) : kept;
+    return kept.contains(Destination.qualify(directory, context.getConfiguration()));
   }
 
   /**
@@ -245,7 +264,9 @@ public final class DaemonProtocol extends PortableProtocol {
         task.asOutputCommitter(), context, id.getJobID().getId(), id.getTaskID().getId());
     byte[] attempt = task.attempt(context);
     boolean hasKey = IdempotencyKey.of(context.getConfiguration()) != null;
-    return new TaskCommitMessage(hasKey ? RowReports.attach(attempt) : attempt);
+    byte[] message = hasKey ? RowReports.attach(attempt) : attempt;
+    return new TaskCommitMessage(dynamicPartitionOverwrite
+        ? Replacements.attach(message, partitionFiles.keySet()) : message);
   }
 
   @Override

@@ -81,11 +81,11 @@ public final class HiveProtocol extends PortableProtocol {
   @Override
   void commitJob(JobContext context, Iterator<TaskCommitMessage> commits) {
     closeLookup();
-    List<byte[]> attempts = new ArrayList<>();
+    List<Object> attempts = new ArrayList<>();
     Set<String> partitions = new TreeSet<>();
     while (commits.hasNext()) {
       Tuple2<?, ?> message = (Tuple2<?, ?>) commits.next().obj();
-      attempts.add((byte[]) message._1());
+      attempts.add(message._1());
       Collections.addAll(partitions, (String[]) message._2());
     }
     try {

@@ -11,6 +11,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalogEvent;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.PlanLater;
@@ -27,66 +28,17 @@ import scala.collection.immutable.Seq;
  */
 public final class GuardedRules {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedRules.class);
-  private static final String SAVE_AS_TABLE =
+  static final String SAVE_AS_TABLE =
       "org.apache.spark.sql.execution.command.SaveAsV1TableCommand";
-  private static final String CREATE_TABLE =
-      "org.apache.spark.sql.execution.datasources.CreateTable";
   private static final String CREATE_AS_SELECT =
       "org.apache.spark.sql.execution.command.CreateDataSourceTableAsSelectCommand";
-  private static final String FILE_WRITE =
+  static final String FILE_WRITE =
       "org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand";
+  private static final List<String> DELETING_COMMANDS = Arrays.asList(
+      "org.apache.spark.sql.execution.command.TruncateTableCommand",
+      "org.apache.spark.sql.execution.command.AlterTableDropPartitionCommand");
 
   private GuardedRules() {}
-
-  /** Checks a table's write before Spark replaces its options with those of the table. */
-  public static final class Resolution extends Rule<LogicalPlan> {
-    private final SparkSession session;
-
-    /** Spark creates one per session. */
-    public Resolution(SparkSession session) {
-      this.session = session;
-    }
-
-    @Override
-    public LogicalPlan apply(LogicalPlan plan) {
-      String name = plan.getClass().getName();
-      try {
-        if (name.equals(CREATE_TABLE) || name.equals(SAVE_AS_TABLE)) {
-          KeyedWrites.checkTable(session, plan);
-        }
-      } catch (ReflectiveOperationException | LinkageError e) {
-        warn(plan, e);
-      } catch (IOException e) {
-        throw ByName.<RuntimeException>raise(e);
-      }
-      return plan;
-    }
-  }
-
-  /** Checks analyzed commands. */
-  public static final class Analysis extends Rule<LogicalPlan> {
-    private final SparkSession session;
-
-    /** Spark creates one per session. */
-    public Analysis(SparkSession session) {
-      this.session = session;
-    }
-
-    @Override
-    public LogicalPlan apply(LogicalPlan plan) {
-      try {
-        if (!plan.getClass().getName().equals(FILE_WRITE)) {
-          return plan.mapChildren(this::apply);
-        }
-        KeyedWrites.checkFiles(session, plan);
-      } catch (LinkageError e) {
-        warn(plan, e);
-      } catch (IOException e) {
-        throw ByName.<RuntimeException>raise(e);
-      }
-      return plan;
-    }
-  }
 
   /** Marks each new lookup of a table's name, so that a consistent read gives it current files. */
   public static final class Lookups extends Rule<LogicalPlan> {
@@ -264,6 +216,9 @@ public final class GuardedRules {
           && SparkRule.SAVE_AS_TABLE.isSupported()) {
         return SaveAsTableStrategy.planNested(plan);
       }
+      if (DELETING_COMMANDS.contains(name) && recordsDeletions(configuration(session))) {
+        return DeletingCommand.plan(plan);
+      }
       return Collections.emptyList();
     }
 
@@ -306,6 +261,28 @@ public final class GuardedRules {
     }
   }
 
+  /** Call this for each event of Spark's catalog. */
+  public static void onCatalogEvent(ExternalCatalogEvent event) {
+    String name = event.getClass().getSimpleName();
+    try {
+      if (name.matches("(DropTable|DropDatabase|RenameTable)(Pre)?Event")) {
+        SparkSession session = SparkSession.active();
+        Configuration conf = configuration(session);
+        if (recordsDeletions(conf)) {
+          CatalogDeletions.onEvent(session, event, conf);
+        }
+      }
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("A keyed write may fail after this change of the catalog, because it could not be"
+          + " recorded: event={} error={}", event, e.toString());
+    }
+  }
+
+  static boolean recordsDeletions(Configuration conf) {
+    return !conf.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty() && SparkRule.OWN_DELETIONS.applies(
+        conf, "A keyed write fails after its application has deleted the first run's data");
+  }
+
   /** Returns Hadoop's configuration with the session's settings, as every write gets it. */
   public static Configuration configuration(SparkSession session)
       throws ReflectiveOperationException {
@@ -326,7 +303,7 @@ public final class GuardedRules {
     return ByName.call(plan, "mode") == SaveMode.Overwrite;
   }
 
-  private static void warn(LogicalPlan plan, Throwable error) {
+  static void warn(LogicalPlan plan, Throwable error) {
     LOG.warn("Commitbridge does not know this version of Spark, so the write uses Spark's own"
         + " command: command={} error={}", plan.getClass().getName(), error.toString());
   }

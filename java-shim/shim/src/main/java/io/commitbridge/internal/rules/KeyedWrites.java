@@ -3,21 +3,33 @@ package io.commitbridge.internal.rules;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.SparkSettings;
+import io.commitbridge.internal.engine.TableOptions;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import java.io.IOException;
+import java.net.URI;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.CaseInsensitiveMap$;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
+import org.apache.spark.sql.execution.datasources.text.TextFileFormat;
 import scala.collection.immutable.Map;
 
 /**
  * Refuses an idempotency key during analysis, for the writes where setupJob would be too late.
  * By then Spark has deleted the old data, or has discarded the option.
  */
-@CallsByName(".execution.datasources.CreateTable tableDesc() mode()")
+@CallsByName({
+    ".catalyst.catalog.SessionCatalog getTableMetadata(TableIdentifier)",
+    ".execution.datasources.CreateTable tableDesc() mode()"})
 final class KeyedWrites {
+  static final String HAS_PREFIX = "the prefix spark.hadoop. has no effect in a running session."
+      + " Set the key without that prefix";
   private static final String KEY = ConfKeys.JOB_IDEMPOTENCY_KEY;
 
   private KeyedWrites() {}
@@ -28,20 +40,49 @@ final class KeyedWrites {
     CatalogTable table = (CatalogTable) ByName.call(command, "tableDesc");
     boolean isOption = hasKey(table.storage().properties());
     if (ByName.call(command, "mode") == SaveMode.Overwrite && (isOption || hasKey(session))) {
-      throw IdempotencyKey.refusal(table.identifier(), IdempotencyKey.OVERWRITES);
-    }
-    if (isOption) {
-      throw IdempotencyKey.refusal(table.identifier(), "Spark discards the options of a write to"
-          + " an existing table. Set the key in the session instead");
+      refuse(session, table, IdempotencyKey.OVERWRITES);
+    } else if (isOption) {
+      refuse(session, table, "Spark discards the options of a write to an existing table. Set the"
+          + " key in the session instead");
     }
   }
 
-  static void checkFiles(SparkSession session, LogicalPlan command) throws CommitbridgeException {
+  /** After a deletion, the write's job or {@link IgnoredOptions} warns instead. */
+  private static void refuse(SparkSession session, CatalogTable table, String causeAndFix)
+      throws ReflectiveOperationException, CommitbridgeException {
+    SessionCatalog catalog = Catalogs.state(session).catalog();
+    TableIdentifier name = table.identifier();
+    CatalogTable target = catalog.tableExists(name)
+        ? (CatalogTable) ByName.call(catalog, "getTableMetadata", name) : table;
+    URI location = target.storage().locationUri().getOrElse(() -> catalog.defaultTablePath(name));
+    if (!OwnDeletions.precede(new Path(location), GuardedRules.configuration(session))) {
+      throw IdempotencyKey.refusal(name, causeAndFix);
+    }
+  }
+
+  static void checkFiles(SparkSession session, LogicalPlan command)
+      throws ReflectiveOperationException, IOException {
     InsertIntoHadoopFsRelationCommand write = (InsertIntoHadoopFsRelationCommand) command;
-    // The options of a write to a table are those stored with the table, which never apply.
-    boolean isKeyed = write.catalogTable().isEmpty() && hasKey(write.options()) || hasKey(session);
-    if (isKeyed && !new SparkSettings(key -> session.conf().get(key, "")).isProtocolOurs()) {
-      throw IdempotencyKey.refusal(write.outputPath(), IdempotencyKey.NEEDS_PROTOCOL);
+    // Without the statement's own, the options of a table are the stored ones, which never apply.
+    boolean isOption = hasKey(write.options()) && (write.catalogTable().isEmpty()
+        || write.options().get(TableOptions.OF_STATEMENT).exists(names -> names.contains(KEY)));
+    boolean hasPrefix = session.conf().getOption("spark.hadoop." + KEY).isDefined();
+    boolean isKeyed = isOption || hasKey(session) || hasPrefix;
+    boolean isBound = new SparkSettings(key -> session.conf().get(key, "")).isProtocolOurs();
+    if (isBound && !isKeyed) {
+      return;
+    }
+    Configuration conf = Catalogs.state(session).newHadoopConfWithOptions(write.options());
+    // MLlib sets no options. A session's key or the startup check could refuse its writes.
+    if (!isOption && write.mode() == SaveMode.ErrorIfExists
+        && GuardedRules.recordsDeletions(conf)) {
+      SavedModels.beforeWrite(
+          write.outputPath(), write.fileFormat() instanceof TextFileFormat, conf);
+    }
+    if (isKeyed && !isBound) {
+      OwnDeletions.beforeWrite(write.outputPath(), conf);
+      IdempotencyKey.refuseAlways(write.outputPath(), conf,
+          isOption || hasKey(session) ? IdempotencyKey.NEEDS_PROTOCOL : HAS_PREFIX);
     }
   }
 

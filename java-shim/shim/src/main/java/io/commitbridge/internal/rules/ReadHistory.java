@@ -69,7 +69,7 @@ final class ReadHistory {
     return placeOf(file.getParent()) + "*";
   }
 
-  private static boolean overlap(String place, String other) {
+  static boolean overlap(String place, String other) {
     return place.startsWith(other) || other.startsWith(place);
   }
 

@@ -6,16 +6,21 @@ import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.FailedCommit;
 import io.commitbridge.internal.committer.Rerun;
 import io.commitbridge.internal.engine.RunningStatement;
+import io.commitbridge.internal.rules.DeletionHistory.Deletion;
 import io.commitbridge.internal.rules.ReadHistory.Read;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.ReadAge;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
@@ -28,6 +33,8 @@ import scala.Option;
 /** What a Spark session has done before one of its writes: its reads, and its use of the key. */
 final class SessionWrite implements Rerun {
   private static final Logger LOG = LoggerFactory.getLogger(SessionWrite.class);
+  private static final String REUSED = "another write there has used this setting's value, and only"
+      + " one write per key is published. Set a new key for each write";
   /** The destinations and keys that have succeeded, by the session or context that has the key. */
   private static final Map<Object, Set<String>> USED = new MapMaker().weakKeys().makeMap();
 
@@ -38,9 +45,14 @@ final class SessionWrite implements Rerun {
   /** Null unless the key is a setting. A write option cannot reach a second write by accident. */
   private final Set<String> used;
   private final String use;
+  /** False for the committer classes. */
+  private final boolean defersDeletions;
   private Read read;
+  private List<Deletion> deletions = Collections.emptyList();
 
-  private SessionWrite(SparkSession session, Path destination, Configuration conf) {
+  private SessionWrite(
+      SparkSession session, Path destination, Configuration conf, boolean defersDeletions) {
+    this.defersDeletions = defersDeletions;
     this.session = session;
     this.destination = destination;
     this.conf = conf;
@@ -58,10 +70,13 @@ final class SessionWrite implements Rerun {
     if (session.isEmpty()) {
       return NO_HISTORY;
     }
-    SessionWrite write = new SessionWrite(session.get(), destination, conf);
+    SessionWrite write = new SessionWrite(session.get(), destination, conf, defersDeletions);
     try {
       write.checkKey();
-      write.read = write.findRead(defersDeletions);
+      if (IdempotencyKey.of(conf) != null) {
+        write.deletions = OwnDeletions.before(destination, IdempotencyKey.of(conf));
+      }
+      write.read = write.findRead();
     } catch (ReflectiveOperationException | LinkageError e) {
       LOG.warn("The write to {} is not checked for stale reads, because Commitbridge does not know"
           + " this version of Spark: {}", destination, e.toString());
@@ -80,11 +95,16 @@ final class SessionWrite implements Rerun {
   /** Fails if the key would make the daemon skip a write that is no rerun. */
   private void checkKey() throws CommitbridgeException {
     if (used != null && used.contains(use)) {
-      throw reused();
+      IdempotencyKey.refuse(destination, conf, REUSED);
     }
     if (IdempotencyKey.of(conf) != null && overwritesTable()) {
-      throw IdempotencyKey.refusal(destination, IdempotencyKey.OVERWRITES);
+      IdempotencyKey.refuse(destination, conf, IdempotencyKey.OVERWRITES);
     }
+  }
+
+  @Override
+  public List<OwnDeletion> deletions() {
+    return deletions.stream().map(Deletion::toMessage).collect(Collectors.toList());
   }
 
   /**
@@ -93,7 +113,7 @@ final class SessionWrite implements Rerun {
    */
   @Override
   public String writeName() {
-    if (used == null) {
+    if (used == null || IdempotencyKey.of(conf) == null) {
       return "";
     }
     String query = session.sparkContext().getLocalProperty("sql.streaming.queryId");
@@ -119,27 +139,23 @@ final class SessionWrite implements Rerun {
   /** Two concurrent writes both pass {@link #checkKey}, so the later one fails here. */
   @Override
   public void succeeded() throws CommitbridgeException {
-    if (used != null && !used.add(use)) {
-      throw reused();
+    if (!defersDeletions) {
+      // The commit protocol does this itself, also for writes that bypass the daemon.
+      OwnDeletions.written(destination, conf);
+    }
+    if (used != null && IdempotencyKey.of(conf) != null && !used.add(use)) {
+      throw IdempotencyKey.refusal(destination, REUSED);
     }
   }
 
-  private CommitbridgeException reused() {
-    return IdempotencyKey.refusal(destination, "another write there has used this setting's value,"
-        + " and only one write per key is published. Set a new key for each write");
-  }
-
-  /**
-   * Returns the application's reads of the destination, or null if the daemon should not check.
-   *
-   * @param defersDeletions false for the committer classes
-   */
-  private Read findRead(boolean defersDeletions) throws ReflectiveOperationException {
+  /** Returns the application's reads of the destination, or null if the daemon should not check. */
+  private Read findRead() throws ReflectiveOperationException {
     if (!SparkRule.STALE_READS.applies(conf, "A write may build on rows that a repair removes")) {
       return null;
     }
     // If Spark has deleted the old data, this job may hold the only copy of the rows.
-    boolean isDeleted = overwritesTable() && conf.get(ReplacedTable.KEEPS_TABLE) == null
+    boolean isDeleted = DeletionHistory.OWN.isEmptied(destination)
+        || overwritesTable() && conf.get(ReplacedTable.KEEPS_TABLE) == null
         || !defersDeletions
             && statement.writes().stream().anyMatch(write -> write.mode() == SaveMode.Overwrite);
     return isDeleted ? null : StaleReads.of(session, destination, statement.plan());

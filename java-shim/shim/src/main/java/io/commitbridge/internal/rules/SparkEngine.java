@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.TaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +25,21 @@ public final class SparkEngine implements QueryEngine {
   private static final long MAX_POLLS = TimeUnit.MINUTES.toMillis(10) / POLL_MILLIS;
 
   @Override
-  public void ignoreTableOptions(Configuration conf) {
+  public void adjust(Path destination, Configuration conf) throws IOException {
     TableOptions.ignore(conf);
+    if (destination == null || IdempotencyKey.of(conf) == null
+        || SparkApplication.id(conf).isEmpty()) {
+      return;
+    }
+    try {
+      if (TaskContext.get() == null) {
+        // Spark 3 writes a model's metadata as an RDD, which no rule sees.
+        SavedModels.beforeWrite(destination, true, conf);
+        OwnDeletions.beforeWrite(destination, conf);
+      }
+    } catch (LinkageError e) {
+      LOG.debug("The application has no Spark SQL: {}", e.toString());
+    }
   }
 
   @Override
@@ -36,8 +50,7 @@ public final class SparkEngine implements QueryEngine {
       return Rerun.NO_HISTORY;
     }
     if (LateSettings.includes(ConfKeys.JOB_IDEMPOTENCY_KEY, conf)) {
-      throw IdempotencyKey.refusal(destination, "the prefix spark.hadoop. has no effect in a"
-          + " running session. Set the key without that prefix");
+      IdempotencyKey.refuseAlways(destination, conf, KeyedWrites.HAS_PREFIX);
     }
     try {
       return SessionWrite.current(destination, conf, binding.isToldOfCommits());

@@ -18,9 +18,12 @@ public enum SparkRule {
   HIVE_TABLE(ConfKeys.SPARK_HIVE_WRITES, "HiveInsertStrategy", "HiveCommit", "PartitionLookup"),
   HIVE_DIRECTORY(ConfKeys.SPARK_HIVE_WRITES, "HiveWrites"),
   OTHER_BUCKETS(ConfKeys.SPARK_OTHER_BUCKETS, "WriteRule"),
+  OWN_DELETIONS(ConfKeys.SPARK_OWN_DELETIONS, "CatalogDeletions", "DeletingCommand"),
   SAVE_AS_TABLE(ConfKeys.SPARK_SAVE_AS_TABLE, "SaveAsTableStrategy"),
   SAVE_MODES(ConfKeys.SPARK_SAVE_MODES, "SaveModes"),
-  STALE_READS(ConfKeys.SPARK_STALE_READ_CHECK, "StaleReads");
+  STALE_READS(ConfKeys.SPARK_STALE_READ_CHECK, "StaleReads"),
+  /** This rule has no switch, because it affects only the statements that ask for it. */
+  STATEMENT_OPTIONS(null, "StatementOptions", "IgnoredOptions");
 
   private final String key;
   private final String[] classes;

@@ -1,0 +1,95 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.DroppedTables;
+import io.commitbridge.internal.rules.DeletionHistory.Deletion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.DropDatabaseEvent;
+import org.apache.spark.sql.catalyst.catalog.DropDatabasePreEvent;
+import org.apache.spark.sql.catalyst.catalog.DropTableEvent;
+import org.apache.spark.sql.catalyst.catalog.DropTablePreEvent;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalogEvent;
+import org.apache.spark.sql.catalyst.catalog.RenameTableEvent;
+import org.apache.spark.sql.catalyst.catalog.RenameTablePreEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the tables that the application drops or renames, with whichever command. The catalog
+ * reports each change before and after it, on the thread of that command.
+ */
+@CallsByName(".catalyst.catalog.ExternalCatalog listTables(String) getTablesByName(String,Seq)")
+final class CatalogDeletions {
+  /** The tables of this thread's latest command, as they were before it. */
+  private static final ThreadLocal<List<CatalogTable>> PENDING =
+      ThreadLocal.withInitial(ArrayList::new);
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogDeletions.class);
+
+  private CatalogDeletions() {}
+
+  static void onEvent(SparkSession session, ExternalCatalogEvent event, Configuration conf)
+      throws ReflectiveOperationException {
+    ExternalCatalog catalog = Catalogs.external(session);
+    if (event instanceof DropTablePreEvent) {
+      DropTablePreEvent drop = (DropTablePreEvent) event;
+      expect(catalog, drop.database(), Collections.singletonList(drop.name()));
+    } else if (event instanceof RenameTablePreEvent) {
+      RenameTablePreEvent rename = (RenameTablePreEvent) event;
+      expect(catalog, rename.database(), Collections.singletonList(rename.name()));
+    } else if (event instanceof DropDatabasePreEvent) {
+      String database = ((DropDatabasePreEvent) event).database();
+      expect(catalog, database, catalog.databaseExists(database)
+          ? ByName.list(ByName.call(catalog, "listTables", database)) : Collections.emptyList());
+    } else if (event instanceof RenameTableEvent) {
+      RenameTableEvent rename = (RenameTableEvent) event;
+      for (CatalogTable old : PENDING.get()) {
+        DeletionHistory.OWN.written(
+            new Path(catalog.getTable(rename.database(), rename.newName()).location()), session,
+            null, Collections.singleton(ReadHistory.placeOf(new Path(old.location()))));
+      }
+      confirm(conf);
+    } else if (event instanceof DropTableEvent || event instanceof DropDatabaseEvent) {
+      confirm(conf);
+    }
+  }
+
+  private static void expect(ExternalCatalog catalog, String database, List<String> names)
+      throws ReflectiveOperationException {
+    PENDING.remove();
+    if (!names.isEmpty()) {
+      List<CatalogTable> tables =
+          ByName.list(ByName.call(catalog, "getTablesByName", database, ByName.seq(names)));
+      tables.removeIf(table -> table.storage().locationUri().isEmpty());
+      PENDING.set(tables);
+    }
+  }
+
+  private static void confirm(Configuration conf) {
+    for (CatalogTable table : PENDING.get()) {
+      Path directory = new Path(table.location());
+      boolean removedFiles = DroppedTables.ownsItsFiles(table) && isGone(directory, conf);
+      DeletionHistory.OWN.add(new Deletion(directory, directory, removedFiles, System.nanoTime()));
+    }
+    PENDING.remove();
+  }
+
+  /** A metastore that cannot delete a directory only logs that, and the old rows then remain. */
+  static boolean isGone(Path directory, Configuration conf) {
+    try {
+      return Destination.isBridged(directory, conf)
+          && !directory.getFileSystem(conf).exists(directory);
+    } catch (IOException e) {
+      LOG.warn("The keys of {} stay in use, because the driver could not check that its files are"
+          + " deleted: {}", directory, e.toString());
+      return false;
+    }
+  }
+}

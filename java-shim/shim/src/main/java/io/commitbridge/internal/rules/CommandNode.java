@@ -1,0 +1,92 @@
+package io.commitbridge.internal.rules;
+
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.trees.TreeNode;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.command.RunnableCommand;
+import scala.collection.immutable.List$;
+import scala.collection.immutable.Seq;
+import scala.reflect.ClassTag$;
+
+/**
+ * The physical plan of a command that returns no rows, in the forms of both Scalas. Java cannot
+ * extend ExecutedCommandExec.
+ */
+public abstract class CommandNode extends SparkPlan {
+  private static final long serialVersionUID = 1L;
+
+  private final transient RunnableCommand command;
+  private boolean hasRun;
+
+  CommandNode(RunnableCommand command) {
+    this.command = command;
+  }
+
+  abstract void run(RunnableCommand command) throws ReflectiveOperationException;
+
+  /** What Spark calls for a command. */
+  @Override
+  public synchronized InternalRow[] executeCollect() {
+    try {
+      if (!hasRun) {
+        run(command);
+        hasRun = true;
+      }
+      return new InternalRow[0];
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(((LogicalPlan) command).nodeName() + " failed because"
+          + " Commitbridge does not know this version of Spark. Check the table, and turn off the"
+          + " rule for this command", e);
+    }
+  }
+
+  @Override
+  public RDD<InternalRow> doExecute() {
+    executeCollect();
+    return sparkContext().emptyRDD(ClassTag$.MODULE$.apply(InternalRow.class));
+  }
+
+  @Override
+  public String nodeName() {
+    return "Execute " + ((LogicalPlan) command).nodeName();
+  }
+
+  @Override
+  public Seq<Attribute> output() {
+    return List$.MODULE$.empty();
+  }
+
+  @Override
+  public Seq<SparkPlan> children() {
+    return List$.MODULE$.empty();
+  }
+
+  @Override
+  public SparkPlan withNewChildrenInternal(scala.collection.IndexedSeq<SparkPlan> children) {
+    return this;
+  }
+
+  /** The same for Scala 2.13. */
+  public TreeNode<SparkPlan> withNewChildrenInternal(
+      scala.collection.immutable.IndexedSeq<SparkPlan> children) {
+    return this;
+  }
+
+  @Override
+  public int productArity() {
+    return 1;
+  }
+
+  @Override
+  public Object productElement(int index) {
+    return command;
+  }
+
+  @Override
+  public boolean canEqual(Object other) {
+    return getClass().isInstance(other);
+  }
+}

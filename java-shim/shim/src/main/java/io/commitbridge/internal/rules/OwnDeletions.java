@@ -1,0 +1,128 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.RunningStatement;
+import io.commitbridge.internal.rules.DeletionHistory.Deletion;
+import io.commitbridge.internal.settings.IdempotencyKey;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.LogicalRDD;
+import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a write what its own application has deleted before it. Such a write publishes its rows
+ * again although its key is used, and it is not refused. See docs/decisions/0089.
+ */
+public final class OwnDeletions {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnDeletions.class);
+
+  private OwnDeletions() {}
+
+  /** Whether a refusal of this write would leave its destination without the deleted data. */
+  public static boolean precede(Path destination, Configuration conf) {
+    return DeletionHistory.OWN.isRefill(
+        placeOf(destination, conf), session(), IdempotencyKey.of(conf));
+  }
+
+  /** Call this on the driver, before anything checks the key of a write. */
+  public static void beforeWrite(Path destination, Configuration conf) {
+    if (precede(destination, conf)) {
+      IdempotencyKey.waiveRefusals(destination, conf);
+    }
+  }
+
+  /** Returns the deletions about which a keyed write tells the daemon. */
+  static List<Deletion> before(Path destination, String key) {
+    return DeletionHistory.OWN.before(destination, session(), key);
+  }
+
+  /** Records that the running statement has written the destination. */
+  public static void written(Path destination, Configuration conf) {
+    DeletionHistory.OWN.written(
+        placeOf(destination, conf), session(), IdempotencyKey.given(conf), sources(false));
+  }
+
+  /**
+   * Records that the running statement has replaced directories. An overwrite with a key does not
+   * count: a rerun skips it, and the late retry of an earlier overwrite must not undo it.
+   *
+   * @param nanos a time just before its commit
+   */
+  public static void overwritten(
+      Path destination, Collection<Path> directories, long nanos, Configuration conf) {
+    if (IdempotencyKey.of(conf) == null
+        && !conf.getTrimmed(ConfKeys.SPARK_OWN_DELETIONS, "").equalsIgnoreCase("false")) {
+      DeletionHistory.OWN.overwritten(destination, directories, sources(true), nanos);
+    }
+  }
+
+  /** Spark names Hive's staging directory as the destination of an insert. */
+  private static Path placeOf(Path destination, Configuration conf) {
+    HiveInsert hive = new HiveInsert(conf);
+    if (hive.isBridged()) {
+      return hive.directory();
+    }
+    Path path = Destination.qualify(destination, conf);
+    return Destination.isHivesName(path) ? path.getParent().getParent() : path;
+  }
+
+  /** Returns null if the thread has no session, or the application has no Spark SQL. */
+  private static SparkSession session() {
+    try {
+      return SparkSession.getActiveSession().getOrElse(() -> null);
+    } catch (LinkageError e) {
+      return null;
+    }
+  }
+
+  /** Returns the places that the running statement reads. */
+  private static Set<String> sources(boolean isOverwrite) {
+    Set<Path> roots = new HashSet<>();
+    Set<String> places = new HashSet<>();
+    try {
+      LogicalPlan statement = session() == null ? null : new RunningStatement(session()).plan();
+      if (statement == null) {
+        return places;
+      }
+      for (LogicalPlan node : Plans.nodes(statement)) {
+        HadoopFsRelation files = Plans.fileSource(node);
+        if (files != null) {
+          roots.addAll(Plans.roots(files.location()));
+        } else if (node instanceof HiveTableRelation) {
+          ((HiveTableRelation) node).tableMeta().storage().locationUri()
+              .foreach(uri -> roots.add(new Path(uri)));
+        } else if (isOverwrite && node instanceof LogicalRDD
+            && ((LogicalRDD) node).rdd().isCheckpointed()) {
+          // Programs use a checkpoint to overwrite the table that they read.
+          places.add(DeletionHistory.ANYWHERE);
+        }
+      }
+    } catch (ReflectiveOperationException | LinkageError e) {
+      LOG.debug("The sources of the write are unknown: {}", e.toString());
+      places.add(DeletionHistory.ANYWHERE);
+    }
+    widened(roots).forEach(root -> places.add(ReadHistory.placeOf(root)));
+    return places;
+  }
+
+  /** Replaces a long list of files or partitions with the directories above them. */
+  private static Set<Path> widened(Set<Path> paths) {
+    if (paths.size() <= DeletionHistory.MAX_SOURCES || paths.stream().allMatch(Path::isRoot)) {
+      return paths;
+    }
+    int depth = paths.stream().mapToInt(Path::depth).max().getAsInt();
+    return widened(paths.stream().map(path -> path.depth() == depth ? path.getParent() : path)
+        .collect(Collectors.toSet()));
+  }
+}

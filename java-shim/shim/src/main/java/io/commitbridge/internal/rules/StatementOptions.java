@@ -1,0 +1,193 @@
+package io.commitbridge.internal.rules;
+
+import io.commitbridge.CommitbridgeException;
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.TableOptions;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.plans.logical.HintInfo;
+import org.apache.spark.sql.catalyst.plans.logical.InsertIntoStatement;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.ResolvedHint;
+import org.apache.spark.sql.catalyst.plans.logical.UnresolvedHint;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import scala.Function2;
+import scala.Option;
+
+/**
+ * Carries the options of one SQL statement to its write. They come from {@code INSERT … WITH (…)}
+ * or from the hint {@value #HINT}, and travel as a hint in the query.
+ * See docs/decisions/0090.
+ */
+@CallsByName(".catalyst.plans.logical.UnresolvedHint parameters()")
+final class StatementOptions {
+  static final String HINT = "COMMITBRIDGE_KEY";
+  /** The positions of fields in InsertIntoStatement, UnresolvedRelation and the file write. */
+  private static final int TABLE_FIELD = 0;
+  private static final int QUERY_FIELD = 3;
+  private static final int RELATION_OPTIONS_FIELD = 1;
+  private static final int WRITE_OPTIONS_FIELD = 6;
+  /** Holds an insert's options until its query is resolved. A hint would hide DEFAULT. */
+  private static final TreeNodeTag<Options> PENDING = new TreeNodeTag<>("commitbridge-options");
+
+  private StatementOptions() {}
+
+  /** Spark keeps a resolved hint through views and nested commands, and then discards it. */
+  private static final class Options extends HintInfo {
+    private static final long serialVersionUID = 1L;
+
+    private final Map<String, String> values;
+
+    Options(Map<String, String> values) {
+      super(Option.empty());
+      this.values = new TreeMap<>(values);
+    }
+
+    @Override
+    public String toString() {
+      return values.toString();
+    }
+  }
+
+  /** Turns the options in a plan that is being analyzed into hints. It can be repeated. */
+  static LogicalPlan resolve(LogicalPlan plan) {
+    if (plan.analyzed()) {
+      return plan;
+    }
+    try {
+      LogicalPlan node = plan.mapChildren(StatementOptions::resolve);
+      if (node instanceof InsertIntoStatement) {
+        return resolveInsert((InsertIntoStatement) node);
+      }
+      if (node instanceof UnresolvedHint && ((UnresolvedHint) node).name().equalsIgnoreCase(HINT)) {
+        return new ResolvedHint(((UnresolvedHint) node).child(),
+            new Options(Collections.singletonMap(ConfKeys.JOB_IDEMPOTENCY_KEY, keyOf(node))));
+      }
+      if (node instanceof UnresolvedRelation && !optionsOf(node).isEmpty()) {
+        // Spark passes the target of INSERT INTO IDENTIFIER(…) here alone, after its statement.
+        if (!((UnresolvedRelation) node).options().containsKey("__required_write_privileges__")) {
+          IgnoredOptions.warn(optionsOf(node), IgnoredOptions.READS);
+        }
+        return withoutOptions(node);
+      }
+      return node;
+    } catch (ReflectiveOperationException | CommitbridgeException e) {
+      throw ByName.<RuntimeException>raise(e);
+    }
+  }
+
+  private static LogicalPlan resolveInsert(InsertIntoStatement insert)
+      throws ReflectiveOperationException {
+    InsertIntoStatement result = insert;
+    LogicalPlan table = insert.table();
+    if (table.nodeName().equals("PlanWithUnresolvedIdentifier")) {
+      table = relationOf(table);
+    }
+    if (table instanceof UnresolvedRelation && !optionsOf(table).isEmpty()) {
+      // Spark 4.0 would cache the relation with these options, and apply them to later inserts.
+      if (table == insert.table()) {
+        result = ByName.copyAt(insert, TABLE_FIELD, withoutOptions(table));
+        result.copyTagsFrom(insert);
+      }
+      result.setTagValue(PENDING, new Options(optionsOf(table)));
+      return result;
+    }
+    Option<Options> pending = insert.getTagValue(PENDING);
+    if (pending.isDefined() && insert.query().resolved()) {
+      insert.unsetTagValue(PENDING);
+      result = ByName.copyAt(insert, QUERY_FIELD, new ResolvedHint(insert.query(), pending.get()));
+      result.copyTagsFrom(insert);
+    }
+    return result;
+  }
+
+  /** The target IDENTIFIER(…) has its options in the function that later builds its relation. */
+  @SuppressWarnings("unchecked")
+  private static LogicalPlan relationOf(LogicalPlan identifier) {
+    Object builder = identifier.productElement(identifier.productArity() - 1);
+    return builder instanceof Function2 ? ((Function2<Object, Object, LogicalPlan>) builder).apply(
+        ByName.seq(Collections.singletonList("table")), ByName.seq(Collections.emptyList()))
+        : identifier;
+  }
+
+  private static String keyOf(LogicalPlan hint)
+      throws ReflectiveOperationException, CommitbridgeException {
+    List<Object> parameters = ByName.list(ByName.call(hint, "parameters"));
+    Object key = parameters.size() == 1 ? parameters.get(0) : null;
+    // Without quotes, Spark would read 2026-03-01 as a subtraction and 007 as the number 7.
+    if (key instanceof Literal && ((Literal) key).dataType().typeName().startsWith("string")) {
+      key = String.valueOf(((Literal) key).value());
+    }
+    if (key instanceof String) {
+      return (String) key;
+    }
+    throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The statement did not"
+        + " start, because its hint " + HINT + " needs exactly one string. Write it as /*+ " + HINT
+        + "('orders/2026-03-01') */");
+  }
+
+  private static Map<String, String> optionsOf(LogicalPlan relation) {
+    return IgnoredOptions.ours(((UnresolvedRelation) relation).options());
+  }
+
+  private static LogicalPlan withoutOptions(LogicalPlan relation)
+      throws ReflectiveOperationException {
+    Map<String, String> others =
+        new HashMap<>(((UnresolvedRelation) relation).options().asCaseSensitiveMap());
+    others.keySet().removeIf(IgnoredOptions::isOurs);
+    LogicalPlan copy =
+        ByName.copyAt(relation, RELATION_OPTIONS_FIELD, new CaseInsensitiveStringMap(others));
+    copy.copyTagsFrom(relation);
+    return copy;
+  }
+
+  /** Returns the options of all hints in a plan. */
+  static Map<String, String> in(LogicalPlan plan)
+      throws ReflectiveOperationException, CommitbridgeException {
+    Map<String, String> all = new TreeMap<>();
+    for (LogicalPlan node : Plans.nodes(plan)) {
+      for (Map.Entry<String, String> option : valuesOf(node).entrySet()) {
+        String other = all.put(option.getKey(), option.getValue());
+        if (other != null && !other.equals(option.getValue())) {
+          throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The write did not"
+              + " start, because it has two values of " + option.getKey() + ": '" + other
+              + "' and '" + option.getValue() + "'. Remove one, which may be in a view");
+        }
+      }
+    }
+    return all;
+  }
+
+  private static Map<String, String> valuesOf(LogicalPlan node) {
+    HintInfo hint = node instanceof ResolvedHint ? ((ResolvedHint) node).hints() : null;
+    return hint instanceof Options ? ((Options) hint).values : Collections.emptyMap();
+  }
+
+  /** Removes the hints from a write, because Spark would warn about a join hint without a join. */
+  static LogicalPlan withoutHints(LogicalPlan write) throws ReflectiveOperationException {
+    Map<LogicalPlan, LogicalPlan> hints = new IdentityHashMap<>();
+    for (LogicalPlan node : Plans.nodes(write)) {
+      if (!valuesOf(node).isEmpty()) {
+        hints.put(node, ((ResolvedHint) node).child());
+      }
+    }
+    return Plans.replace(write, hints);
+  }
+
+  /** Adds a statement's options to its file source write. */
+  static LogicalPlan addTo(LogicalPlan write, Map<String, String> options)
+      throws ReflectiveOperationException {
+    Map<String, String> added = new HashMap<>(options);
+    added.put(TableOptions.OF_STATEMENT, String.join(",", options.keySet()));
+    return ByName.copyAt(write, WRITE_OPTIONS_FIELD,
+        ByName.with(((InsertIntoHadoopFsRelationCommand) write).options(), added));
+  }
+}

@@ -1,0 +1,104 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { stock } from '../bindings.js';
+import type { Notebook } from './notebook.js';
+
+export function ownDeletions(notebook: Notebook): void {
+  let tests = 0;
+  let t: string;
+  const newSession = 'spark = spark.newSession()';
+  beforeEach(async () => {
+    t = `deleted_${tests++}`;
+    await notebook.run(`t = "${t}"`);
+  });
+  afterEach(() => notebook.run(newSession));
+
+  const sql = (...statements: string[]): Promise<unknown> =>
+    notebook.run(statements.map((text) => `spark.sql(f"""${text}""")`).join('\n'));
+  const ids = (): Promise<number[]> => notebook.ids(`warehouse/${t}`);
+  const create = 'create table {t} (id long, p int) using csv';
+  const insert = (key: string, rows: string): string =>
+    `insert into {t} select /*+ COMMITBRIDGE_KEY('${key}') */ * from values ${rows}`;
+
+  it("a rerun with a session's key saves its models again, and appends its scores once", async () => {
+    const application = `
+      from pyspark.ml import PipelineModel, Transformer
+      from pyspark.ml.feature import StringIndexerModel
+      from pyspark.ml.util import DefaultParamsWritable
+      class InPython(Transformer, DefaultParamsWritable):
+          def _transform(self, frame): return frame
+      ${newSession}
+      spark._jvm.org.apache.spark.sql.SparkSession.setActiveSession(spark._jsparkSession)
+      spark.conf.set(KEY, t)
+      rows(0, 2).write.mode("append").csv(uri(t))
+      indexer = StringIndexerModel.from_labels(["a", "b"], "name")
+      indexer.write().session(spark).overwrite().save(uri(t + "_model"))
+      PipelineModel([InPython()]).write().overwrite().save(uri(t + "_pipeline"))`;
+    for (const _ of [1, 2]) {
+      await notebook.run(application);
+      expect(await notebook.run('StringIndexerModel.load(uri(t + "_model")).labels')).toEqual(['a', 'b']);
+      const saved = (await notebook.reader.listObjects(`${t}_pipeline/`)).map(({ key }) => key);
+      expect(saved.filter((key) => key.includes('/metadata/part-'))).toHaveLength(2);
+      expect(await notebook.ids(t)).toEqual([0, 1]);
+    }
+    // This time the session has used its key there.
+    await notebook.run('indexer.write().session(spark).overwrite().save(uri(t + "_model"))');
+    expect(await notebook.dataFiles(`${t}_model`)).toHaveLength(1);
+  });
+
+  it('a table that is dropped and created again has its rows, and its key is in use again', async () => {
+    const keyed = [`set \`commitbridge.job.idempotency-key\` = ${t}`];
+    for (const id of [1, 2]) {
+      await notebook.run(newSession);
+      await sql(...keyed, 'drop table if exists {t}', `create table {t} using csv as select ${id} id`);
+      expect(await ids()).toEqual([id]);
+    }
+    await notebook.run(newSession);
+    await sql(...keyed, 'insert into {t} values (3)');
+    expect(await ids()).toEqual([2]);
+  });
+
+  it.each(['truncate table {t}', 'insert overwrite {t} select 0, 0 where false'])(
+    'each keyed insert after "%s" publishes again, and only once',
+    async (deletion) => {
+      const inserts = [insert('a', '(1, 1)'), insert('b', '(2, 1)')];
+      await sql(create, ...inserts, deletion, ...inserts, ...inserts);
+      expect(await ids()).toEqual([1, 2]);
+    },
+  );
+
+  it('a rerun restores the partition that it has dropped, and doubles no other', async () => {
+    const task = ['alter table {t} drop if exists partition (P = 1)', insert('a', '(1, 1), (2, 2)')];
+    await sql(`${create} partitioned by (p)`, ...task, ...task, ...task);
+    expect(await ids()).toEqual([1, 2]);
+  });
+
+  it('a key stays in use after a compaction, after EXPLAIN and after a refresh by another session', async () => {
+    const append = insert('a', '(1, 1)');
+    const copy = 'create table {t}_copy using csv as select * from {t}';
+    await sql(create, append, 'explain truncate table {t}', append);
+    await sql(copy, 'truncate table {t}', 'insert into {t} table {t}_copy', append);
+    await sql('insert overwrite {t} table {t}_copy', append);
+    await notebook.run('spark.newSession().sql(f"insert overwrite {t} values (1, 1)")');
+    await sql(append);
+    expect(await ids()).toEqual([1]);
+  });
+
+  it('the late retry of a keyed overwrite does not undo the next one', async () => {
+    await sql(`${create} partitioned by (p)`, 'set spark.sql.sources.partitionOverwriteMode = dynamic');
+    await sql(...[1, 2, 1].map((id) => insert(`k${id}`, `(${id}, 1)`).replace('into', 'overwrite')));
+    expect(await ids()).toEqual([2]);
+  });
+
+  const bypass = Object.entries(stock)[0]!.join(' = ');
+  it.each([
+    ['a static overwrite with a key', 'set `commitbridge.job.idempotency-key` = k', 'overwrite'],
+    ['an empty key', 'set `commitbridge.job.idempotency-key` = ', 'into'],
+    ['a write that bypasses the daemon', `set ${bypass}`, 'into'],
+  ])('%s is refused, but not after a truncation', async (_name, setting, verb) => {
+    const write = `insert ${verb} {t} values (2, 2)`;
+    await sql(create, 'insert into {t} values (1, 1)', setting);
+    await expect(sql(write)).rejects.toThrow('CommitbridgeException');
+    await sql('truncate table {t}', write);
+    expect(await ids()).toEqual([2]);
+  });
+}
