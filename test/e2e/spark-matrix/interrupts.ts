@@ -1,20 +1,18 @@
 import { expect, it } from 'vitest';
 import { Gate } from '../spark/gate.js';
-import { uploads } from './bindings.js';
+import { both, uploads } from './bindings.js';
 import { uri, type Stage } from './stage.js';
 
 const query = 'select id from range(0, 10, 1, 2)';
 
 /**
- * Tests in which a notebook's cancel or a scheduler's timeout interrupts the driver thread. An interrupt during the
- * commit is not tested with the committer classes: after their commitJob, Spark's own protocol calls the destination's
- * FileSystem, and the interrupt fails that call.
+ * Tests in which a notebook's cancel or a scheduler's timeout interrupts the driver thread.
  */
 export function interrupts(stage: () => Stage): void {
-  it('with BridgeCommitProtocol, a write that is interrupted during commitJob finishes and reports success', async () => {
-    const directory = 'protocol/interrupted';
+  it.each(both)('%s: a write that is interrupted after its decision reports success', async (binding) => {
+    const directory = `${binding}/interrupted`;
     const gate = new Gate(stage().observer, { kind: 'complete', key: new RegExp(`^${directory}/`) });
-    const save = { do: 'save', format: 'parquet', path: uri(directory), conf: uploads.protocol } as const;
+    const save = { do: 'save', format: 'parquet', path: uri(directory), conf: uploads[binding] } as const;
     const written = stage().run({ ...save, query });
     await Promise.race([gate.reached, written]);
     await stage().run({ do: 'interrupt' });

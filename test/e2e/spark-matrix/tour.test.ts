@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { expectOverwriteDespiteKill } from '../../support/spark/table-on-a-store.js';
 import { consistentReads, uploaded } from './bindings.js';
 import { existingInstallation } from './existing-installation.js';
+import { longCommits } from './long-commits.js';
 import { dynamic, replacedIds, six, thirty } from './overwrites.js';
 import { uri } from './stage.js';
 import { tour } from './tour.js';
@@ -76,6 +77,7 @@ describe.each(hiveVersions())('a tour of stock Spark %s', (_name, version) => {
     });
 
     existingInstallation(stage);
+    longCommits(stage);
 
     it('an overwrite has each row once although its executor is killed', () =>
       expectOverwriteDespiteKill(stage().spark, uri('killed')));

@@ -59,6 +59,7 @@ public final class FakeDaemon implements AutoCloseable {
   public volatile long maxInlineBytes;
   public volatile long maxInlineBytesPerAttempt = 1024 * 1024;
   public volatile boolean published;
+  public volatile boolean isDecided;
   /** If not empty, CheckStore names this key before it gives its verdict. */
   public volatile String witnessKey = "";
   public volatile StoreVerdict verdict = StoreVerdict.STORE_VERDICT_SAME;
@@ -389,7 +390,8 @@ public final class FakeDaemon implements AutoCloseable {
 
     @Override
     public void abortJob(AbortJobRequest q, StreamObserver<AbortJobResponse> out) {
-      answer("AbortJob", q, out, AbortJobResponse.newBuilder().setPublished(published).build());
+      answer("AbortJob", q, out, AbortJobResponse.newBuilder().setPublished(published)
+          .setDecided(isDecided).build());
     }
 
     @Override

@@ -141,7 +141,7 @@ public final class DaemonCommitter implements CommitterCalls {
   @Override
   public void commitJob(JobContext context) throws IOException {
     boolean isRepeated = committed;
-    commitJob(context, CommitJobRequest.newBuilder());
+    publish(context, () -> commit(context, CommitJobRequest.newBuilder()));
     if (!isRepeated) {
       FlinkSinks.refuseSecondCommit(context, destination);
     }
@@ -154,19 +154,23 @@ public final class DaemonCommitter implements CommitterCalls {
 
   /** As commitJob, publishing exactly the given attempts. */
   public void commitJob(JobContext context, List<TaskAttemptRef> winners) throws IOException {
+    publish(context, () -> commitNames(context, winners));
+  }
+
+  private void commitNames(JobContext context, List<TaskAttemptRef> winners) throws IOException {
     CommitJobRequest.Builder request = CommitJobRequest.newBuilder().setHasNoRows(hasNoRows)
         .setExactWinners(ExactWinners.newBuilder().addAllAttempts(winners));
     if (request.build().getSerializedSize() + JOB_REF_BYTES > setup.maxMessageBytes()) {
-      publish(context, () -> commitInBatches(context, winners));
+      commitInBatches(context, winners);
     } else {
-      commitJob(context, request);
+      commit(context, request);
     }
   }
 
   private void commitInBatches(JobContext context, List<TaskAttemptRef> winners)
       throws IOException {
     try {
-      answered(client(context).commitJobWithWinners(header(context), winners, rerun.read()));
+      answered(committing(context).commitJobWithWinners(header(context), winners, rerun.read()));
     } catch (CommitbridgeException e) {
       // An older daemon takes the names for pendingsets, and its advice would mislead.
       if (e.getReason().equals("UNSUPPORTED")) {
@@ -179,9 +183,17 @@ public final class DaemonCommitter implements CommitterCalls {
   }
 
   /** As commitJob, publishing what the tasks' {@link #pendingset} says. */
-  public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets) throws IOException {
-    publish(context, () -> answered(
-        client(context).commitJobWithPendingsets(header(context), pendingsets, rerun.read())));
+  public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets,
+      List<TaskAttemptRef> winners) throws IOException {
+    Interrupts.Action submit = () -> answered(
+        committing(context).commitJobWithPendingsets(header(context), pendingsets, rerun.read()));
+    publish(context, JobSetup.isWithDriver(context.getConfiguration()) ? submit
+        : () -> OversizedCommit.send(submit, () -> commitNames(context, winners)));
+  }
+
+  private DaemonClient committing(JobContext context) {
+    boolean mayCancel = new Cancellation(context.getConfiguration(), binding).abortsUndecidedJob();
+    return mayCancel ? client(context).cancellingOnInterrupt() : client(context);
   }
 
   private CommitJobHeader header(JobContext context) throws IOException {
@@ -196,16 +208,13 @@ public final class DaemonCommitter implements CommitterCalls {
     response.getWarningsList().forEach(LOG::warn);
   }
 
-  private void commitJob(JobContext context, CommitJobRequest.Builder request)
-      throws IOException {
-    publish(context, () -> {
-      CommitJobResponse response =
-          client(context).commitJob(request.setJob(jobOfDriver(context)).build(), rerun.read());
-      committedBy = response.getAlreadyCommitted() ? response.getCommittedBy() : null;
-      logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
-          response.hasChanges() ? describe(response.getChanges()) : "");
-      response.getWarningsList().forEach(LOG::warn);
-    });
+  private void commit(JobContext context, CommitJobRequest.Builder request) throws IOException {
+    CommitJobResponse response =
+        committing(context).commitJob(request.setJob(jobOfDriver(context)).build(), rerun.read());
+    committedBy = response.getAlreadyCommitted() ? response.getCommittedBy() : null;
+    logCommit(response.getFiles(), response.getBytes(), response.getTasks(),
+        response.hasChanges() ? describe(response.getChanges()) : "");
+    response.getWarningsList().forEach(LOG::warn);
   }
 
   private static String describe(FileChanges changes) {
@@ -227,6 +236,7 @@ public final class DaemonCommitter implements CommitterCalls {
     } else {
       sendCommit(context, commit);
     }
+    new Cancellation(context.getConfiguration(), binding).dropIfTooLate(destination);
     rerun.succeeded();
     if (committedBy != null) {
       LOG.warn("The write published nothing, because its idempotency key is already committed:"
@@ -252,7 +262,7 @@ public final class DaemonCommitter implements CommitterCalls {
     try {
       commit.run();
     } catch (InterruptedIOException e) {
-      // No daemon has received the commit.
+      // No daemon has received the commit, or the interrupt has aborted the job.
       throw e;
     } catch (IOException cause) {
       IOException e = rerun.failed(cause);

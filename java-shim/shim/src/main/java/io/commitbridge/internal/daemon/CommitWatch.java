@@ -3,26 +3,36 @@ package io.commitbridge.internal.daemon;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.commitbridge.proto.v1.CommitProgress;
 import io.commitbridge.proto.v1.GetCommitStatusRequest;
 import io.commitbridge.proto.v1.GetCommitStatusResponse;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.JobServiceGrpc;
 import io.grpc.Channel;
+import io.grpc.Status;
+import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.util.Progressable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the job that a commit waits for, so that a driver does not appear to hang. */
+/** Logs how far a commit is and what it waits for, so that a driver does not appear to hang. */
 final class CommitWatch implements Progressable, FutureCallback<GetCommitStatusResponse> {
   private static final Logger LOG = LoggerFactory.getLogger(CommitWatch.class);
+  /** How often the same progress is logged again. */
+  private static final long REPEAT_MS = 10_000;
+  private static final Comparator<CommitProgress> ORDER = Comparator
+      .comparingInt(CommitProgress::getStepValue).thenComparingLong(CommitProgress::getFilesDone);
 
   private final JobRef job;
   private final Progress framework;
   private final long startMs = Retry.nowMs();
   private volatile Channel channel;
   private volatile boolean isUnavailable;
-  private volatile String logged = "";
+  private String logged = "";
+  /** Behind a load balancer, an answer may come from a daemon that knows less. */
+  private CommitProgress furthest = CommitProgress.getDefaultInstance();
+  private long reportedMs;
 
   CommitWatch(JobRef job, Progress framework) {
     this.job = job;
@@ -53,7 +63,8 @@ final class CommitWatch implements Progressable, FutureCallback<GetCommitStatusR
   }
 
   @Override
-  public void onSuccess(GetCommitStatusResponse status) {
+  public synchronized void onSuccess(GetCommitStatusResponse status) {
+    report(status.getProgress());
     String blocker = status.getWaitsFor();
     String why = status.getExplanation().isEmpty()
         ? "That job writes to an overlapping path and is ahead in the commit queue."
@@ -64,10 +75,21 @@ final class CommitWatch implements Progressable, FutureCallback<GetCommitStatusR
     }
   }
 
+  private void report(CommitProgress progress) {
+    boolean isFurther = ORDER.compare(progress, furthest) > 0;
+    furthest = isFurther ? progress : furthest;
+    long now = Retry.nowMs();
+    if (isFurther || furthest.getStepValue() != 0 && now - reportedMs >= REPEAT_MS) {
+      reportedMs = now;
+      LOG.info("Committing to {} for {} s: {}", job.getDestination(), (now - startMs) / 1000,
+          furthest.getDescription());
+    }
+  }
+
   /** An older daemon lacks the call. The commit call itself reports any other failure. */
   @Override
   public void onFailure(Throwable error) {
-    isUnavailable = true;
+    isUnavailable = Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
     LOG.debug("GetCommitStatus failed", error);
   }
 }

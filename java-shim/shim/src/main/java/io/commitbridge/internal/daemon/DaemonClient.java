@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
+import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Rpc.Limits;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.AbortFileRequest;
@@ -83,10 +84,21 @@ public final class DaemonClient {
 
   private final Settings settings;
   private final Progress progress;
+  private final boolean cancelsOnInterrupt;
 
   public DaemonClient(Settings settings, Progress progress) {
+    this(settings, progress, false);
+  }
+
+  private DaemonClient(Settings settings, Progress progress, boolean cancelsOnInterrupt) {
     this.settings = settings;
     this.progress = progress;
+    this.cancelsOnInterrupt = cancelsOnInterrupt;
+  }
+
+  /** Returns a client for one commit, whose job an interrupt aborts if it is still undecided. */
+  public DaemonClient cancellingOnInterrupt() {
+    return new DaemonClient(settings, progress, true);
   }
 
   /**
@@ -208,6 +220,21 @@ public final class DaemonClient {
 
   public AbortJobResponse abortJob(AbortJobRequest request) throws IOException {
     return job("AbortJob", wholeJob(), stub -> stub.abortJob(request));
+  }
+
+  /** Returns whether the job is aborted. If not, its commit tells how it ends. */
+  private boolean cancel(JobRef job) throws IOException {
+    try {
+      AbortJobResponse response = abortJob(AbortJobRequest.newBuilder().setJob(job)
+          .setOnlyIfUndecided(true).setReason("its commit was cancelled").build());
+      return !response.getDecided() && !response.getPublished();
+    } catch (CommitbridgeException e) {
+      // An older daemon tries to roll a decided commit back.
+      if (e.getReason().equals("OVERWROTE_OBJECTS")) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   public boolean isCommitJobRepeatable(JobRef job) throws IOException {
@@ -335,7 +362,8 @@ public final class DaemonClient {
   private <T> T watched(String name, JobRef job, Limits limits, Rpc.Call<T> call) throws IOException {
     CommitWatch watch = new CommitWatch(job, progress);
     try (Channels.Lease lease = Channels.lease(settings)) {
-      return Rpc.call(lease.channels(), name, limits, Progress.of(watch), watch.following(call));
+      return Rpc.call(lease.channels(), name, limits, Progress.of(watch), watch.following(call),
+          cancelsOnInterrupt ? () -> cancel(job) : null);
     }
   }
 

@@ -93,7 +93,13 @@ final class Rpc {
 
   static <T> T call(Channels channels, String name, Limits limits, Progress progress, Call<T> call)
       throws IOException {
-    Interrupts interrupts = new Interrupts(name, limits.outcomeMatters);
+    return call(channels, name, limits, progress, call, null);
+  }
+
+  /** @param cancel is sent after an interrupt, unless it is null */
+  static <T> T call(Channels channels, String name, Limits limits, Progress progress, Call<T> call,
+      Interrupts.Cancel cancel) throws IOException {
+    Interrupts interrupts = new Interrupts(name, limits.outcomeMatters, cancel);
     try {
       return call(channels, name, limits, progress, interrupts, call);
     } finally {
@@ -202,6 +208,7 @@ final class Rpc {
           throw new ExecutionException(Status.CANCELLED.withCause(e).asRuntimeException());
         } catch (InterruptedException e) {
           interrupts.caught();
+          interrupts.cancelIfInterrupted();
         }
       }
     } finally {

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.plans.logical.Command;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.SQLExecution;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
+import scala.Option;
 import scala.runtime.BoxedUnit;
 
 /** The statement that the current thread of the driver executes. */
@@ -45,6 +47,18 @@ public final class RunningStatement {
   public boolean hasCustomFormat() {
     return writes().stream().anyMatch(
         write -> !write.fileFormat().getClass().getName().startsWith("org.apache.spark.sql."));
+  }
+
+  /** Returns false for a write by path, a stream's batch, or if this thread runs no statement. */
+  public static boolean mayUpdateCatalog() {
+    Option<SparkSession> session = SparkSession.getActiveSession();
+    RunningStatement statement = session.isEmpty() ? null : new RunningStatement(session.get());
+    LogicalPlan plan = statement == null ? null : statement.plan();
+    if (plan instanceof InsertIntoHadoopFsRelationCommand && plan == statement.root()) {
+      return ((InsertIntoHadoopFsRelationCommand) plan).catalogTable().isDefined();
+    }
+    // CREATE TABLE AS SELECT writes by path in a nested statement, and then creates the table.
+    return plan != null && plan.find(node -> node instanceof Command).isDefined();
   }
 
   /** Returns the statement's plan, or null if Spark has none. */

@@ -1,6 +1,5 @@
 package io.commitbridge.internal.protocol;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.internal.committer.JobBinding;
@@ -12,9 +11,7 @@ import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.store.Stores;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -25,9 +22,6 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
 
 /** Spark's commit protocol without Spark: what its class needs of the daemon. */
 public final class ProtocolCalls {
-  /** Begins a task's message that is a pendingset, and no protobuf: the daemon has chosen which. */
-  private static final byte PENDINGSET = 0;
-
   private final DaemonCommitter committer;
   /** Of the one attempt that a task's calls are for; made of the whole configuration. */
   private Path workPath;
@@ -60,34 +54,29 @@ public final class ProtocolCalls {
     StrayFiles.endJob(context.getConfiguration());
     List<byte[]> pendingsets = new ArrayList<>();
     List<TaskAttemptRef> winners = new ArrayList<>();
+    String withoutPendingset = null;
     for (byte[] commit : commits) {
-      if (commit[0] == PENDINGSET) {
-        pendingsets.add(Arrays.copyOfRange(commit, 1, commit.length));
+      TaskMessage message = TaskMessage.parse(commit);
+      winners.add(message.attempt);
+      if (message.pendingset.length > 0) {
+        pendingsets.add(message.pendingset);
       } else {
-        winners.add(parseName(commit));
+        withoutPendingset = message.attempt.getAttemptId();
       }
     }
     if (pendingsets.isEmpty() && !JobSetup.isWithDriver(context.getConfiguration())) {
       committer.commitJob(context, winners);
-    } else if (winners.isEmpty()) {
-      committer.commitJobWithPendingsets(context, pendingsets);
+    } else if (withoutPendingset == null) {
+      committer.commitJobWithPendingsets(context, pendingsets, winners);
     } else {
       throw new CommitbridgeException("INTERNAL",
-          "CommitTask returned no pendingset for " + winners.get(0).getAttemptId());
+          "CommitTask returned no pendingset for " + withoutPendingset);
     }
   }
 
   /** See {@link DaemonCommitter#noteNoRows}. */
   void noteNoRows() {
     committer.noteNoRows();
-  }
-
-  private static TaskAttemptRef parseName(byte[] name) throws IOException {
-    try {
-      return TaskAttemptRef.parseFrom(name);
-    } catch (InvalidProtocolBufferException e) {
-      throw new CommitbridgeException("INTERNAL", "Cannot parse a task's commit message", e);
-    }
   }
 
   public void abortJob(JobContext context) throws IOException {
@@ -158,16 +147,9 @@ public final class ProtocolCalls {
         new Path(committer.getTaskAttemptPath(context, place.toString()), name));
   }
 
-  /**
-   * The attempt that was committed, for {@link #commitJob}: its name, or all that the daemon knows
-   * of it. Plain bytes, which every serializer of Spark's takes.
-   */
+  /** The attempt that was committed, for {@link #commitJob}. */
   public byte[] attempt(TaskAttemptContext context) {
-    byte[] pendingset = committer.pendingset();
-    if (pendingset.length == 0) {
-      return DaemonCommitter.attempt(context).toByteArray();
-    }
-    return ByteBuffer.allocate(1 + pendingset.length).put(PENDINGSET).put(pendingset).array();
+    return new TaskMessage(DaemonCommitter.attempt(context), committer.pendingset()).toBytes();
   }
 
   /** The same calls as a committer, for Spark's code that asks the driver before it commits. */

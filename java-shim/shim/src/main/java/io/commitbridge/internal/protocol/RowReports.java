@@ -12,7 +12,7 @@ import org.apache.spark.util.TaskCompletionListener;
  * only a schema or a header, and that file must not use up the job's idempotency key.
  */
 final class RowReports {
-  /** Begins a commit message with a report. No protobuf or pendingset begins with this byte. */
+  /** Begins a commit message with a report. No {@link TaskMessage} begins with this byte. */
   private static final byte MARK = 1;
   private static final byte MAY_HAVE_ROWS = 0;
   private static final byte NOTHING_COUNTED = 1;

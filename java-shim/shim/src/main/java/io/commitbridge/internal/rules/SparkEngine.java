@@ -6,6 +6,7 @@ import io.commitbridge.internal.committer.QueryEngine;
 import io.commitbridge.internal.committer.Rerun;
 import io.commitbridge.internal.engine.LateSettings;
 import io.commitbridge.internal.engine.RddWrites;
+import io.commitbridge.internal.engine.RunningStatement;
 import io.commitbridge.internal.engine.SparkApplication;
 import io.commitbridge.internal.engine.TableOptions;
 import io.commitbridge.internal.settings.IdempotencyKey;
@@ -57,6 +58,21 @@ public final class SparkEngine implements QueryEngine {
     } catch (LinkageError e) {
       LOG.debug("The application has no Spark SQL: {}", e.toString());
       return Rerun.NO_HISTORY;
+    }
+  }
+
+  @Override
+  public boolean mayCancel(Configuration conf) {
+    return conf.get(ReplacedTable.DROP_BEFORE_COMMIT) == null;
+  }
+
+  @Override
+  public boolean mayUpdateCatalog() {
+    try {
+      return RunningStatement.mayUpdateCatalog();
+    } catch (LinkageError e) {
+      LOG.debug("The application has no Spark SQL: {}", e.toString());
+      return false;
     }
   }
 

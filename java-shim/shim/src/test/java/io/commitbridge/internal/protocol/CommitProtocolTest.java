@@ -211,7 +211,7 @@ class CommitProtocolTest extends ProtocolFixture {
     BridgeCommitProtocol task = setUpTask(driver, task(5, 1));
     Object payload = task.commitTask(task(5, 1)).obj();
     assertEquals(byte[].class, payload.getClass());
-    assertArrayEquals(DaemonCommitter.attempt(task(5, 1)).toByteArray(), (byte[]) payload);
+    assertEquals(DaemonCommitter.attempt(task(5, 1)), TaskMessage.parse((byte[]) payload).attempt);
   }
 
   @Test
@@ -220,7 +220,7 @@ class CommitProtocolTest extends ProtocolFixture {
     BridgeCommitProtocol driver = setUpJob();
     TaskCommitMessage[] all = new TaskCommitMessage[450];
     for (int i = 0; i < all.length; i++) {
-      all[i] = new TaskCommitMessage(DaemonCommitter.attempt(task(i, 0)).toByteArray());
+      all[i] = messageOf(task(i, 0));
     }
     driver.commitJob(job(), messages(all));
     assertEquals(0, daemon.calls(CommitJobRequest.class).size());

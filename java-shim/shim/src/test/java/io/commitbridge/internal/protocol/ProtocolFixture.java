@@ -2,6 +2,7 @@ package io.commitbridge.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import io.commitbridge.testing.Fixture;
 import java.io.ByteArrayInputStream;
@@ -61,6 +62,12 @@ abstract class ProtocolFixture extends Fixture {
   void write(String path, byte[] bytes) throws IOException {
     Path file = new Path(path);
     write(file.getParent(), file.getName(), bytes);
+  }
+
+  /** The message of an attempt whose record is in the store. */
+  static TaskCommitMessage messageOf(TaskAttemptContext context) {
+    return new TaskCommitMessage(
+        new TaskMessage(DaemonCommitter.attempt(context), new byte[0]).toBytes());
   }
 
   static scala.collection.Seq<TaskCommitMessage> messages(TaskCommitMessage... all) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.proto.v1.*;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import java.lang.reflect.Method;
@@ -117,7 +116,7 @@ class SparkVersionsTest extends ProtocolFixture {
     BridgeCommitProtocol driver = protocol(false);
     driver.setupJob(job());
     driver.commitJob(job(), (scala.collection.immutable.Seq<TaskCommitMessage>)
-        messages(new TaskCommitMessage(DaemonCommitter.attempt(task(1, 0)).toByteArray()))
+        messages(messageOf(task(1, 0)))
             .toList());
     assertEquals("m-000001",
         daemon.only(CommitJobRequest.class).getExactWinners().getAttempts(0).getTask());
