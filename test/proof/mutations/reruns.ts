@@ -10,7 +10,7 @@ const steps = 'app/publication/steps.ts';
 const tell = 'app/publication/tell-reruns.ts';
 const rollback = 'app/publication/rollback.ts';
 const keyUse = 'core/job/key-use.ts';
-const forgetKey = 'app/operator/forget-key.ts';
+const forgetKey = 'app/reruns/free-key.ts';
 const staleRead = 'core/job/stale-read.ts';
 
 const twice = 'key, an append runs twice';
