@@ -13,6 +13,7 @@ import { DeferredEndChecks } from './records/deferred-end-checks.js';
 import { MemoryBudget } from './support/memory-budget.js';
 import { PartBuffers } from './support/part-buffers.js';
 import { CommitThrottle } from './publication/commit-throttle.js';
+import { OwnTables } from './queue/own-tables.js';
 import { SharedListings } from './queue/shared-listings.js';
 import { RunningCommits } from './queue/running-commits.js';
 import { SingleFlight } from './support/single-flight.js';
@@ -90,6 +91,7 @@ export class CommitterApp {
       singleFlight: new SingleFlight(),
       commits: new RunningCommits(clock),
       queueListings: new SharedListings(clock),
+      ownTables: options.isPrivate === true ? new OwnTables() : undefined,
       nextExpiryMs: new Map(),
       witnesses: new Map(),
     };

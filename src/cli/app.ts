@@ -30,8 +30,11 @@ export interface App {
   readonly probes: ReadonlyMap<number, StoreProbe>;
   readonly clock: Clock;
   readonly random: Random;
-  /** Stops background work, flushes the upload ledgers and closes the stores. No RPC may be in flight. */
-  close(): Promise<void>;
+  /**
+   * Stops background work, flushes the upload ledgers and closes the stores. No RPC may be in flight. If `awaitsGc` is
+   * false, a program's share of `gc` may go on for a few seconds after this has returned.
+   */
+  close(options?: { readonly awaitsGc: boolean }): Promise<void>;
 }
 
 /**
@@ -63,8 +66,11 @@ export interface JobsAdmin {
    * affected keys.
    */
   abort(token: string, options: { readonly force: boolean }): Promise<JobView>;
-  /** Ends a dead job. `accept` also declares that its table is right, even if it holds only a part of the job. */
-  repair(token: string, options: { readonly accept: boolean }): Promise<JobView>;
+  /**
+   * Ends a dead job. `accept` also declares that its table is right, even if it holds only a part of the job. Unless
+   * `overrulesDenials` is set, it fails if the store denies a request that the repair needs.
+   */
+  repair(token: string, options: Readonly<Record<'accept' | 'overrulesDenials', boolean>>): Promise<JobView>;
   forgetKey(key: string, destination: StoreUri): Promise<ForgottenKey>;
 }
 

@@ -2,13 +2,14 @@ import { shownState } from '../app/operator/job-summary.js';
 import type { Config } from '../config/config.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { printable } from '../core/text/printable.js';
-import type { JobsAdmin, JobView } from './app.js';
+import type { App, JobView } from './app.js';
 import type { Command, CommandDeps } from './command.js';
 import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
 import { runForgetKey } from './forget-key.js';
 import { type CliIo, print, printJson, printNotice, table } from './io.js';
 import { listJobs, listOptions } from './lists/list-jobs.js';
 import { type ParsedCommand, refuseOptionsOfOthers } from './options.js';
+import { repairJob } from './repair-job.js';
 import { endpointOption, withRootArgument } from './root-argument.js';
 import { withApp } from './with-app.js';
 
@@ -64,14 +65,9 @@ export const jobsCommand: Command = {
     const rest = given.positionals.slice(action === 'list' ? 1 : 2);
     const parsed = withRootArgument(`jobs ${action}`, given, rest, deps.io);
     if (action === 'list') return listJobs(parsed, deps);
-    return withApp(
-      parsed,
-      deps,
-      ({ jobs }, config) => runAction(action, token, { jobs, config }, parsed, deps),
-      {
-        isReadOnly: action === 'show',
-      },
-    );
+    return withApp(parsed, deps, (app, config) => runAction(action, token, { app, config }, parsed, deps), {
+      isReadOnly: action === 'show',
+    });
   },
 };
 
@@ -98,10 +94,11 @@ function parseAction(parsed: ParsedCommand): { action: Action; token: string } {
 async function runAction(
   action: Exclude<Action, 'list' | 'forget-key'>,
   token: string,
-  { jobs, config }: { readonly jobs: JobsAdmin; readonly config: Config },
+  { app, config }: { readonly app: App; readonly config: Config },
   parsed: ParsedCommand,
   { io }: CommandDeps,
 ): Promise<ExitCode> {
+  const { jobs } = app;
   const isJson = parsed.values['json'] === true;
   switch (action) {
     case 'show': {
@@ -122,7 +119,9 @@ async function runAction(
     case 'repair': {
       const force = parsed.values['force'] === true;
       const accept = parsed.values['accept'] === true;
-      const view = await (action === 'abort' ? jobs.abort(token, { force }) : jobs.repair(token, { accept }));
+      const view = await (action === 'abort'
+        ? jobs.abort(token, { force })
+        : repairJob(app, token, accept, io));
       if (action === 'abort' && view.state === 'done')
         printNotice(io, `Job ${token} was already published. Nothing was aborted, and its output stays.`);
       if (typeof view['advice'] === 'string') printNotice(io, `${printable(view['advice'])}.`);

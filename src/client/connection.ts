@@ -35,7 +35,11 @@ export interface Connection {
   /** Lists the data files of a destination without setting up a job. A daemon has no such call. */
   dataFiles?(destination: string, only?: Partitions): AsyncIterable<string>;
   /** Rejects if a read-only check shows that `setupJob` would. A daemon has no such call. */
-  previewSetup?(destination: string, options: JobOptions): Promise<Pick<JobAnswer, 'committedBy'>>;
+  previewSetup?(
+    destination: string,
+    options: JobOptions,
+    isEmpty: boolean,
+  ): Promise<Pick<JobAnswer, 'committedBy'>>;
   /** Rejects if the commit would refuse these paths, and returns its warnings. A daemon has no such call. */
   previewCommit?(destination: string, options: JobOptions, paths: Iterable<string>): Promise<string[]>;
   close(): Promise<void>;

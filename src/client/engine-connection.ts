@@ -69,8 +69,8 @@ export function connectToEngine(
     repairDestination: (job, signal) =>
       call(job.destination, () => repairDestination(ctx, job, principal, () => signal.aborted)),
     dataFiles: (destination, only) => dataFiles(ctx, destination, only, wording),
-    previewSetup: (destination, options) =>
-      call(destination, () => previewSetup(ctx, destination, options, principal)),
+    previewSetup: (destination, options, isEmpty) =>
+      call(destination, () => previewSetup(ctx, destination, options, principal, isEmpty)),
     previewCommit: (destination, options, paths) =>
       call(destination, () =>
         previewCommit(

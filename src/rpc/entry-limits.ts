@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs';
 import { batchLimits } from '../app/context.js';
-import { maxConflictPaths } from '../app/job/setup-job.js';
+import { maxConflictPaths } from '../app/job/check-conflict-options.js';
 import { maxTokens } from '../app/records/job-directory.js';
 import { maxFiles } from '../app/task/commit-task.js';
 import { CommitterError, type ErrorReasonName } from '../core/errors.js';

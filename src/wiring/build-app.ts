@@ -111,6 +111,10 @@ export const buildApp: BuildApp = async ({
   // An engine that one program has started for itself may not live until its first periodic `gc`.
   const shares = driverPid === undefined ? undefined : new GcShares(dependencies, schedule);
   const committer = new CommitterApp({ ...dependencies, onSetUp: shares?.start });
+  const closeStores = async (): Promise<void> => {
+    await Promise.all(allProbes.map((probe) => probe.close()));
+    await Promise.all([...stores.values()].map((store) => store.close()));
+  };
   return {
     engine: committer.context,
     jobs: jobsAdmin(committer),
@@ -121,10 +125,12 @@ export const buildApp: BuildApp = async ({
     probes: stagingProbes,
     clock,
     random,
-    async close() {
-      await Promise.all([committer.close(), shares?.close()]);
-      await Promise.all(allProbes.map((probe) => probe.close()));
-      await Promise.all([...stores.values()].map((store) => store.close()));
+    async close({ awaitsGc } = { awaitsGc: true }) {
+      const ofJobs = committer.close();
+      const closed = Promise.all([ofJobs, shares?.close()]).then(closeStores);
+      closed.catch((error: unknown) => logger.info('stores not closed', { error }));
+      await ofJobs;
+      if (awaitsGc || shares?.isRunning !== true) await closed;
     },
   };
 };
@@ -185,8 +191,8 @@ function jobsAdmin({ admin, context }: CommitterApp): JobsAdmin {
     },
     abort: async (token, { force }) =>
       report(token, await admin.abort(token, 'aborted by an operator', force)),
-    async repair(token, { accept }) {
-      const ended = await admin.repair(token, 'repaired by an operator');
+    async repair(token, { accept, overrulesDenials }) {
+      const ended = await admin.repair(token, 'repaired by an operator', overrulesDenials);
       if (accept) await admin.accept(token);
       return report(token, ended);
     },

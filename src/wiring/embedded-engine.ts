@@ -31,9 +31,9 @@ export async function startEngine(
   const loaded = libraryConfig(uri, options, variables).config;
   const config = await resolveStagings(loaded, { buildApp, logger, destination: uri });
   const probeMemory = uri.scheme === 'file' ? undefined : await memoryFor(config, options, variables);
-  return connectToEngine(
-    await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid, probeMemory }),
-  );
+  const app = await buildApp({ config, logger, metrics: noMetrics, driverPid: process.pid, probeMemory });
+  // The program goes on after its job, so the job's result need not wait for its share of `gc`.
+  return connectToEngine({ engine: app.engine, close: () => app.close({ awaitsGc: false }) });
 }
 
 /** The options and the variables stand for the credentials, which the configuration hides or leaves to the SDK. */

@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { day } from '../support/gc-scene.js';
 import { bucket, failNth, type StoreCall } from '../support/memory-daemon/index.js';
 import { countRounds } from '../support/memory-daemon/rounds.js';
-import { Lake, Program, writeFiles } from '../support/short-programs.js';
+import { Lake, Program } from '../support/short-programs.js';
 
 let lake: Lake;
 beforeEach(() => {
@@ -25,14 +25,18 @@ it('after a year of daily runs with kills, the staging root is no larger than in
     [7, inPublication],
     [11, beforeMarker],
   ]);
+  const retention = { automaticGc: true, ttlMs: 7 * day };
   let shares = 0;
   for (let today = 0; today < 365; today++, lake.nowMs += day) {
-    const program = new Program(lake);
+    const program = new Program(lake, { retention });
     const kill = kills.get(today % 15);
-    // Each day has its own destination, so no later job repairs a killed one.
+    // Each day has its own destination. A run that dies before its commit is never repeated, so only a share ends it.
     if (kill === undefined) await program.run(`day=${today}`, { idempotencyKey: 'load' });
-    else await program.die(`day=${today}`, kill);
+    else await program.die(`day=${today}`, kill, { idempotencyKey: 'load' });
     if (program.gcFaults.calls.length > 0) shares++;
+    // No share ends a commit. The scheduler reruns it on the next day, which does.
+    if ([inPublication, beforeMarker].includes(kills.get((today - 1) % 15)!))
+      await new Program(lake, { retention }).run(`day=${today - 1}`, { idempotencyKey: 'load' });
     sizes.push(lake.staged.length);
     const ages = lake.memory.uploads(bucket).map(({ key }) => today - Number(/\d+/.exec(key)));
     // Seven days of silence, the time between two shares, and one share that was killed.
@@ -42,7 +46,7 @@ it('after a year of daily runs with kills, the staging root is no larger than in
   expect(shares).toBe(122);
   const keys = new Set(lake.memory.objects(bucket).map(({ key }) => key));
   for (let past = 0; past < 335; past++) {
-    const isPublished = [undefined, beforeMarker].includes(kills.get(past % 15));
+    const isPublished = kills.get(past % 15) !== beforeCommit;
     for (const name of ['part-0', 'part-1', '_SUCCESS'])
       expect(keys.has(`day=${past}/${name}`)).toBe(isPublished);
   }
@@ -92,19 +96,6 @@ it.each([
   expect(slow.files).toBe(1);
 });
 
-it('a share repairs a small commit, and names the command for a large one', async () => {
-  await new Program(lake).die('large', ({ op }) => op === 'complete', writeFiles(1_001));
-  await new Program(lake).die('small', inPublication);
-  lake.nowMs += 8 * day;
-  const program = new Program(lake);
-  await program.run('table');
-  expect(lake.memory.uploads(bucket)).toHaveLength(1_001);
-  expect(warningsOf(program)).toMatchObject([
-    { destination: 's3://lake/small', result: 'roll-back' },
-    { message: expect.stringMatching(/jobs repair \S+ s3:\/\/lake\/large/) },
-  ]);
-});
-
 it.each(['before', 'after'] as const)(
   'a request of a share that fails %s its effect harms no job',
   async (when) => {
@@ -141,18 +132,20 @@ it('a program ends although its share hangs, and the share sends nothing afterwa
   expect(program.gcFaults.calls).toHaveLength(1);
 });
 
-it('a share that is cancelled in a repair names the command, and lets the next run continue', async () => {
-  await new Program(lake).die('dead', inPublication);
+it('a share that is cancelled after some progress lets the next run continue', async () => {
+  await new Program(lake).die('dead', beforeCommit);
   await leaveOldJobs(1);
   const program = new Program(lake);
-  program.gcFaults.watch(({ op }) => (op === 'abort' ? { kill: 'before' } : undefined));
+  program.gcFaults.watch(({ op, key }) =>
+    op === 'abort' && key.startsWith('dead/') ? { kill: 'before' } : undefined,
+  );
   const ran = program.run('table');
   await expect
     .poll(() => program.logger.shown)
     .toEqual(expect.arrayContaining(['info gc', 'info job committed']));
   await program.clock.advance(5_000);
   await ran;
-  expect(warningsOf(program)).toMatchObject([{ message: expect.stringContaining('jobs repair') }]);
+  expect(warningsOf(program)).toEqual([]);
   expect(lake.staged.filter((key) => key.includes('.gc-'))).toEqual([]);
 });
 

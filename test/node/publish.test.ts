@@ -120,6 +120,16 @@ it('`publish` in mode "fail" lists files only in the partitions that it writes',
   expect(listed.length).toBeGreaterThan(1);
 });
 
+it('the rerun of an empty overwrite, and its dry run, keep what was appended since', async () => {
+  const table = disk.newTable();
+  const empty = [disk.directoryWith({}), table, '--mode=overwrite', '--allow-empty', '--idempotency-key=k'];
+  expect(await run('publish', ...empty)).toMatchObject({ code: 0 });
+  await run('publish', disk.directoryWith({ a: 'a' }), table);
+  for (const more of [['--dry-run'], []])
+    expect((await run('publish', ...empty, ...more)).stdout).toContain('Already committed');
+  expect(await disk.read(table)).toMatchObject({ a: 'a' });
+});
+
 it.each([[['']], [[' ']], [[]], [['--json']], [['', '--dry-run']], [['k'.repeat(1_025)]]])(
   '`publish` rejects a missing, empty or oversized key (%#)',
   async (rest) => {

@@ -5,6 +5,7 @@ import { isStoreError, type StoreCapabilities } from '../../src/ports/object-sto
 import { Checks } from './checks.js';
 import { Driver, DriverDied, type DriverOptions } from './driver.js';
 import { outageMs, type Asked, type Fault } from './faults.js';
+import { runBystander } from './programs/bystander.js';
 import type { MakeWorldStore } from './world-store.js';
 import { bucket, Daemon, DaemonDied, isRepeatable, World } from './world.js';
 
@@ -116,6 +117,8 @@ export class Stage {
     const stage = new Stage(scenario, plan, makeStore);
     try {
       await stage.world.settle(stage.play());
+      for (const snapshot of stage.world.snapshots)
+        for (const violation of await runBystander(snapshot)) stage.checks.violate(violation);
     } catch (error) {
       stage.checks.violate(
         `the scenario threw: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
@@ -179,6 +182,7 @@ export class Stage {
       if (!(error instanceof DriverDied)) throw error;
     }
     this.requests = this.world.injector.total;
+    this.world.takeSnapshot();
     await this.recover();
     // If one driver died, others may still have calls in flight.
     for (let waits = 0; waits < 2_000 && (waits === 0 || this.world.activeCalls > 0); waits++)

@@ -15,6 +15,8 @@ export interface RawObject {
   readonly etag: string;
 }
 
+export type Snapshot = readonly (readonly [string, RawObject])[];
+
 export interface RawUpload extends UploadRef {
   readonly state: 'open' | 'aborted';
 }

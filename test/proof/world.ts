@@ -9,7 +9,13 @@ import type { TaskAttempt } from './driver.js';
 import { FaultInjector, FaultyNetwork, type Fault, type Mortal, type Observation } from './faults.js';
 import { SeededRandom } from './seeded-random.js';
 import { DaemonClock, VirtualTime } from './virtual-clock.js';
-import { memoryStore, type MakeWorldStore, type RawStore, type WorldStore } from './world-store.js';
+import {
+  memoryStore,
+  type MakeWorldStore,
+  type RawStore,
+  type Snapshot,
+  type WorldStore,
+} from './world-store.js';
 
 export const bucket = 'data';
 export const stagingKey = '.commitbridge/jobs';
@@ -117,6 +123,7 @@ export class Daemon implements Mortal {
 
   die(): void {
     this.isDead = true;
+    this.world.takeSnapshot();
     this.diedAt = this.world.time.nowMs;
     this.killed();
   }
@@ -140,6 +147,8 @@ export class World {
   readonly violations: string[] = [];
   /** Every task attempt that any driver has started, by attempt id. */
   readonly attempts = new Map<string, TaskAttempt>();
+  /** The store's objects at each death of a daemon, and before the recovery. */
+  readonly snapshots: Snapshot[] = [];
   /** The number of driver calls in flight. */
   activeCalls = 0;
   /** Whether a driver dies with the daemon that it is calling. Then an operator or gc has to recover the job. */
@@ -176,6 +185,10 @@ export class World {
     this.raw = this.store.raw;
     const ofDaemons = this.store.ofDaemons ?? this.raw;
     this.paged = options.pageSize === undefined ? ofDaemons : smallPages(ofDaemons, options.pageSize);
+  }
+
+  takeSnapshot(): void {
+    this.snapshots.push([...this.raw.entries(bucket)]);
   }
 
   observed(daemon: Daemon): Observation {

@@ -113,18 +113,18 @@ export class Program {
   }
 
   /** Runs a job, and kills the program before the first request that matches. Its share only takes the lease. */
-  async die(table: string, isFatal: (call: StoreCall) => boolean, work?: JobWork): Promise<void> {
+  async die(table: string, isFatal: (call: StoreCall) => boolean, options: JobOptions = {}): Promise<void> {
     let isDead = false;
     this.gcFaults.watch(() => ({ kill: 'after' }));
     this.faults.watch((call) => {
       isDead ||= isFatal(call);
       return isDead ? { kill: 'before' } : undefined;
     });
-    await Promise.race([this.run(table, {}, work), this.faults.reached(() => isDead)]);
+    await Promise.race([this.run(table, options), this.faults.reached(() => isDead)]);
     await settle();
   }
 }
 
-export function writeFiles(count: number): JobWork {
+function writeFiles(count: number): JobWork {
   return (job) => Promise.all(Array.from({ length: count }, (_, n) => job.writeFile(`part-${n}`, 'rows')));
 }

@@ -1,3 +1,4 @@
+import { appliedProtection } from '../../core/job/protection.js';
 import type { Clock } from '../../ports/clock.js';
 import {
   isStoreError,
@@ -162,8 +163,8 @@ function dialectOf({ userProject, kmsKeyId, storageClass }: GcsStoreOptions): Di
     },
     ifAbsent: { [ifGeneration]: '0' },
     always: userProject === undefined ? {} : { 'x-goog-user-project': userProject },
-    protection: ({ encryption }) => {
-      const key = encryption?.kmsKeyId ?? kmsKeyId;
+    protection: (ofJob) => {
+      const key = appliedProtection(ofJob, { encryption: { mode: 'KMS', kmsKeyId } }).encryption?.kmsKeyId;
       return key === undefined ? {} : { 'x-goog-encryption-kms-key-name': key };
     },
     output: storageClass === undefined ? {} : { 'x-goog-storage-class': storageClass },

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import { appliedEncryption, type Encryption } from '../../core/job/protection.js';
+import { appliedProtection, type Encryption } from '../../core/job/protection.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, ListPageOptions, ObjectPage } from '../../ports/object-store.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
@@ -40,7 +40,7 @@ function dialectOf({ storageClass, encryption, requesterPays }: OssStoreOptions)
     prefix: 'x-oss-',
     ifAbsent: { 'x-oss-forbid-overwrite': 'true' },
     always: requesterPays === true ? { 'x-oss-request-payer': 'requester' } : {},
-    protection: (ofJob) => encryptionHeaders(appliedEncryption(ofJob.encryption, encryption)),
+    protection: (ofJob) => encryptionHeaders(appliedProtection(ofJob, { encryption }).encryption),
     output: storageClass === undefined ? {} : { 'x-oss-storage-class': storageClass },
     // Without this header an object gets the bucket's class, which may be an archive.
     state: { 'x-oss-storage-class': 'Standard' },

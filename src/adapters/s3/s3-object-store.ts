@@ -1,4 +1,4 @@
-import { appliedEncryption, type Encryption } from '../../core/job/protection.js';
+import { appliedProtection, type Encryption } from '../../core/job/protection.js';
 import type { KeyValue } from '../../core/records/object-attributes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, ObjectRef } from '../../ports/object-store.js';
@@ -32,10 +32,10 @@ function dialectOf({ storageClass, requesterPays, ...store }: S3StoreOptions): D
     prefix: 'x-amz-',
     ifAbsent: { 'if-none-match': '*' },
     always: requesterPays === true ? { 'x-amz-request-payer': 'requester' } : {},
-    protection: ({ acl = store.acl, encryption }) => ({
-      ...(acl !== undefined && { 'x-amz-acl': acl }),
-      ...encryptionHeaders(appliedEncryption(encryption, store.encryption)),
-    }),
+    protection(ofJob) {
+      const { acl, encryption } = appliedProtection(ofJob, store);
+      return { ...(acl !== undefined && { 'x-amz-acl': acl }), ...encryptionHeaders(encryption) };
+    },
     output: storageClass === undefined ? {} : { 'x-amz-storage-class': storageClass },
     namesRequests: false,
     listsDeletions: 'failed',

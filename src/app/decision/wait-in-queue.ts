@@ -47,6 +47,7 @@ export async function waitInQueue<T>(
   if ([...scope].some(({ uri }) => !isWithin(job.destination, uri))) await queue.widen();
   // A run at another mount point has another area. Both runs also announce the key as an area, so that they see each other.
   if (volumeKeyHash !== undefined && job.destination.scheme === 'file') await queue.widen(volumeKeyHash);
+  ctx.ownTables?.add([{ uri: job.destination, isShallow: false }, ...scope, ...(hasRead ?? [])]);
   const repairs = new Repairs(ctx, queue, hasRead);
   const neighbours = await repairs.run(await queue.neighbours());
   if (neighbours === undefined) return undefined;

@@ -30,8 +30,4 @@ export interface GcOptions {
 
 export interface Share {
   readonly jobsAtOnce: number;
-  /** The repair of a commit that writes and deletes more files is not begun. */
-  readonly maxCommitFiles: number;
-  /** Holds the destination of each abandoned commit that the run has found and not yet ended, by token. */
-  readonly openCommits: Map<string, string>;
 }

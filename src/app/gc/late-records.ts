@@ -1,15 +1,19 @@
 import { Published } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { isUndone } from '../../core/job/job-state.js';
+import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Plan } from '../../core/records/plan.js';
 import { Sweep } from '../cleanup/sweep.js';
 import { Fence } from '../fence/fence.js';
 import type { PublicationContext } from '../publication/context.js';
 import { Rollback } from '../publication/rollback.js';
 import type { DecidingState } from '../records/deciding-states.js';
+import { outputsOf } from '../records/files-of.js';
+import { isMadeBy } from '../records/is-made-by.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { RecordVersion } from '../records/record-set.js';
-import { eachLimit } from '../support/map-limit.js';
+import type { Limit } from '../support/limit.js';
+import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { strict } from '../support/refusals.js';
 import { noRecords, readContent, scanRecords, type RecordCounts } from '../task-records/scan.js';
 
@@ -48,7 +52,10 @@ export async function processLateRecords(
     if (dryRun) return;
     // On some stores a Complete that was in flight during a rollback still creates its object.
     const undone = isUndone(known.state) ? content.sets.filter((set) => !winners.includes(set)) : [];
-    await rollback.removeOutputs((visit) => eachLimit(undone, recordConcurrency, visit));
+    if (ctx.options.isPrivate !== true)
+      await rollback.removeOutputs((visit) => eachLimit(undone, recordConcurrency, visit));
+    // A program's gc changes no table. The record stays, so that a daemon or an operator can delete the file.
+    else if (await isAnyVisible(ctx, undone, sweep.limit)) return;
     if (content.etag === undefined) immutable.add(listed.key);
     else mutable.add({ key: listed.key, etag: content.etag });
   });
@@ -58,6 +65,17 @@ export async function processLateRecords(
   await eachLimit(mutable, recordConcurrency, ({ key, etag }) => job.records.deleteUnchanged(key, etag));
   await job.records.deleteAll(immutable, recordConcurrency);
   return { ...counts, uploads: sweep.loserCount };
+}
+
+async function isAnyVisible(
+  { roots, options }: PublicationContext,
+  sets: readonly PendingSet[],
+  limit: Limit,
+): Promise<boolean> {
+  const visible = await mapLimit(outputsOf(sets), options.recordConcurrency, async (file) =>
+    isMadeBy(await limit.run(() => roots.storeOf(file).head(file)), file),
+  );
+  return visible.includes(true);
 }
 
 /**

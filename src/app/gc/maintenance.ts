@@ -1,7 +1,9 @@
 import type { CallSignal } from '../../ports/call-signal.js';
+import { hasFailedRepair } from '../damage/troubles.js';
 import type { PublicationContext } from '../publication/context.js';
 import { listQueue, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
+import { renewalDueMs } from '../queue/renewal.js';
 import { stagingName, type Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { storeNowMs } from '../records/store-clock.js';
@@ -9,6 +11,7 @@ import { repairJob } from '../repair/repair-job.js';
 import { collectGarbage } from './collect-garbage.js';
 import { automaticGc, GcPeriod, type GcSchedule } from './schedule.js';
 import { TableMonitor } from './table-monitor.js';
+import { withoutWarnings } from './without-warnings.js';
 
 /** Repairs stale jobs and runs `gc` in every staging root, until the signal is aborted. */
 export async function maintain(
@@ -50,9 +53,10 @@ export class Maintenance {
   async poll(): Promise<void> {
     const { ctx, root } = this;
     try {
-      const { jobs, gcLeases, damage } = await listQueue(root);
+      const queue = await listQueue(root);
+      const { jobs, damage } = ctx.ownTables?.partOf(queue) ?? queue;
       await this.#repairStale(jobs);
-      if (await new GcPeriod(ctx, root, this.schedule).takeLease(gcLeases))
+      if (await new GcPeriod(ctx, root, this.schedule).takeLease(queue.gcLeases))
         ctx.background.start('gc', () => this.#collect());
       // The offset is known if there is a dead job, because the store's clock was read for its repair.
       this.#tables.check({ jobs, damage }, ctx.clock.monotonicMs() + (this.#clockOffsetMs ?? 0));
@@ -64,9 +68,12 @@ export class Maintenance {
   async #repairStale(jobs: readonly QueuedJob[]): Promise<void> {
     const { ctx, root } = this;
     const { recovery } = ctx.options;
-    // A repair that is running, or has just failed, is not started again.
+    // A repair that is running is not started again. Only daemons that have failed at it themselves wait longer, because
+    // the last attempt may have come from another team's daemon that lacks the rights.
+    const pauseMs = (job: QueuedJob): number =>
+      hasFailedRepair(ctx, root, job) ? recovery.afterMs : renewalDueMs(recovery);
     const isDue = (job: QueuedJob, nowMs: number): boolean =>
-      isAbandoned(ctx, job, nowMs) && (job.repairMs ?? 0) + recovery.afterMs <= nowMs;
+      isAbandoned(ctx, job, nowMs) && (job.repairMs ?? 0) + pauseMs(job) <= nowMs;
     const estimatedMs = ctx.clock.monotonicMs() + (this.#clockOffsetMs ?? Infinity);
     // Reading the store's clock takes three requests, so the estimate decides whether that is worth it.
     if (!jobs.some((job) => isDue(job, estimatedMs))) return;
@@ -80,7 +87,9 @@ export class Maintenance {
   }
 
   async #collect(): Promise<void> {
-    const { ctx, root } = this;
+    const { root } = this;
+    const { logger, options } = this.ctx;
+    const ctx = { ...this.ctx, logger: options.isPrivate === true ? withoutWarnings(logger) : logger };
     let result = 'failed';
     try {
       const { seen, jobs } = await collectGarbage(ctx, {

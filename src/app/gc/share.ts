@@ -6,24 +6,20 @@ import { listQueue } from '../queue/list-queue.js';
 import type { Root } from '../records/roots.js';
 import { allDone } from '../support/map-limit.js';
 import { collectGarbage } from './collect-garbage.js';
-import type { Share } from './gc-options.js';
 import { automaticGc, dayMs, GcPeriod, type GcSchedule } from './schedule.js';
-import type { GcJob } from './staging-run.js';
 
 /** It is longer than a day, so that most runs of a daily job send no request for `gc`. */
 const shareIntervalMs = 3 * dayMs;
 /** A share begins no further job once it has ended or purged this many. */
 const maxJobs = 32;
-const limits = { jobsAtOnce: maxJobs, maxCommitFiles: 1_000 };
 
-export interface ShareRequest extends Pick<Share, 'openCommits'> {
+export interface ShareRequest {
   readonly root: Root;
   readonly schedule: GcSchedule;
   /** From a listing of the commit queue, if the program has made one anyway. */
   readonly leases: readonly GcLease[] | undefined;
   /** Once it is aborted, the share begins no further job. */
   readonly windDown: AbortSignal;
-  readonly onJob: (job: GcJob) => void;
 }
 
 /** Does a short program's part of `gc`, if no process has run `gc` lately (docs/decisions/0074). */
@@ -37,9 +33,8 @@ export async function doShare(ctx: PublicationContext, request: ShareRequest): P
   const enough = new AbortController();
   const stop = AbortSignal.any([enough.signal, request.windDown]);
   let changed = 0;
-  const share = { ...limits, openCommits: request.openCommits };
+  const share = { jobsAtOnce: maxJobs };
   const collected = collectGarbage(ctx, { ...automaticGc(root, schedule), share, stop }, (job) => {
-    request.onJob(job);
     if ((job.collected ?? job.ending) !== undefined && ++changed === maxJobs) enough.abort();
   }).catch((error: unknown) => {
     if (!stop.aborted) throw error;

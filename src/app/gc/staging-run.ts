@@ -10,6 +10,7 @@ import type { ListedObject } from '../../ports/object-store.js';
 import type { PublicationContext } from '../publication/context.js';
 import { expiredChanges } from '../publication/record-changes.js';
 import { listQueue, type Queue } from '../queue/list-queue.js';
+import { decideAbort } from '../records/audit.js';
 import { isCopy } from '../records/copies.js';
 import { RecordStore } from '../records/record-store.js';
 import { noLateRecords, processLateRecords, type LateRecords } from './late-records.js';
@@ -44,6 +45,8 @@ export interface GcJob {
 
 /** A job may have opened its last uploads hours after its last record. */
 const unrecordedMarginMs = 86_400_000;
+
+const reason = 'abandoned: ended by commitbridge gc';
 
 /** One pass over one staging root. */
 export class StagingRun {
@@ -83,19 +86,18 @@ export class StagingRun {
       if (retention?.automaticGc === false) return undefined;
       const isRetained = retention !== undefined && staged.newestMs > this.nowMs - retention.ttlMs;
       if (isOld && !isDone && last !== undefined) await this.#abortUnrecorded(last);
-      const job = await this.#tend(staged, destination, isOld, isExpired && !isRetained);
+      const job = await this.#tend(staged, isOld, isExpired && !isRetained);
       return job === undefined ? undefined : { ...base, destination, ...job };
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       this.ctx.logger.warn('gc failed for a job', { job: token, error });
-      const reason = error instanceof CommitterError ? ` (${error.reason})` : '';
-      return { ...base, destination, state: 'unknown', problem: `${error.message}${reason}` };
+      const code = error instanceof CommitterError ? ` (${error.reason})` : '';
+      return { ...base, destination, state: 'unknown', problem: `${error.message}${code}` };
     }
   }
 
   async #tend(
     { token, jobAttempts, hasRecords, newestMs, facts }: StagedJob,
-    destination: string,
     isOld: boolean,
     isExpired: boolean,
   ): Promise<Omit<GcJob, 'token' | 'staging' | 'destination' | 'jobAttempts'> | undefined> {
@@ -109,7 +111,7 @@ export class StagingRun {
     const state = lastOf(states)?.state.state ?? 'undecided';
     let ending: Ending | undefined;
     if (isOld) {
-      ending = await this.#endWithinShare(states, token, destination);
+      ending = await this.#endAll(states);
       if (options.dryRun) states = asIfAborted(states);
       else if (ending !== undefined) states = await readStates(attempts);
     }
@@ -148,33 +150,31 @@ export class StagingRun {
     return isYoung && [...states.values()].some(({ state }) => state.state === 'rolled-back');
   }
 
-  async #endWithinShare(
-    states: ReadonlyMap<number, DecidingState>,
-    token: JobToken,
-    destination: string,
-  ): Promise<Ending | undefined> {
-    const { share } = this.options;
-    const commit = [...states.values()].find(({ isOver, state }) => !isOver && isOpenCommit(state));
-    if (share === undefined || commit === undefined) return this.#endAll(states);
-    share.openCommits.set(token, destination);
-    if (filesOfCommit(commit) > share.maxCommitFiles) return undefined;
-    const ending = await this.#endAll(states);
-    share.openCommits.delete(token);
-    return ending;
-  }
-
   /** Ends each deciding job attempt, highest first, in the same order as AbortJob. */
   async #endAll(states: ReadonlyMap<number, DecidingState>): Promise<Ending | undefined> {
     let ending: Ending | undefined;
     const open = [...new Set(states.values())].filter(({ isOver }) => !isOver);
-    for (const deciding of open.sort((a, b) => b.deciding.number - a.deciding.number)) {
+    open.sort((a, b) => b.deciding.number - a.deciding.number);
+    if (this.ctx.options.isPrivate === true) return this.#abortUndecided(open);
+    for (const deciding of open) {
       const done = this.options.dryRun
         ? await previewEnding(this.ctx, deciding)
-        : await endAbandoned(this.ctx, deciding, {
-            wish: 'repair',
-            reason: 'abandoned: ended by commitbridge gc',
-          });
+        : await endAbandoned(this.ctx, deciding, { wish: 'repair', reason });
       ending ??= done;
+    }
+    return ending;
+  }
+
+  /**
+   * A program's `gc` changes no table, so it leaves a decided commit to the table's next job, a daemon or an operator.
+   * That includes a commit whose decision wins the race with this abort.
+   */
+  async #abortUndecided(open: readonly DecidingState[]): Promise<Ending | undefined> {
+    if (open.some(({ state }) => isOpenCommit(state))) return undefined;
+    let ending: Ending | undefined;
+    for (const { deciding } of open) {
+      if ((await decideAbort(this.ctx, deciding, reason)).status !== 'created') break;
+      ending = 'abort';
     }
     return ending;
   }
@@ -206,10 +206,6 @@ export class StagingRun {
     const old = probes.filter(({ key, lastModifiedMs }) => lastModifiedMs <= this.nowMs - lifeOf(key));
     await eachLimit(old, this.ctx.options.recordConcurrency, ({ key }) => records.delete(key));
   }
-}
-
-function filesOfCommit({ state }: DecidingState): number {
-  return 'decision' in state ? state.decision.files + state.decision.deletions : 0;
 }
 
 function hasLostDecision({ deciding, state }: DecidingState, listed: StagedJob['facts']): boolean {

@@ -11,18 +11,19 @@ import {
 } from '../../core/records/job-record.js';
 import { protocolVersionOf } from '../../core/records/object-attributes.js';
 import { keyWarnings, setupWarnings } from '../../core/job/setup-warnings.js';
+import { describeWriter } from '../../core/job/writer-protection.js';
 import { inHadoop, settings } from '../../core/text/advice.js';
-import { formatUri, isWithin, parseUri, quote, schemeOf, type StoreUri } from '../../core/uri.js';
+import { formatUri, parseUri, schemeOf, type StoreUri } from '../../core/uri.js';
 import type { ObjectHead } from '../../ports/object-store.js';
 import { unfenced } from '../../ports/signed-writes.js';
 import { inTime, isoNow, protocolVersion } from '../context.js';
 import { markerOf } from '../publication/success-marker.js';
 import { JobAttempt } from '../records/job-attempt.js';
-import { listAttempts, refuseOthersJob, type JobAddress, type JobRef } from '../records/job-directory.js';
+import { listAttempts, refuseOthersJob, type JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { refuseRepeatedSetup } from '../records/refuse-used-token.js';
 import { removeUnchanged } from '../records/remove-unchanged.js';
-import { stagingName, type Root, type Roots } from '../records/roots.js';
+import { stagingName, type Root } from '../records/roots.js';
 import { Predecessors } from '../repair/repair-first.js';
 import { applyDeletions } from '../reruns/apply-deletions.js';
 import { checkRerun } from '../reruns/check-rerun.js';
@@ -31,6 +32,7 @@ import { repairCommand } from '../support/repair-command.js';
 import { headFile } from '../requests/head-file.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { chooseRecordMode } from '../task-records/modes.js';
+import { checkConflictPaths, checkReplaceHidden } from './check-conflict-options.js';
 import type { RerunAnswer } from './commit-job.js';
 import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
@@ -127,6 +129,10 @@ export async function setupJob(
     description: input.description,
     createdAt: isoNow(ctx.clock),
     retention: ctx.options.retention,
+    writerProtection: describeWriter(
+      root,
+      options.allowOtherLocations ? ctx.roots.writableBy(principal) : [],
+    ),
   };
   const created = await attempt.createJob(record);
   if (created.status === 'exists') {
@@ -178,6 +184,7 @@ export async function previewSetup(
   destination: string,
   options: JobOptions,
   principal: string,
+  isEmpty: boolean,
 ): Promise<RerunAnswer> {
   checkIdempotencyKey(options.idempotencyKey);
   const uri = parseUri(destination, 'destination');
@@ -186,7 +193,7 @@ export async function previewSetup(
   const committedBy = await checkRerun(
     ctx,
     { root, destination: uri },
-    { key: options.idempotencyKey },
+    { key: options.idempotencyKey, ...(isEmpty && { added: [] }) },
     undefined,
   );
   return rerunAnswerOf({ committedBy });
@@ -252,41 +259,6 @@ function refuseUnsafeManifest({ uri, store }: Root, { publishManifest, conflictM
     'UNSUPPORTED',
     `the store of ${formatUri(uri)} does not support conditional overwrites, or its staging store does not, so concurrent jobs could lose manifest entries. Under this root, ${settings.publishManifest} works only if ${settings.conflictMode} is replace`,
   );
-}
-
-function checkReplaceHidden({ replaceHidden, conflictMode }: JobOptions): void {
-  if (replaceHidden !== true || conflictMode === 'replace') return;
-  throw new CommitterError(
-    'INVALID_FIELD',
-    `options.replace_hidden requires CONFLICT_MODE_REPLACE, but the conflict mode is ${conflictMode}`,
-  );
-}
-
-export const maxConflictPaths = 1_000;
-
-/** Checks that the caller may write to each directory that `replace` would empty. */
-function checkConflictPaths(
-  roots: Roots,
-  { destination }: JobAddress,
-  { conflictScope, conflictPaths, allowOtherLocations }: JobOptions,
-  principal: string,
-): void {
-  if (conflictPaths.length > maxConflictPaths || (conflictScope !== 'paths' && conflictPaths.length > 0)) {
-    throw new CommitterError(
-      'INVALID_FIELD',
-      `options.conflict_paths requires CONFLICT_SCOPE_PATHS and allows at most ${maxConflictPaths} entries; got ${conflictPaths.length}`,
-    );
-  }
-  for (const path of conflictPaths) {
-    const uri = parseUri(path, 'options.conflict_paths');
-    roots.resolve(uri, principal);
-    if (!allowOtherLocations && !isWithin(destination, uri)) {
-      throw new CommitterError(
-        'PATH_OUTSIDE_DESTINATION',
-        `${quote(path)} is not below the job's destination`,
-      );
-    }
-  }
 }
 
 function refuseOtherDriver(ctx: JobContext, existing: JobRecord, asked: JobRecord): void {

@@ -43,6 +43,8 @@ export interface ManualEnd {
 interface Request {
   readonly wish: Extract<Wish, 'repair' | 'abort' | 'force'>;
   readonly reason: string;
+  /** True by default. */
+  readonly overrulesDenials?: boolean;
 }
 
 /**
@@ -50,7 +52,7 @@ interface Request {
  * unreadable records, or that the store keeps from ending ({@link Override}).
  */
 export async function endByHand(ctx: JobContext, found: JobAttempts, request: Request): Promise<ManualEnd> {
-  const override = new Override();
+  const override = new Override(request.overrulesDenials ?? true);
   const { refused, unreadable } = override;
   const tolerance = request.wish === 'abort' ? strict : override;
   const attempts = tolerance === strict ? found : override.applyTo(found);

@@ -135,8 +135,12 @@ export class JobAdmin {
   }
 
   /** Ends a job now, as the automatic repair would once the job is stale. */
-  async repair(tokenText: string, reason: string): Promise<ManualEnd> {
-    return endByHand(this.ctx, await this.#findOriginal(tokenText), { wish: 'repair', reason });
+  async repair(tokenText: string, reason: string, overrulesDenials = true): Promise<ManualEnd> {
+    return endByHand(this.ctx, await this.#findOriginal(tokenText), {
+      wish: 'repair',
+      reason,
+      overrulesDenials,
+    });
   }
 
   /** Declares that the table of a left job is right as it is. It changes no file. */

@@ -2,7 +2,7 @@ import { isCommitterError } from '../../core/errors.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { JobAttempt } from '../records/job-attempt.js';
 import { stagingName } from '../records/roots.js';
-import { isImpasse, type Tolerance } from '../support/refusals.js';
+import { isDenial, isImpasse, type Tolerance } from '../support/refusals.js';
 import type { JobAttempts } from './job-summary.js';
 
 const maxRefusals = 5;
@@ -17,6 +17,9 @@ export class Override implements Tolerance {
   /** The error of each record that was left out. */
   readonly unreadable = new Set<string>();
   #isSecondTry = false;
+
+  /** @param overrulesDenials if false, a denial fails the command, because other credentials may be allowed more. */
+  constructor(private readonly overrulesDenials: boolean) {}
 
   /** Returns the job as the command must work with it. The staging root must have been probed. */
   applyTo([first, ...later]: JobAttempts): JobAttempts {
@@ -49,6 +52,7 @@ export class Override implements Tolerance {
       ? isImpasse(failure) && (!mayPass(failure) || this.#isSecondTry)
       : isCommitterError(failure, 'STORE_ACCESS_DENIED', 'UNSUPPORTED', 'CONCURRENT_OPERATION');
     if (!isOverruled || !(failure instanceof Error)) throw failure;
+    if (!this.overrulesDenials && isDenial(failure)) throw failure;
     if (this.refused.length < maxRefusals) this.refused.push(failure.message);
     return failure;
   };

@@ -1,6 +1,6 @@
-import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import { isStoreError } from '../../ports/object-store.js';
 import type { Commit } from './commit.js';
+import { markerAttributes } from './output-attributes.js';
 
 /** Creates the destination directory of a job without a success marker, unless something is stored below it. */
 export async function createDestination(commit: Commit): Promise<void> {
@@ -12,7 +12,7 @@ export async function createDestination(commit: Commit): Promise<void> {
   if (job.destination.key === '' || sets.firstKeys(1)[0]?.startsWith(marker.key) === true) return;
   try {
     if ((await store.list(marker.bucket, marker.key, { maxKeys: 1 })).objects.length > 0) return;
-    const attributes = markerAttributesIn(marker.bucket, record.options.attributes);
+    const attributes = markerAttributes(commit);
     const options = { attributes, isDirectory: true, contentType: 'application/x-directory' } as const;
     await commit.fence.send({
       writes: () => [{ store, put: marker, body: new Uint8Array(), options }],

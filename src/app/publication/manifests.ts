@@ -1,4 +1,3 @@
-import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
@@ -15,6 +14,7 @@ import { listAll } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import { markerAttributes, type AttributeSource } from './output-attributes.js';
 import type { PublicationContext } from './context.js';
 
 /** One manifest of a destination (docs/tasks/reading.md). It is replaced only if it has not changed since it was read. */
@@ -34,9 +34,10 @@ const maxTries = 20;
 export async function ensureManifests(ctx: PublicationContext, job: Job): Promise<void> {
   const missing = (await readManifests(job)).filter(({ found }) => found === undefined);
   const files = missing.length === 0 ? [] : await listDataFiles(ctx, job);
+  const source = { ctx, job, record: job.record, isForDriver: true };
   await eachLimit(missing, formats.length, (manifest) =>
     unfenced(job.root.store)
-      .put(manifest.object, encode(job, manifest, files), optionsOf(job, manifest), inTime(ctx))
+      .put(manifest.object, encode(job, manifest, files), optionsOf(source, manifest), inTime(ctx))
       .catch(ignoring('precondition-failed')),
   );
 }
@@ -73,7 +74,7 @@ export async function switchManifests(commit: Commit): Promise<boolean> {
       return manifests.map((manifest) => {
         const named = files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true));
         const body = encode(job, manifest, named);
-        return { store: job.root.store, put: manifest.object, body, options: optionsOf(job, manifest) };
+        return { store: job.root.store, put: manifest.object, body, options: optionsOf(commit, manifest) };
       });
     },
     check: () => commit.published.holds(),
@@ -128,8 +129,9 @@ function encode(
   );
 }
 
-function optionsOf({ root, record }: Job, { format: { contentType }, found, object }: Manifest): PutOptions {
-  const options = { contentType, attributes: markerAttributesIn(object.bucket, record.options.attributes) };
+function optionsOf(source: AttributeSource, { format: { contentType }, found }: Manifest): PutOptions {
+  const { root } = source.job;
+  const options = { contentType, attributes: markerAttributes(source) };
   if (found === undefined) return { ...options, ...ifAbsent(root) };
   return root.store.capabilities.conditionalOverwrite ? { ...options, ifMatch: found.etag } : options;
 }

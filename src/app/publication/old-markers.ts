@@ -1,4 +1,3 @@
-import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Deletion, Plan } from '../../core/records/plan.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
@@ -16,6 +15,7 @@ import { Limit } from '../support/limit.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import { markerAttributes } from './output-attributes.js';
 import type { PublicationContext } from './context.js';
 import { Rollback } from './rollback.js';
 import { excludesSiblings, markerOf } from './success-marker.js';
@@ -92,7 +92,7 @@ export async function restoreOldMarker(commit: Commit, { object, body }: OldMark
   // Another call for this job must not complete an upload under the restored marker.
   await eachSet(({ files }) => revokeUploads(ctx, files, limit));
   await new Rollback(ctx, deciding, commit.tolerance, commit.fence).removeOutputs(eachSet);
-  const attributes = markerAttributesIn(object.bucket, commit.record?.options.attributes);
+  const attributes = markerAttributes(commit);
   const options = { attributes, ...ifAbsent(deciding.root) };
   const restoring = commit.fence.send({
     writes: () => [{ store: deciding.root.store, put: object, body, options }],

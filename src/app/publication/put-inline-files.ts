@@ -1,4 +1,3 @@
-import { attributesIn } from '../../core/records/object-attributes.js';
 import { groupsOf, groupsUpTo } from '../../core/collections/groups-of.js';
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf, type InlineFile } from '../../core/records/attempt-record.js';
@@ -9,6 +8,7 @@ import { groupSize, groupConcurrency, GroupLimit } from '../support/group-limit.
 import { headOrList, type Sighting } from '../support/head-or-list.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
+import { fileAttributes } from './output-attributes.js';
 
 /** `stopped` means that a rollback has begun. */
 export type InlineResult = 'visible' | 'stopped' | { file: InlineFile; rejection: 'foreign' | 'obstructed' };
@@ -102,12 +102,12 @@ async function putEach(
   return result;
 }
 
-function putOf({ ctx, record }: Commit, { file, found }: Pending): FencedWrite {
+function putOf(commit: Commit, { file, found }: Pending): FencedWrite {
   const { bucket, key, contentType, content = new Uint8Array() } = file;
-  const store = ctx.roots.storeOf(file);
+  const store = commit.ctx.roots.storeOf(file);
   const options: PutOptions = {
     isOutput: true,
-    attributes: attributesIn(bucket, record?.options.attributes),
+    attributes: fileAttributes(commit, file),
     metadata: { [commitbridgeIdName]: file.commitbridgeId },
     ...(contentType !== '' && { contentType }),
     ...(found === undefined && store.capabilities.conditionalPut && { ifNoneMatch: '*' }),

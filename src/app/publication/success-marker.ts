@@ -1,4 +1,3 @@
-import { markerAttributesIn } from '../../core/records/object-attributes.js';
 import type { JobRecord } from '../../core/records/job-record.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import { encodeSuccessMarker, maxFilenames, successMarkerName } from '../../core/records/success-marker.js';
@@ -13,6 +12,7 @@ import type { FencedWrite, Signed } from '../fence/fence.js';
 import { allDone } from '../support/map-limit.js';
 import { isRefusal } from '../support/refusals.js';
 import type { Commit } from './commit.js';
+import { markerAttributes } from './output-attributes.js';
 
 const maxTries = 6;
 
@@ -34,7 +34,7 @@ function markerWrite(commit: Commit, record: JobRecord, condition: PutOptions): 
   const put = markerOf(record);
   const body = markerBody(record, commit);
   const contentType = body.length === 0 ? 'application/octet-stream' : 'application/json';
-  const attributes = markerAttributesIn(put.bucket, record.options.attributes);
+  const attributes = markerAttributes(commit);
   return { store: commit.deciding.root.store, put, body, options: { ...condition, contentType, attributes } };
 }
 

@@ -58,7 +58,7 @@ const maxFinalFlushes = 3;
 const maxAnnouncing = 8;
 
 /** Much shorter than the idle time after which `gc` treats a job as abandoned. */
-const heartbeatIntervalMs = 600_000;
+export const heartbeatIntervalMs = 600_000;
 
 /** How many ended jobs are remembered. A forgotten job is detected again at a later flush. */
 const maxEnded = 10_000;
@@ -181,8 +181,8 @@ export class Ledger {
    * objects, a running job would look abandoned to `gc`.
    */
   async writeHeartbeat(job: Job): Promise<void> {
-    const now = this.clock.monotonicMs();
-    if (now - (this.#heartbeats.get(job.name) ?? -Infinity) < heartbeatIntervalMs) return;
+    const now = this.clock.nowMs();
+    if (Math.abs(now - (this.#heartbeats.get(job.name) ?? -Infinity)) < heartbeatIntervalMs) return;
     if (this.#heartbeats.size >= maxEnded) this.#heartbeats.clear();
     this.#heartbeats.set(job.name, now);
     try {

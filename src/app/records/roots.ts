@@ -78,6 +78,11 @@ export class Roots {
     return this.#roots;
   }
 
+  /** Nested roots come before those around them. */
+  writableBy(principal: string): Root[] {
+    return this.#roots.filter(({ principals }) => principals?.includes(principal) !== false);
+  }
+
   /** Returns the store for a location that a record refers to. It does not check the caller's permissions. */
   storeOf(place: StoreUri): FencedStore {
     return this.requireRoot(place).store;

@@ -61,6 +61,7 @@ export class Predecessors implements DestinationGate {
 
   /** Lists the queue of each staging root of the destination, and returns an instance for each that has such commits. */
   static async find(ctx: PublicationContext, newcomer: Newcomer): Promise<Found> {
+    ctx.ownTables?.add([{ uri: newcomer.destination, isShallow: false }]);
     const area = [intentFor(newcomer.destination, false)];
     const roots = ctx.options.recovery.enabled ? stagingRoots([newcomer.root]) : [];
     const queues = await mapLimit(roots, ctx.options.recordConcurrency, async (root) => {

@@ -1,9 +1,10 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
+import { Scope } from '../../core/queue/scope.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
 import { readPresence } from '../fence/late-requests.js';
 import type { PublicationContext } from '../publication/context.js';
-import type { QueuedJob } from '../queue/list-queue.js';
+import { readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { livenessOf, staysSilent, type Liveness } from '../queue/liveness.js';
 import { RecordStore } from '../records/record-store.js';
 import { CommitQueue } from '../turns/commit-queue.js';
@@ -39,6 +40,7 @@ export async function repairJob(
     const job = await Job.read(attempt);
     destination = job?.record.destination ?? destination;
     if (job !== undefined && isCopy(ctx.roots, job)) copy = job;
+    else if (job !== undefined && (await isOfOtherProgram(ctx, root, stale, job))) return;
     else if (job === undefined || isServed(ctx, job)) {
       await ctx.singleFlight.run(`repair ${attempt.name}`, () => repairServed(ctx, root, stale, job, nowMs));
       ctx.commits.unrepaired.delete(attempt.name);
@@ -52,7 +54,11 @@ export async function repairJob(
     if (isCommitterError(cause, 'DRAINING')) throw cause;
     const { token, jobAttempt } = stale;
     const { reason, message } = toError(cause, destination);
-    const advice = `To end that job and free the table, run ${repairCommand(ctx, { token, destination })}`;
+    const command = repairCommand(ctx, { token, destination });
+    const advice =
+      reason === 'STORE_ACCESS_DENIED'
+        ? `To end that job and free the table, run ${command} with credentials that may write to the table`
+        : `To end that job and free the table, run ${command}`;
     const error = new CommitterError(reason, `${message}. ${advice}`, { cause, isTableBlocked: true });
     ctx.commits.unrepaired.add(attempt.name);
     ctx.metrics.count('commitbridge_repairs_total', { result: 'failed' });
@@ -61,6 +67,22 @@ export async function repairJob(
   }
   // A copy concerns other directories, so callers ignore this error unless they would wait for the copy forever.
   if (copy !== undefined && blocked !== undefined) throw copyRefusal(copy);
+}
+
+/**
+ * The names in the queue are not enough, because the area of a job with files outside its destination overlaps every
+ * other. A job without a ticket is undecided and may hold up any commit, so every engine aborts it.
+ */
+async function isOfOtherProgram(
+  ctx: PublicationContext,
+  root: Root,
+  stale: QueuedJob,
+  { destination }: Job,
+): Promise<boolean> {
+  const { ownTables } = ctx;
+  if (ownTables === undefined || ownTables.areTouchedBy(destination, new Scope())) return false;
+  const ticket = await readTicket(ctx, root, stale);
+  return ticket !== undefined && !ownTables.areTouchedBy(destination, ticket.scope);
 }
 
 async function repairServed(

@@ -19,6 +19,11 @@ export function isImpasse(error: unknown): boolean {
   return !error.isTransient || error.isGarbled;
 }
 
+/** True if the store has denied a request to the caller's credentials. */
+export function isDenial(error: unknown): error is Error {
+  return isStoreError(error, 'access-denied') || isCommitterError(error, 'STORE_ACCESS_DENIED');
+}
+
 /** True if a record is corrupt or may not be read. Another team's record may be encrypted with that team's key. */
 export function isUnreadable(error: unknown): error is Error {
   return isCommitterError(error, 'RECORD_UNREADABLE') || isRefusal(error);

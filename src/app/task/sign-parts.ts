@@ -9,6 +9,7 @@ import { parseFile, type FileRef } from '../requests/file-ref.js';
 import type { JobRef } from '../records/job-directory.js';
 import { mapLimit } from '../support/map-limit.js';
 import type { TaskContext } from './context.js';
+import { noteUpload } from './note-upload.js';
 import { requireDirect, type PartRoute } from './part-route.js';
 
 export interface SignedPart {
@@ -67,6 +68,7 @@ export async function signMoreParts(
       `the store allows at most ${maxParts} parts per file, and ${input.file.uri} needs more${areEqual ? ` at a part size of ${plan.sizeOf(1)} bytes: ${remedy}` : ''}`,
     );
   }
+  await noteUpload(ctx, job);
   return signParts(
     ctx,
     store,

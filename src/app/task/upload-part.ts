@@ -9,6 +9,7 @@ import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { parseFile, type FileRef } from '../requests/file-ref.js';
 import { explainNameClash } from '../support/store-errors.js';
 import type { TaskContext } from './context.js';
+import { noteUpload } from './note-upload.js';
 import { verifyCrc32 } from './verify-crc32.js';
 
 export interface UploadPartInput {
@@ -55,13 +56,15 @@ export async function uploadPart(
     );
   }
   try {
-    return await ctx.partMemory.run(input.sizeBytes, () =>
+    const part = await ctx.partMemory.run(input.sizeBytes, () =>
       ctx.partBuffers.use(input.sizeBytes, async (buffer) => {
         const body = await receive(ctx.clock, input, buffer);
         verifyCrc32(body, input.crc32, `part ${input.partNumber} of ${input.file.uri}`);
         return store.uploadPart(upload, input.partNumber, body, input.signal && { signal: input.signal });
       }),
     );
+    await noteUpload(ctx, job);
+    return part;
   } catch (cause) {
     if (!isStoreError(cause, 'no-such-upload')) throw explainNameClash(cause, input.file.uri);
     const why = 'the file, its task attempt or its job was already committed or aborted';

@@ -120,7 +120,7 @@ export class CommitQueue {
 
   /**
    * Runs a repair. All repairs of a job share one intent, so failed attempts do not pile up. The intent stays behind,
-   * which tells the repair loops of all daemons to wait before the next attempt. It stays after a success too, because a
+   * which tells the repair loops of all daemons when the last attempt was made. It stays after a success too, because a
    * concurrent repair fails if its listing lacks it. It blocks no job then, and the repair loop or gc removes it.
    */
   static async duringRepair<T>(

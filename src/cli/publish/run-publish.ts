@@ -54,7 +54,7 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   const amount = `${files} ${files === 1 ? 'file' : 'files'} (${showSize(bytes)}) to ${destination}`;
   await withConnection(request, parsed, deps, async (connection) => {
     if (parsed.values['dry-run'] === true) {
-      const committedBy = await previewSetup(connection, request, io);
+      const committedBy = await previewSetup(connection, request, bytes === 0, io);
       if (committedBy !== undefined) {
         const nothing = { files: 0, bytes: 0, deleted: 0, skipped };
         output(
@@ -164,12 +164,13 @@ async function withConnection(
 async function previewSetup(
   connection: Connection,
   { destination, options }: PublishRequest,
+  isEmpty: boolean,
   io: CliIo,
 ): Promise<string | undefined> {
   await connection.limits(destination);
   if (connection.previewSetup === undefined && options.idempotencyKey !== undefined)
     note(io, 'The idempotency key was not checked, because a daemon checks it only for a running job.');
-  return (await connection.previewSetup?.(destination, setupOf(options).options))?.committedBy;
+  return (await connection.previewSetup?.(destination, setupOf(options).options, isEmpty))?.committedBy;
 }
 
 /** Returns the number of files that the job would delete, if that is known. */

@@ -18,10 +18,15 @@ export type Protection = Readonly<{
   alsoBuckets?: readonly string[] | undefined;
   /** Files in these buckets keep the settings of their stores. */
   exceptBuckets?: readonly string[] | undefined;
+  /** The store's configured encryption and ACL do not apply, even if this names none. It is never stored. */
+  isComplete?: true | undefined;
 }>;
 
+/** The encryption and the canned ACL that are configured for a store. */
+export type StoreProtection = Pick<Protection, 'encryption' | 'acl'>;
+
 /** What the operator has configured for a root and its store. */
-export interface ProtectionPolicy extends Pick<Protection, 'encryption' | 'acl'> {
+export interface ProtectionPolicy extends StoreProtection {
   readonly allowedEncryption?: readonly string[] | undefined;
 }
 
@@ -36,7 +41,7 @@ const closedAcls = ['private', 'bucket-owner-read', 'bucket-owner-full-control']
 
 const maxLength = 2_048;
 
-function isKms(mode = ''): boolean {
+export function isKms(mode = ''): boolean {
   return /kms/i.test(mode);
 }
 
@@ -107,12 +112,12 @@ export function isCoveredBy(asked: Encryption, own: Encryption | undefined): boo
   return hasMode && kmsKeyId === own.kmsKeyId && context === own.context;
 }
 
-/** The encryption that a new object gets. */
-export function appliedEncryption(
-  asked: Encryption | undefined,
-  own: Encryption | undefined,
-): Encryption | undefined {
-  return asked === undefined || isCoveredBy(asked, own) ? own : asked;
+/** The encryption and the ACL that a new object gets. */
+export function appliedProtection(asked: Protection | undefined, own: StoreProtection): StoreProtection {
+  const { encryption, acl, isComplete } = asked ?? {};
+  if (isComplete === true) return { encryption, acl };
+  const keepsOwn = encryption === undefined || isCoveredBy(encryption, own.encryption);
+  return { encryption: keepsOwn ? own.encryption : encryption, acl: acl ?? own.acl };
 }
 
 /** Explains why the stores of a scheme cannot apply the protection, or returns `undefined` if they can. */

@@ -3,6 +3,7 @@ import { canonicalJson, sha256Hex, type Json } from './canonical-json.js';
 import type { JobToken } from '../ids.js';
 import { protocolVersionOf, type ObjectAttributes } from './object-attributes.js';
 import type { Removals } from '../job/removals.js';
+import type { WriterProtection } from '../job/writer-protection.js';
 import { decodeJson, encodeJson } from './codec.js';
 
 export const conflictModes = ['append', 'fail', 'replace'] as const;
@@ -81,6 +82,8 @@ export interface JobRecord {
   readonly createdAt: string;
   /** It has no format number of its own, so that older daemons can still serve the job during an upgrade. */
   readonly retention?: Retention | undefined;
+  /** Like `retention`, it has no format number of its own. */
+  readonly writerProtection?: WriterProtection | undefined;
   /** The job that had used the idempotency key at SetupJob. It counts even if its receipt expires before the commit. */
   readonly committedBy?: string | undefined;
   /** Tells the job from other writes that have its idempotency key by accident. Older daemons ignore it. */
@@ -104,6 +107,13 @@ const format = 'commitbridge/job/1';
 const formatWithRemovals = 'commitbridge/job/2';
 /** For the same reason, the options of each later protocol version have their own format number. */
 const formatOfVersion = { 2: 'commitbridge/job/3', 3: 'commitbridge/job/4' } as const;
+
+const storeProtection = z.object({
+  encryption: z
+    .object({ mode: z.string(), kmsKeyId: z.string().optional(), context: z.string().optional() })
+    .optional(),
+  acl: z.string().optional(),
+});
 
 const fields = z.object({
   token: z.string(),
@@ -131,6 +141,9 @@ const fields = z.object({
   description: z.string(),
   createdAt: z.string(),
   retention: z.object({ automaticGc: z.boolean(), ttlMs: z.number() }).optional(),
+  writerProtection: storeProtection
+    .extend({ roots: z.array(storeProtection.extend({ uri: z.string() })).optional() })
+    .optional(),
 });
 
 const removalLists = z.object({
@@ -150,11 +163,7 @@ const optionsOfVersion2 = fields.shape.options.extend({
   attributes: attributes.optional(),
   singleFile: z.literal(true).optional(),
 });
-const protection = z.object({
-  encryption: z
-    .object({ mode: z.string(), kmsKeyId: z.string().optional(), context: z.string().optional() })
-    .optional(),
-  acl: z.string().optional(),
+const protection = storeProtection.extend({
   onlyBucket: z.string().optional(),
   alsoBuckets: z.array(z.string()).optional(),
   exceptBuckets: z.array(z.string()).optional(),

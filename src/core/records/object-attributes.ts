@@ -21,15 +21,6 @@ export function attributesIn(
   return { ...attributes, protection: undefined };
 }
 
-/** The attributes of markers and manifests. They describe the files of several jobs, so they get only the protection. */
-export function markerAttributesIn(
-  bucket: string,
-  attributes: ObjectAttributes | undefined,
-): ObjectAttributes | undefined {
-  const protection = attributesIn(bucket, attributes)?.protection;
-  return protection && { protection };
-}
-
 /** The rules that differ between stores. {@link parseAttributes} checks the rules that all stores share. */
 export interface AttributeRules {
   /** The characters that a metadata name may contain in addition to letters and digits. */

@@ -7,6 +7,7 @@ import { endingMutations } from './endings.js';
 import { fewerConditionsMutations } from './fewer-conditions.js';
 import type { Mutation } from './mutation.js';
 import { outrankedMutations } from './outranked.js';
+import { programMutations } from './programs.js';
 import { publicationMutations } from './publication.js';
 import { queueMutations } from './queue.js';
 import { readMutations } from './reads.js';
@@ -28,4 +29,5 @@ export const mutations: readonly Mutation[] = [
   ...deadJobMutations,
   ...damageMutations,
   ...denialMutations,
+  ...programMutations,
 ];

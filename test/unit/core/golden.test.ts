@@ -294,6 +294,18 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-writer-protection.json': format(
+    {
+      ...job,
+      writerProtection: {
+        encryption: { mode: 'aws:kms', kmsKeyId: 'key' },
+        acl: 'private',
+        roots: [{ uri: 's3://other', encryption: { mode: 'AES256' } }],
+      },
+    },
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
   'ticket.json': format(
     {
       number: 3,
