@@ -60,6 +60,7 @@ export default defineConfig({
       project('unit', ['test/unit/**/*.test.ts', 'test/golden/**/*.test.ts', 'test/proof/**/*.test.ts']),
       project('conformance', ['test/conformance/**/*.test.ts']),
       project('protocol', ['test/protocol/**/*.test.ts']),
+      project('company', ['test/company/**/*.test.ts']),
       project('cost', ['test/cost/**/*.test.ts']),
       project('e2e', ['test/e2e/**/*.test.ts'], ['test/e2e/{spark-matrix,mapreduce,engines}/**']),
       project('spark', ['test/e2e/spark-matrix/**/*.test.ts']),

@@ -98,6 +98,7 @@ const table = [
   ['ci', 'file/adapter',              ['file/'],                                   ['daemon']],
   ['ci', 'platform',                  ['platform/'],                               [...s3, 'platform-tools']],
   ['ci', 'page',                      ['page/'],                                   ['daemon', 'chromium']],
+  ['ci', 'company',                   ['company/']],
   ['ci', 'observer',                  ['support/'],                                s3],
 
   ['release', 'spark/oldest',         [...wholeMatrix, ...inMatrix('hadoop-cloud.')], [...matrix, 'hive'], oldest],
