@@ -64,6 +64,7 @@ class RetryTest extends OutageFixture {
           assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
       assertTrue(e.getMessage().contains(endpoint), e.getMessage());
       assertTrue(e.getMessage().contains(ConfKeys.ENDPOINTS), e.getMessage());
+      assertTrue(e.getMessage().contains("spark.excludeOnFailure.enabled"), e.getMessage());
       assertEquals("UNREACHABLE", ((CommitbridgeException) e).getReason());
       assertFalse(stackTrace(e).contains("StatusRuntimeException"), stackTrace(e));
     }
