@@ -164,8 +164,12 @@ it.each([
   ['p=a b%3Aü', 'p=a%20b%3A%C3%BC'],
   ['p=a%20b,c', 'p=a b,c'],
   ['p=2026-01-02 03%3A04%3A05', 'p=2026-01-02%2003%3A04%3A05.000000'],
+  ['ship city=Rome', 'ship%20city=Rome'],
+  ['ship%20city=1', 'ship city=1'],
 ])('in a table of many pages, an overwrite finds %s for %s without listing them all', async (old, own) => {
   const others = Array.from({ length: 40 }, (_, index) => `p=${1_000 + index}/old`);
+  // The other partitions of that day fill the first pages of its listing.
+  for (const minute of [1, 2, 3, 4]) others.push(`p=2026-01-02 00%3A0${minute}%3A00/old`);
   const job = await prepare([...others, `${old}/old`], [`${own}/new`]);
   const list = daemon.memory.list.bind(daemon.memory);
   let listings = 0;

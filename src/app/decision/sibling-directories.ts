@@ -1,4 +1,4 @@
-import { spellingPrefixes, typedName } from '../../core/destination/partition-names.js';
+import { isOnFirstPage, spellingPrefixes, typedName } from '../../core/destination/partition-names.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
 import { allDone } from '../support/map-limit.js';
 
@@ -27,20 +27,21 @@ export class SiblingDirectories {
   ) {}
 
   async spellingsOf(name: string): Promise<string[]> {
-    if (!(await (this.#isComplete ??= this.#listPages())))
+    if (!(await (this.#isComplete ??= this.#listPages('', this.partitions))))
       await allDone(...spellingPrefixes(name).map((start) => this.#lookUp(start)));
     return [...(this.#groups.get(typedName(name)) ?? [])];
   }
 
-  async #listPages(): Promise<boolean> {
-    let next = await this.#listPage('', {});
-    for (let pages = 1; next !== undefined && pages < this.partitions; pages++)
-      next = await this.#listPage('', { continuation: next });
+  /** Returns true if no page is left. */
+  async #listPages(start: string, maxPages: number): Promise<boolean> {
+    let next = await this.#listPage(start, {});
+    for (let pages = 1; next !== undefined && pages < maxPages; pages++)
+      next = await this.#listPage(start, { continuation: next });
     return next === undefined;
   }
 
   #lookUp(start: string): Promise<unknown> {
-    const lookup = this.#lookups.get(start) ?? this.#listPage(start, {});
+    const lookup = this.#lookups.get(start) ?? this.#listPages(start, isOnFirstPage(start) ? 1 : Infinity);
     this.#lookups.set(start, lookup);
     return lookup;
   }

@@ -39,16 +39,24 @@ const escapedSets = [/$^/g, /[\p{Cc}"#%'*/:=?\\{[\]^]/gu, /[^!-~]|[%/:=]/gu, /[^
 /** Listing the names with these beginnings finds the spellings that known libraries give to this partition. */
 export function spellingPrefixes(name: string): string[] {
   const decoded = Buffer.from(decodedName(name), 'latin1').toString();
-  const column = name.slice(0, name.indexOf('=') + 1);
-  const value = decoded.slice(decoded.indexOf('=') + 1);
-  // `p=1.0/` and `p=1/` sort before `p=10/`, so they are on the first page.
-  const start = decimalValue(value) ?? timestamp.exec(value)?.[1];
-  if (start !== undefined) return [column + start];
+  const column = decoded.slice(0, decoded.indexOf('='));
+  const value = decoded.slice(column.length + 1);
+  const start = decimalValue(value) ?? timestamp.exec(value)?.[1] ?? value;
   const escape = (text: string): string =>
     Buffer.from(text).toString('hex').toUpperCase().replace(/../g, '%$&');
-  const spellings = escapedSets.map((set) => column + value.replace(set, escape));
+  // Some libraries escape only the value.
+  const spellings = escapedSets.flatMap((set) =>
+    [column, column.replace(set, escape)].map((each) => `${each}=${start.replace(set, escape)}`),
+  );
   // A decoded value may not be usable in a key.
-  return [...new Set([name, ...spellings])].filter((each) => !/[/\p{Cc}]/u.test(each));
+  return [...new Set(start === value ? [name, ...spellings] : spellings)].filter(
+    (each) => !/[/\p{Cc}]/u.test(each),
+  );
+}
+
+/** `p=1.0/` and `p=1/` sort before `p=10/`, so the many other numbers with that beginning need not be listed. */
+export function isOnFirstPage(prefix: string): boolean {
+  return decimal.test(prefix.slice(prefix.indexOf('=') + 1));
 }
 
 function typedValue(text: string): string | undefined {
