@@ -113,6 +113,7 @@ describe('late input', () => {
     await runEmpty();
     await table.commit(['later']);
     expect(await runEmpty()).toMatchObject(repeated);
+    expect(await run({ '_log.txt': 'no input' }, replace)).toMatchObject(repeated);
     expect(table.shared.names()).toContain('later');
     await run({ a: 'a' }, replace);
     expect(await runEmpty()).toMatchObject(repeated);

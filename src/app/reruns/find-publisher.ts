@@ -1,10 +1,5 @@
 import { CommitterError } from '../../core/errors.js';
-import {
-  addsNothing,
-  dataDirectories,
-  keyOfEmptyRuns,
-  maxReceiptDirectories,
-} from '../../core/job/key-use.js';
+import { dataDirectories, keyOfEmptyRuns, maxReceiptDirectories } from '../../core/job/key-use.js';
 import type { Change } from '../../core/records/change-record.js';
 import type { Receipt } from '../../core/records/receipt.js';
 import { formatUri, quote, type StoreUri } from '../../core/uri.js';
@@ -33,10 +28,10 @@ export async function findPublisher(
 ): Promise<string | undefined> {
   if (key === undefined) return undefined;
   const receipt = await readReceipt(ctx, target, key);
-  if (receipt === undefined) {
-    if (added === undefined || !addsNothing(added)) return undefined;
-    return (await readReceipt(ctx, target, keyOfEmptyRuns(key)))?.token;
-  }
+  const isEmptyRun = (): boolean =>
+    added !== undefined && dataDirectories(target.destination, added).length === 0;
+  if (receipt === undefined)
+    return isEmptyRun() ? (await readReceipt(ctx, target, keyOfEmptyRuns(key)))?.token : undefined;
   const destination = formatUri(target.destination);
   const used = `job ${receipt.token} used the idempotency key ${quote(key)} for ${destination} at ${receipt.at}`;
   if (writeName !== undefined && receipt.writeName !== undefined && writeName !== receipt.writeName) {
@@ -47,7 +42,7 @@ export async function findPublisher(
   }
   if (receipt.result === 'published' && receipt.isEmpty === true) {
     if (added === undefined) return undefined;
-    if (dataDirectories(target.destination, added).length === 0) return receipt.token;
+    if (isEmptyRun()) return receipt.token;
   }
   const doubt = await findDoubt(ctx, target.destination, receipt);
   if (doubt === undefined) return receipt.token;

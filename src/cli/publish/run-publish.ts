@@ -54,7 +54,12 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   const amount = `${files} ${files === 1 ? 'file' : 'files'} (${showSize(bytes)}) to ${destination}`;
   await withConnection(request, parsed, deps, async (connection) => {
     if (parsed.values['dry-run'] === true) {
-      const committedBy = await previewSetup(connection, request, bytes === 0, io);
+      const committedBy = await previewSetup(
+        connection,
+        request,
+        bytes === 0 || inventory.dataFiles === 0,
+        io,
+      );
       if (committedBy !== undefined) {
         const nothing = { files: 0, bytes: 0, deleted: 0, skipped };
         output(

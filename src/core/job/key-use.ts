@@ -28,12 +28,6 @@ export function usedKey(record: JobRecord, decision: CommitDecision, plan: Plan)
   return isExclusive(record) ? keyOfEmptyRuns(key) : undefined;
 }
 
-/** True if a run adds no file, or only files of zero bytes. */
-export function addsNothing(added: Iterable<Change>): boolean {
-  for (const change of added) if ('add' in change && change.size !== 0) return false;
-  return true;
-}
-
 /** If this is false, the job's input may have been late, and a run with data repeats no row. */
 function changesData({ options }: JobRecord, decision: CommitDecision, { deletions }: Plan): boolean {
   if ((decision.bytes > 0 && decision.hasNoRows !== true) || decision.overwrites > 0) return true;
