@@ -53,6 +53,16 @@ describe("a rerun after its application has deleted the first run's data", () =>
     expect(table.shared.names()).toEqual(['b', 'other']);
   });
 
+  it('publishes if a repair has written the receipt long after the publication', async () => {
+    await table.crash(['a', 'b'], keyed, '_SUCCESS');
+    await table.poll();
+    await table.remove('a', 'b');
+    const rerun = newJob();
+    await rerun.setup(keyed, deleted(''));
+    await finish(rerun, 'c');
+    expect(table.shared.names()).toEqual(['c']);
+  });
+
   it('leaves the key free if it fails itself', async () => {
     await firstRun('a');
     await table.remove('a');

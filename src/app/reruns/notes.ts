@@ -38,7 +38,7 @@ export async function findRepairSince(
 }
 
 async function repairsIn(ctx: QueueContext, root: Root, directory: StoreUri, read: Read): Promise<Repair[]> {
-  const listed = await listNotes(root, withoutBucket(areaOf(directory)));
+  const listed = await listNotes(root, directory);
   if (listed.length === 0) return [];
   // The store's time is a little old when it arrives. That makes a note look newer, which is the safe side.
   const offsetMs = (await storeNowMs(ctx, root)) - ctx.clock.monotonicMs();
@@ -60,7 +60,7 @@ export async function findPublishedMs(
   destination: StoreUri,
   token: string,
 ): Promise<number | undefined> {
-  const note = (await listNotes(root, areaOf(destination))).find((each) => each.token === token);
+  const note = (await listNotes(root, destination)).find((each) => each.token === token);
   return note && (await new RecordStore(root).read(note.key, decodeNote))?.value.publishedMs;
 }
 
@@ -70,7 +70,8 @@ interface ListedNote {
   readonly writtenMs: number;
 }
 
-async function listNotes({ store, staging }: Root, area: string): Promise<ListedNote[]> {
+async function listNotes({ store, staging }: Root, directory: StoreUri): Promise<ListedNote[]> {
+  const area = withoutBucket(areaOf(directory));
   const notes: ListedNote[] = [];
   const objects = listAll(store, staging.bucket, notesPrefix(staging.key), { etagsOptional: true });
   for await (const { key, lastModifiedMs } of objects) {
