@@ -47,6 +47,21 @@ it.each([
   expect(sent).toEqual(expected);
 });
 
+it('a job whose key the policy no longer allows is finished with the new key', async () => {
+  const double = await stuckOverwrite(protectedBy('old', 'private'));
+  double.options.before = ({ kind, key, headers }) => {
+    if (
+      kind === 'put' &&
+      key.startsWith('t/') &&
+      headers['x-amz-server-side-encryption-aws-kms-key-id'] !== 'new'
+    )
+      throw new Refusal(403, 'AccessDenied');
+  };
+  const scene = new S3Scene(double, {}, protectedBy('new', 'private'));
+  const { stdout, stderr } = await scene.run('jobs', 'repair', 'stuck', '--json');
+  expect([JSON.parse(stdout), stderr]).toMatchObject([{ state: 'done' }, '']);
+});
+
 it("`jobs repair` names the caller's rights before it reports a table that it has given up", async () => {
   const double = await stuckOverwrite({});
   const { code, stdout, stderr } = await new S3Scene(double).run('jobs', 'repair', 'stuck', '--json');

@@ -4,6 +4,10 @@ import type { CommitThrottle } from './commit-throttle.js';
 
 export interface PublicationContext extends QueueContext, DirectoriesContext {
   /** Paces the requests of all publications. */
+  /** The repair is for a job that writes to the table itself. */
+  readonly writesTable?: boolean;
+  /** The store has denied the protection of the job's writer, so the finishing process applies its own. */
+  readonly appliesOwnProtection?: true;
   readonly throttle: CommitThrottle;
   /** When a commit next looks for expired change records, by staging root and on the monotonic clock. */
   readonly nextExpiryMs: Map<string, number>;

@@ -12,7 +12,10 @@ function protectionAt(
 ): Protection | undefined {
   const asked = attributesIn(object.bucket, record?.options.attributes)?.protection;
   const own = ctx.roots.rootOf(object)?.protection;
-  return protectionFor(object, asked, record?.writerProtection, { own, isForDriver });
+  return protectionFor(object, asked, record?.writerProtection, {
+    own,
+    isOfWriter: isForDriver || ctx.appliesOwnProtection === true,
+  });
 }
 
 /** The attributes of an inline file. */

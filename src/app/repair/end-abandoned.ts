@@ -1,6 +1,7 @@
 import { decideEnding, type Ending, type Wish } from '../../core/job/dead-job.js';
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { isOpenCommit, type JobState, type OpenCommit } from '../../core/job/job-state.js';
+import { areSame } from '../../core/job/writer-protection.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { byForce } from '../../core/records/outcome.js';
 import { isStoreError } from '../../ports/object-store.js';
@@ -15,7 +16,7 @@ import type { JobAttempt } from '../records/job-attempt.js';
 import { listAttempts } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
-import { strict, type Tolerance } from '../support/refusals.js';
+import { isDenial, strict, type Tolerance } from '../support/refusals.js';
 import { repairCommand } from '../support/repair-command.js';
 import { ignoring } from '../support/store-errors.js';
 import { leaveAsItIs } from './leave.js';
@@ -150,9 +151,7 @@ async function carryOut(
   const { decision } = state;
   const { wish, reason, observe, tolerance = strict } = request;
   if (ending === 'finish') {
-    await CommitQueue.duringRepair(ctx, job, (queue) =>
-      new Publication(ctx, job, queue, tolerance).run(state),
-    );
+    await finish(ctx, job, state, tolerance);
     return ending;
   }
   if (ending === 'roll-back') {
@@ -169,6 +168,30 @@ async function carryOut(
   }
   const why = `${reason}. The destination was left as it was, with ${found.visible} of the job's ${decision.files} files, because ${found.obstacle ?? ''}`;
   return (await leaveAsItIs(ctx, job, state, why, request)) ? 'leave' : undefined;
+}
+
+/**
+ * The bucket's policy may require a new key since the job died. If the recorded protection is denied, the table's next
+ * job and an operator therefore try their own. A daemon's periodic repair does not, because it may be another team's.
+ */
+async function finish(
+  ctx: PublicationContext,
+  job: Job,
+  state: JobState,
+  tolerance: Tolerance,
+): Promise<void> {
+  const publish = (own: PublicationContext, from: JobState): Promise<unknown> =>
+    CommitQueue.duringRepair(own, job, (queue) => new Publication(own, job, queue, tolerance).run(from));
+  try {
+    await publish(ctx, state);
+  } catch (error) {
+    const { writerProtection = job.root.protection } = job.record;
+    const mayRetry = (ctx.writesTable === true || ctx.actor === 'operator') && isDenial(error);
+    if (!mayRetry || areSame(writerProtection, job.root.protection)) throw error;
+    const now = await job.readState();
+    if (!isOpenCommit(now)) throw error;
+    await publish({ ...ctx, appliesOwnProtection: true }, now);
+  }
 }
 
 /** A restarted application master may run for hours between adopting a commit and calling CommitJob. */

@@ -20,7 +20,7 @@ function settingsOf({ encryption, acl }: StoreProtection = {}): StoreProtection 
   return { encryption, acl };
 }
 
-function areSame(a: StoreProtection | undefined, b: StoreProtection | undefined): boolean {
+export function areSame(a: StoreProtection | undefined, b: StoreProtection | undefined): boolean {
   return canonicalJson(settingsOf(a)) === canonicalJson(settingsOf(b));
 }
 
@@ -36,8 +36,8 @@ export function describeWriter(own: ProtectedRoot, writable: readonly ProtectedR
 export interface Finisher {
   /** Its own settings for the object's store. */
   readonly own: StoreProtection | undefined;
-  /** The job's driver has called it, so it belongs to the writer. */
-  readonly isForDriver: boolean;
+  /** It belongs to the table's writer, whose settings may have changed since the job's setup. */
+  readonly isOfWriter: boolean;
 }
 
 /**
@@ -51,11 +51,11 @@ export function protectionFor(
   object: StoreUri,
   asked: Protection | undefined,
   writer: WriterProtection | undefined,
-  { own = {}, isForDriver }: Finisher,
+  { own = {}, isOfWriter }: Finisher,
 ): Protection | undefined {
   const recorded = writer?.roots?.find(({ uri }) => isWithin(parseUri(uri, 'root'), object)) ?? writer;
   if (recorded === undefined || areSame(recorded, own)) return asked;
-  return { ...appliedProtection(asked, isForDriver ? updated(recorded, own) : recorded), isComplete: true };
+  return { ...appliedProtection(asked, isOfWriter ? updated(recorded, own) : recorded), isComplete: true };
 }
 
 /** The operator may have changed a key and the bucket's policy while the job ran. The new settings apply unless they protect less. */
