@@ -4,7 +4,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { runJob } from '../../src/index.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { startServed } from '../support/daemon/served-daemon.js';
-import { Disk, mainFile, start, type Result } from './lakes.js';
+import { filesIn } from '../support/files-in.js';
+import { Disk, mainFile, start, startCommand, type Result } from './lakes.js';
 
 const disk = new Disk();
 const run = (...args: string[]): Promise<Result> => runInProcess(args, disk.env);
@@ -60,6 +61,24 @@ it('a key is found and freed wherever its volume is mounted', async () => {
   expect((await publish('b', mountAt('host'))).stdout).toMatch(/^Already/);
   await run('jobs', 'forget-key', 'monday', ...mountAt('host'));
   expect((await publish('c', mountAt('container'))).stdout).toMatch(/^Published/);
+});
+
+it('a rerun at another mount point ends although the first run died in its commit', async () => {
+  const volume = disk.directoryWith({});
+  const at = (mount: string): string[] => [join(mount, 'orders'), '--staging', join(mount, 'state')];
+  const source = disk.directoryWith({ 'day=1/a': 'row', 'day=1/b': 'row' });
+  const preload = new URL('reruns/kill-at-write.mjs', import.meta.url).href;
+  const env = { ...disk.env, NODE_OPTIONS: `--import ${preload}`, KILL_AT_WRITE: '6', KILL_DAEMON: 'true' };
+  await startCommand(['publish', source, ...at(volume), '--idempotency-key=monday'], env).result;
+  expect(filesIn(volume).filter((file) => file.endsWith('.ticket'))).toHaveLength(1);
+  renameSync(volume, `${volume}-moved`);
+  const rerun = await run('publish', source, ...at(`${volume}-moved`), '--idempotency-key=monday');
+  expect(rerun).toMatchObject({ code: 0 });
+  expect(await disk.read(`${volume}-moved/orders`)).toEqual({
+    'day=1/a': 'row',
+    'day=1/b': 'row',
+    _SUCCESS: '',
+  });
 });
 
 it('of two simultaneous runs at different mount points, one publishes', async () => {

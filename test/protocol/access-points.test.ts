@@ -107,3 +107,17 @@ it('a key is free once an older release has removed the one receipt that it know
   await (await tableAt(bucket).job(['second'], keyed)).job.commit();
   expect(names()).toEqual(['first', 'second']);
 });
+
+it('a key is free in a copy of the bucket', async () => {
+  await (await tableAt(bucket).job(['first'], keyed)).job.commit();
+  await (await tableAt('copy').job(['second'], keyed)).job.commit();
+  expect(names()).toEqual(['first', 'second']);
+});
+
+it('a job that died without a ticket does not stop the same path in another bucket', async () => {
+  aheadMs = -86_400_000;
+  await (await tableAt('dev').job(['a'], replace)).dieAt(({ key }) => key.endsWith('.ticket'));
+  aheadMs = 0;
+  await (await tableAt(bucket).job(['b'], replace)).job.commit();
+  expect(names()).toEqual(['b']);
+});

@@ -14,6 +14,7 @@ import { isWithin } from '../../core/uri.js';
 import { Blockers } from '../turns/blockers.js';
 import { idOf, readTicket } from '../queue/list-queue.js';
 import { isAbandoned } from '../queue/liveness.js';
+import { isNamesake } from '../queue/namesakes.js';
 import type { Neighbours, CommitQueue } from '../turns/commit-queue.js';
 import { Poller } from '../queue/poller.js';
 import { overdueSiblings } from '../turns/siblings.js';
@@ -48,7 +49,7 @@ export async function waitInQueue<T>(
   // A run at another mount point has another area. Both runs also announce the key as an area, so that they see each other.
   if (volumeKeyHash !== undefined && job.destination.scheme === 'file') await queue.widen(volumeKeyHash);
   ctx.ownTables?.add([{ uri: job.destination, isShallow: false }, ...scope, ...(hasRead ?? [])]);
-  const repairs = new Repairs(ctx, queue, hasRead);
+  const repairs = new Repairs(ctx, queue, request);
   const neighbours = await repairs.run(await queue.neighbours());
   if (neighbours === undefined) return undefined;
   const rivals = neighbours.others.filter(({ intents }) => mayWaitFor(request, queue.intents, intents));
@@ -114,13 +115,13 @@ class Repairs {
   constructor(
     private readonly ctx: DecisionContext,
     private readonly queue: CommitQueue,
-    private readonly hasRead: Scope | undefined,
+    private readonly dependencies: Dependencies,
   ) {}
 
   /** Returns a listing that is at least as recent as `neighbours`, or `undefined` if another call decided the job. */
   async run(neighbours: Neighbours): Promise<Neighbours | undefined> {
     const { ctx, queue } = this;
-    const areas = withReads(queue.intents, this.hasRead);
+    const areas = withReads(queue.intents, this.dependencies.hasRead);
     const stale = neighbours.others.filter(
       (job) =>
         isAbandoned(ctx, job, queue.storeNowMs) &&
@@ -130,7 +131,9 @@ class Repairs {
     if (stale.length === 0) return neighbours;
     const repaired = eachLimit(stale, ctx.options.recordConcurrency, async (job) => {
       try {
-        await repairJob(ctx, queue.job.root, job, queue.storeNowMs, queue.job.record.destination);
+        const { root, record } = queue.job;
+        if (await isNamesake(root, areas, job)) return;
+        await repairJob(ctx, root, job, queue.storeNowMs, record.destination, this.dependencies);
       } catch (thrown) {
         const error = toError(thrown, `job ${job.token}`);
         if (error.code === 'UNAVAILABLE') throw error;

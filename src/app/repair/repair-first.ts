@@ -9,6 +9,7 @@ import { formatUri, type StoreUri } from '../../core/uri.js';
 import type { PublicationContext } from '../publication/context.js';
 import { idOf, listedName, readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { isAbandoned, livenessOf, waitFor } from '../queue/liveness.js';
+import { isNamesake } from '../queue/namesakes.js';
 import { Poller, unlessCancelled } from '../queue/poller.js';
 import { renewalDueMs } from '../queue/renewal.js';
 import { reportingWaits } from '../queue/waits.js';
@@ -199,7 +200,8 @@ export class Predecessors implements DestinationGate {
   async #examine(ctx: PublicationContext, job: QueuedJob, nowMs: number): Promise<void> {
     const { root, destination } = this.newcomer;
     try {
-      if (isAbandoned(ctx, job, nowMs)) await repairJob(ctx, root, job, nowMs, formatUri(destination));
+      if (isAbandoned(ctx, job, nowMs) && !(await isNamesake(root, [intentFor(destination, false)], job)))
+        await repairJob(ctx, root, job, nowMs, formatUri(destination));
       else if (await this.#hasFilesHere(job)) return;
     } catch (cause) {
       if (!isCommitterError(cause) || cause.code === 'UNAVAILABLE') throw cause;

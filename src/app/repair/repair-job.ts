@@ -1,5 +1,7 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
+import { haveSameKey } from '../../core/queue/order.js';
 import { Scope } from '../../core/queue/scope.js';
+import type { KeyHashes } from '../../core/records/ticket.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
 import { readPresence } from '../fence/late-requests.js';
@@ -24,6 +26,7 @@ import { endAbandoned, isAdopted } from './end-abandoned.js';
  * write-once decision and outcome fence a daemon that turns out to be alive.
  *
  * @param blocked the destination of a job that cannot go on before this one has ended.
+ * @param keys the hashes of that job's idempotency key.
  * @throws CommitterError whose message names the command that frees the table.
  */
 export async function repairJob(
@@ -32,6 +35,7 @@ export async function repairJob(
   stale: QueuedJob,
   nowMs: number,
   blocked?: string,
+  keys: KeyHashes = {},
 ): Promise<void> {
   const attempt = attemptOf(root, stale);
   let destination = blocked ?? formatUri(root.uri);
@@ -40,9 +44,10 @@ export async function repairJob(
     const job = await Job.read(attempt);
     destination = job?.record.destination ?? destination;
     if (job !== undefined && isCopy(ctx.roots, job)) copy = job;
-    else if (job !== undefined && (await isOfOtherProgram(ctx, root, stale, job))) return;
+    else if (job !== undefined && (await isOfOtherProgram(ctx, stale, job, keys))) return;
     else if (job === undefined || isServed(ctx, job)) {
-      await ctx.singleFlight.run(`repair ${attempt.name}`, () => repairServed(ctx, root, stale, job, nowMs));
+      const own = { ...ctx, writesTable: blocked !== undefined };
+      await ctx.singleFlight.run(`repair ${attempt.name}`, () => repairServed(own, root, stale, job, nowMs));
       ctx.commits.unrepaired.delete(attempt.name);
     } else if (blocked !== undefined && (await mustEnd(ctx, root, stale, nowMs))) {
       throw new CommitterError(
@@ -75,14 +80,16 @@ export async function repairJob(
  */
 async function isOfOtherProgram(
   ctx: PublicationContext,
-  root: Root,
   stale: QueuedJob,
-  { destination }: Job,
+  { root, destination }: Job,
+  keys: KeyHashes,
 ): Promise<boolean> {
   const { ownTables } = ctx;
   if (ownTables === undefined || ownTables.areTouchedBy(destination, new Scope())) return false;
   const ticket = await readTicket(ctx, root, stale);
-  return ticket !== undefined && !ownTables.areTouchedBy(destination, ticket.scope);
+  // The same key means the same table, even if this program has mounted it at another path.
+  if (ticket === undefined || haveSameKey(keys, ticket)) return false;
+  return !ownTables.areTouchedBy(destination, ticket.scope);
 }
 
 async function repairServed(

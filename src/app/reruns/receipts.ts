@@ -4,7 +4,7 @@ import {
   hashOfKeyOnVolume,
   receiptKey,
 } from '../../core/layout/rerun-layout.js';
-import { hasAccessPoints, isStagedInOwnBucket } from '../../core/queue/spellings.js';
+import { hasAccessPoints, isStagedInOwnBucket, mayBeOneBucket } from '../../core/queue/spellings.js';
 import { decodeReceipt, encodeReceipt, type Receipt } from '../../core/records/receipt.js';
 import type { KeyHashes } from '../../core/records/ticket.js';
 import type { StoreUri } from '../../core/uri.js';
@@ -56,7 +56,8 @@ export async function writeReceipt(
         patiently(ctx),
       );
   };
-  await allDone(create(keyHash, receipt), create(volumeKeyHash, { ...receipt, copyOf: keyHash }));
+  const bucket = hasAccessPoints(root.uri.scheme) ? root.uri.bucket : undefined;
+  await allDone(create(keyHash, receipt), create(volumeKeyHash, { ...receipt, copyOf: keyHash, bucket }));
 }
 
 export interface ReceiptPlace {
@@ -81,7 +82,9 @@ export async function readReceipt(
   const found = await mapLimit(places, ctx.options.recordConcurrency, ({ root, hash }) =>
     new RecordStore(root).read(receiptKey(root.staging.key, hash), decodeReceipt),
   );
-  // The `jobs forget-key` of an older release removes only the original, so its own copy must not revive a key.
-  return found.find((each) => each !== undefined && !places.some(({ hash }) => hash === each.value.copyOf))
-    ?.value;
+  const { destination } = target;
+  const counts = ({ copyOf, bucket = destination.bucket }: Receipt): boolean =>
+    // The `jobs forget-key` of an older release removes only the original, so its own copy must not revive a key.
+    !places.some(({ hash }) => hash === copyOf) && mayBeOneBucket(destination, { ...destination, bucket });
+  return found.find((each) => each !== undefined && counts(each.value))?.value;
 }

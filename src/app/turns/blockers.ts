@@ -1,5 +1,5 @@
 import type { QueueName } from '../../core/queue/layout.js';
-import { compareTickets, mayWaitFor, mustWaitFor, type Waiter } from '../../core/queue/order.js';
+import { compareTickets, mayWaitFor, mustWaitFor, withReads, type Waiter } from '../../core/queue/order.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import { presentUntilMs } from '../fence/late-requests.js';
@@ -9,6 +9,7 @@ import { isUnreadable } from '../support/refusals.js';
 import type { QueueContext } from '../queue/context.js';
 import { idOf, readTicket, type QueuedJob } from '../queue/list-queue.js';
 import { waitFor } from '../queue/liveness.js';
+import { isNamesake } from '../queue/namesakes.js';
 import { fallback } from '../support/store-errors.js';
 import type { Neighbours } from './commit-queue.js';
 import { overdueBlocker, overdueSiblings } from './siblings.js';
@@ -45,7 +46,9 @@ export class Blockers {
     const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTickets);
     const tickets = new Map(ahead.map((rival) => [idOf(rival), rival.ticket]));
     this.#tickets = tickets;
+    const areas = withReads(own.intents, this.own.ticket.hasRead);
     for (const rival of ahead) {
+      if (rival.ticket === undefined && (await isNamesake(root, areas, rival))) continue;
       const remainingMs = (await presentUntilMs(ctx, root, rival, nowMs)) - nowMs;
       if (remainingMs === Infinity) return { ...rival, wait: waitFor(ctx, rival, nowMs) };
       if (remainingMs > 0) return { ...rival, wait: { job: rival.token, reason: 'requests', remainingMs } };

@@ -31,6 +31,8 @@ export interface Intent {
   readonly destination: string;
   /** Short hashes of the bucket and the path segments of a directory that holds the commit's whole scope. */
   readonly area: string;
+  /** The reader has added this intent, in case the job's bucket is another name of the reader's. It is never stored. */
+  readonly isGuess?: true;
 }
 
 export type QueueEntry = QueueName &

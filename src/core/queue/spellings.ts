@@ -36,7 +36,9 @@ export function intentSpeller(root: StoreUri): (intent: Intent) => Intent[] {
       ? area !== everywhere && !area.startsWith(own)
       : others.some((other) => area.startsWith(other));
   return (intent) =>
-    mayBeHere(intent) ? [intent, { ...intent, area: own + withoutBucket(intent.area) }] : [intent];
+    mayBeHere(intent)
+      ? [intent, { ...intent, area: own + withoutBucket(intent.area), isGuess: true }]
+      : [intent];
 }
 
 export function respelledScope({ scheme, bucket }: StoreUri, scope: Scope): Scope {

@@ -25,6 +25,8 @@ export interface Receipt {
   readonly writeName?: string | undefined;
   /** Set in the copy for a table's other names. It is the hash that names the first. */
   readonly copyOf?: string | undefined;
+  /** The bucket of that second copy's writer. The staging root may since have been copied to another bucket. */
+  readonly bucket?: string | undefined;
   readonly retention?: KeyRetention | undefined;
   readonly at: string;
 }
@@ -42,6 +44,7 @@ const schema = z.object({
   isEmpty: z.literal(true).optional(),
   writeName: z.string().optional(),
   copyOf: keyHashSchema.optional(),
+  bucket: z.string().optional(),
   retention: z
     .discriminatedUnion('automaticGc', [
       z.object({ automaticGc: z.literal(true) }),

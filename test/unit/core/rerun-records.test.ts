@@ -58,6 +58,7 @@ describeRecord('receipt-directories', decodeReceipt, encodeReceipt, {
   copyOf: keyHash,
 });
 describeRecord('receipt-empty', decodeReceipt, encodeReceipt, { isEmpty: true });
+describeRecord('receipt-copy', decodeReceipt, encodeReceipt, { copyOf: keyHash, bucket: 'lake' });
 describeRecord('receipt-expiring', decodeReceipt, encodeReceipt, { retention: { automaticGc: true } });
 describeRecord('receipt-kept', decodeReceipt, encodeReceipt, {
   retention: { automaticGc: false, destination: 's3://lake/t' },
