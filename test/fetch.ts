@@ -23,6 +23,7 @@ import { installSeaweedFs } from './support/servers/seaweedfs.js';
 import { installSwift } from './support/servers/swift.js';
 import { installTraefik } from './support/servers/traefik.js';
 import { chosenMetastore, installHive4 } from './e2e/spark-matrix/differential/metastore.js';
+import { installDbt } from './e2e/spark-matrix/dbt/install.js';
 import {
   hadoopCloudVersions,
   hiveVersions,
@@ -68,6 +69,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   'python-build': () =>
     installVenv('python-build', 'clients/python/requirements-build.txt', 'the Python wheel'),
   pyspark: () => installVenv('pyspark', 'clients/python/requirements-pyspark.txt', 'PySpark'),
+  dbt: installDbt,
   aliyun: installOssJars,
   'azure-connector': installAzureConnector,
   azurite: installAzurite,

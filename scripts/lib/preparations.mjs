@@ -41,6 +41,7 @@ export const preparations = {
   'python-package': fetching(['python'], 'python-package'),
   'python-build': fetching(['python'], 'python-build'),
   pyspark: fetching(['python'], 'pyspark'),
+  dbt: fetching(['python'], 'dbt'),
   aliyun: fetching(maven, 'aliyun'),
   'gcs-connector': fetching(maven, 'gcs-connector'),
   'azure-connector': fetching(maven, 'azure-connector'),

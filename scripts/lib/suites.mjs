@@ -110,6 +110,8 @@ const table = [
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
   ['release', 'pyspark/newest',       inMatrix('settings/ servers. pyspark/'),     pyspark, newestPip],
   ['release', 'pyspark/oldest',       inMatrix('servers. pyspark/programs.'),      pyspark, oldest],
+  ['release', 'differential/reruns',  inMatrix('differential-reruns.'),            [...s3, 'pip-spark'], newestPip],
+  ['release', 'dbt',                  inMatrix('dbt/'),                            [...s3, 'pip-spark', 'dbt'], newestPip],
   ['release', 'guide/oldest',         inMatrix('guide/'),                          [...s3, 'pip-spark'], oldest],
   ...between.map((version) => ['release', `spark/tour/${version}`, inMatrix('tour.'), [...hive, 'nginx'], onSpark(version)]),
   ['release', 'spark/other-jdks',     inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],
