@@ -144,6 +144,40 @@ def test_a_repeated_call_with_a_name_function_numbers_its_files_as_dask_does(
     pd.testing.assert_frame_equal(READERS["dask"](ours), READERS["dask"](plain))
 
 
+@pytest.mark.parametrize(
+    ("first", "second", "expected"),
+    [
+        ({"conflict_mode": "append"}, {"conflict_mode": "append"}, [1, 2, 3, 4, 5]),
+        ({"idempotency_key": "a"}, {"idempotency_key": "b"}, [1, 2, 3, 4, 5]),
+        ({"idempotency_key": "a"}, {"idempotency_key": "a"}, [1, 2, 3]),
+        ({}, {}, [4, 5]),
+    ],
+)
+def test_a_name_function_replaces_files_only_in_a_possible_rerun_and_warns(
+    tmp_path: Path,
+    caplog: pytest.LogCaptureFixture,
+    first: dict[str, Any],
+    second: dict[str, Any],
+    expected: list[int],
+) -> None:
+    for rows, options in ((OLD, first), (NEW, second)):
+        frame = lazy(rows).repartition(npartitions=1)
+        to_parquet(frame, tmp_path, name_function="orders-{}.parquet".format, **options)
+    assert sorted(READERS["dask"](tmp_path).n) == expected
+    assert ("such as orders-0.parquet" in caplog.text) == (1 not in expected)
+
+
+@pytest.mark.parametrize("options", [{}, BY_P, {"overwrite": True}, {"write_metadata_file": True}])
+def test_an_empty_frame_does_not_use_up_the_key(tmp_path: Path, options: dict[str, Any]) -> None:
+    frame = lazy(OLD)
+    results = [
+        to_parquet(rows, tmp_path, idempotency_key="a", **options)
+        for rows in (frame[frame.n < 0], frame, frame)
+    ]
+    assert [result.already_committed for result in results] == [False, False, True]
+    assert sorted(READERS["dask"](tmp_path).n) == [1, 2, 3]
+
+
 def test_a_summary_is_deleted_if_some_of_its_files_are_replaced(tmp_path: Path) -> None:
     options: dict[str, Any] = {"name_function": "{}.parquet".format, "write_index": False}
     lazy(OLD).to_parquet(tmp_path, write_metadata_file=True, **options)

@@ -155,3 +155,16 @@ def test_the_sink_of_another_thread_does_not_decide_about_a_job(
     assert numbers(tmp_path / "quick") == [1, 2, 3]
     assert ("still open" in str(slow.exception())) == fails
     assert len(files_in(tmp_path / "slow")) == (not fails)
+
+
+@pytest.mark.parametrize(
+    "options",
+    [{}, {"partition_by": "day"}, {"max_rows_per_file": 2}, {"conflict_mode": "overwrite"}],
+)
+def test_an_empty_frame_does_not_use_up_the_key(tmp_path: Path, options: dict[str, Any]) -> None:
+    results = [
+        sink_parquet(rows, tmp_path, idempotency_key="a", **options)
+        for rows in (ROWS.lazy().filter(pl.col("n") < 0), ROWS, ROWS)
+    ]
+    assert [result.already_committed for result in results] == [False, False, True]
+    assert numbers(tmp_path) == [1, 2, 3]

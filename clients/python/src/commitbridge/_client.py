@@ -107,9 +107,14 @@ class JobClient:
             logging.getLogger("commitbridge").warning("%s", warning)
         return answer
 
-    def commit_job(self, winners: Iterable[TaskAttemptRef]) -> CommitJobResponse:
+    def commit_job(
+        self, winners: Iterable[TaskAttemptRef], *, has_no_rows: bool = False
+    ) -> CommitJobResponse:
         request = CommitJobRequest(
-            job=self._job, exact_winners=ExactWinners(attempts=winners), list_paths=True
+            job=self._job,
+            exact_winners=ExactWinners(attempts=winners),
+            list_paths=True,
+            has_no_rows=has_no_rows,
         )
         answer = self._call_watched("CommitJob", request, CommitJobResponse, _JOB_SECONDS)
         for warning in answer.warnings:

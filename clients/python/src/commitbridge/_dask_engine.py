@@ -31,6 +31,9 @@ class Written:
     receipt: Receipt
     metadata: list[dict[str, Any]]
     """What Dask needs for `_metadata`, if the job writes that file."""
+    rows: int
+    paths: tuple[str, ...] = ()
+    """The task's files, if their names need not be unique to the job."""
 
 
 @dataclass
@@ -106,10 +109,11 @@ class JobEngine:
                 schema=spelled_schema,
                 **options,
             )
+            paths = tuple(attempt.files) if self.name_function else ()
         if metadata and partition_on and "schema" in metadata[0]:
             # `_common_metadata` must have the real types of the partition columns.
             metadata[0]["schema"] = _to_arrow(rows.head(0), schema, options["index_cols"]).schema
-        return Written(attempt.receipt, metadata)
+        return Written(attempt.receipt, metadata, len(rows), paths)
 
     def write_metadata(self, parts: list[Written], *_: object, **__: object) -> list[Written]:
         return parts
@@ -136,7 +140,7 @@ def _write_as_dataset(
 ) -> Written:
     """Dask's writer lacks options such as `max_rows_per_file`, which earlier releases accepted."""
     table = _to_arrow(rows, schema, index_cols)
-    return Written(write_table(task, table, partition_on, options), [])
+    return Written(write_table(task, table, partition_on, options), [], len(rows))
 
 
 def _to_arrow(rows: pd.DataFrame, schema: pa.Schema, index_cols: list[str]) -> pa.Table:

@@ -29,6 +29,8 @@ class ExistingTable:
     def __init__(self, files: ExistingFiles, destination: str, *, is_kept: bool) -> None:
         """`is_kept`: whether any existing data file can survive the job."""
         self.file_count = 0
+        self.paths: set[str] = set()
+        """The data files before the job."""
         self.has_summary = False
         self.schema: pa.Schema | None = None
         """None if the table is empty, is replaced as a whole, or cannot be read."""
@@ -77,6 +79,7 @@ class ExistingTable:
         if file.size_bytes == 0 or not all(map(is_data, segments)):
             return
         self.file_count += 1
+        self.paths.add(file.path)
         self.is_from_dask |= _DASK_FILE.fullmatch(name) is not None
         self._directories.add("/".join(directories))
         self._sample = max(self._sample or file, file, key=_rank)

@@ -227,6 +227,8 @@ class Job(OpensFiles):
         self._is_sealed = False
         """Whether the daemon may already have decided the job. It would ignore later changes."""
         self._has_ended = False
+        self._has_no_rows = False
+        """A writer sets this if its files hold only a schema. They then do not use up the key."""
         self._cancel_warning: Callable[[], object] = _nothing
         version = _protocol_version(options)
         self._check_daemon(version)
@@ -329,7 +331,7 @@ class Job(OpensFiles):
             for receipt in receipts
         ]
         try:
-            published = self._ending.commit(winners)
+            published = self._ending.commit(winners, has_no_rows=self._has_no_rows)
         except CommitbridgeError as error:
             if error.reason == "WINNER_NOT_COMMITTED":  # Nothing was decided.
                 self._is_sealed = False

@@ -98,10 +98,10 @@ class Ending:
         self.outcome, self.committed_by = "published", committed_by
         _log.warning("%s", self._describe())
 
-    def commit(self, winners: Sequence[TaskAttemptRef]) -> Published:
+    def commit(self, winners: Sequence[TaskAttemptRef], *, has_no_rows: bool) -> Published:
         self._learn("unknown")
         try:
-            answer = self._client.commit_job(winners)
+            answer = self._client.commit_job(winners, has_no_rows=has_no_rows)
         except CommitbridgeError as error:
             if error.reason in _REFUSALS:
                 self._learn("not published")

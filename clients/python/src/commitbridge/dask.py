@@ -66,7 +66,8 @@ def to_parquet(
         compute_kwargs: arguments for `dask.compute`, such as `scheduler`.
         ignore_divisions: as in Dask, but true by default.
         name_function: as in Dask. A file replaces an existing one of the same name. The numbers
-            start at 0, or after the table's files with `append=True`.
+            start at 0, so that a rerun replaces its files. They start after the table's files with
+            `append=True`, an explicit `conflict_mode="append"` or an `idempotency_key`.
         write_metadata_file: as in Dask. An existing `_metadata` that is not updated is deleted.
         engine: as in Dask.
         options: arguments of `commitbridge.job`, such as `conflict_mode`. All others are passed to
@@ -84,6 +85,9 @@ def to_parquet(
             " remove them, and pass the store's settings as storage_options"
         )
     writer = get_engine(engine or "auto")
+    # A run with an unused key is no rerun, so it must not replace the files of an earlier one.
+    is_new_data = "conflict_mode" in job_options or job_options.get("idempotency_key") is not None
+    continues_numbers = is_new_data or name_function is None
     with job(destination, **job_options) as running:
         if running.already_committed:
             return running.commit()
@@ -105,7 +109,7 @@ def to_parquet(
                     running.task(0),
                     table.partition_names(is_replaced=is_kept and not is_append),
                 ),
-                first_number=table.file_count if is_append and (append or not name_function) else 0,
+                first_number=table.file_count if is_append and continues_numbers else 0,
                 name_function=name_function,
                 writes_summary=writes_summary,
                 is_append=is_append,
@@ -121,6 +125,9 @@ def to_parquet(
         )
         for task in written:
             running.add(task.receipt)
+        running._has_no_rows = not any(task.rows for task in written)
+        if is_append:
+            _warn_of_replaced_files(table, written, running.destination)
         summary = None
         parts = [task.metadata for task in written]
         if writes_summary and table.has_summary and table.file_count:
@@ -146,6 +153,15 @@ def to_parquet(
         _check_summary(summary, destination, job_options)
     assert running.published is not None
     return running.published
+
+
+def _warn_of_replaced_files(table: ExistingTable, written: list[Written], destination: str) -> None:
+    if replaced := [path for task in written for path in task.paths if path in table.paths]:
+        _log.warning(
+            "The job replaces %d existing files of %s, such as %s, because name_function repeats"
+            " their names. To keep their rows, pass append=True or use new names",
+            *(len(replaced), destination, replaced[0]),
+        )
 
 
 def _check_summary(summary: Any, destination: StrPath, job_options: Mapping[str, Any]) -> None:

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 _UNESCAPED = "".join(set(string.punctuation) - set("%/:="))
 """The punctuation that Polars keeps in the name of a partition."""
+_MAX_SCHEMA_BYTES = 16 * 1024 * 1024
+"""A larger file is assumed to have rows."""
 _UNSUPPORTED = {
     "lazy": "the call runs a whole job: remove it",
     "credential_provider": "the daemon writes the files: pass storage_options or store instead",
@@ -87,6 +89,8 @@ def sink_parquet(
             )
         frame.lazy().sink_parquet(target, metadata=metadata, **polars_options)
         files.close_all()
+        if job_options.get("idempotency_key") is not None:
+            running._has_no_rows = files.hold_only_a_schema()
     assert running.published is not None
     return running.published
 
@@ -120,10 +124,12 @@ class _Files:
         self._job = running
         self._open: dict[weakref.ref[_Handle], OutputFile] = {}
         self._dropped: deque[weakref.ref[_Handle]] = deque()
+        self._has_uploaded = False
 
     def open(self, directory: str, number: int) -> _Handle:
         while dropped := self._next_dropped():
             dropped.close_for_library()
+            self._has_uploaded = True
         unique = self._job.token.removeprefix("python-")
         file = self._job.open(f"./{directory}part-{number:06d}-{unique}.parquet")
         handle = _Handle(file)
@@ -133,6 +139,19 @@ class _Files:
     def close_all(self) -> None:
         for file in self._open.values():
             file.close_for_library()
+
+    def hold_only_a_schema(self) -> bool:
+        """Polars reports no number of rows. For an empty frame, it writes at most one file."""
+        if self._has_uploaded or len(self._open) != 1:
+            return False
+        (file,) = self._open.values()
+        if file.tell() > _MAX_SCHEMA_BYTES:
+            return False
+        try:
+            with file.read_back() as content:
+                return bool(pl.scan_parquet(content.read()).select(pl.len()).collect().item() == 0)
+        except io.UnsupportedOperation:  # The temporary directory had no space for a copy.
+            return False
 
     def _next_dropped(self) -> OutputFile | None:
         with suppress(IndexError):  # Polars opens files on several threads.
