@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 from conftest import Lake, files_in
 from faults import FaultyStore
@@ -122,3 +123,17 @@ def test_ray_would_not_ask_a_metadata_service_in_these_tests(
 def test_the_mode_ignore_is_refused(tmp_path: Path) -> None:
     with pytest.raises(ValueError, match="is not supported"):
         ParquetDatasink(tmp_path, mode="ignore")
+
+
+def test_empty_blocks_do_not_use_up_the_key(tmp_path: Path) -> None:
+    rows = pa.table({"n": [1, 2, 3]})
+    repeated = []
+    for block in (rows.slice(0, 0), rows, rows):
+        sink = ParquetDatasink(tmp_path, idempotency_key="a")
+        sink.on_write_start()
+        receipt = sink.write([block], SimpleNamespace(task_idx=0))
+        sink.on_write_complete(SimpleNamespace(write_returns=[receipt]))
+        assert sink.published is not None
+        repeated.append(sink.published.already_committed)
+    assert repeated == [False, False, True]
+    assert pq.read_table(tmp_path) == rows

@@ -6,7 +6,6 @@ import errno
 import logging
 import secrets
 import shutil
-import threading
 import uuid
 from collections import deque
 from types import TracebackType
@@ -18,6 +17,7 @@ from commitbridge._copies import Copies
 from commitbridge._errors import CommitbridgeError
 from commitbridge._existing import ExistingFiles
 from commitbridge._file import OutputFile
+from commitbridge._gevent import new_lock
 from commitbridge._layers import Compressor, TextOptions, for_reading, for_writing
 from commitbridge._opening import OpensFiles
 from commitbridge._owner import Owner
@@ -67,7 +67,7 @@ class TaskAttempt(OpensFiles):
         self._inline = InlineBudget(limits.max_inline_bytes, limits.max_inline_bytes_per_attempt)
         self._copies = Copies()
         self._unsettled: deque[OutputFile] = deque()
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._sealed: list[ClosedFile] | None = None
         self._receipt: Receipt | None = None
 

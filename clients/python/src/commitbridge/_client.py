@@ -12,6 +12,7 @@ from google.protobuf.message import Message
 
 from commitbridge._checksum import checksums_to_sign
 from commitbridge._daemon import Daemon
+from commitbridge._gevent import require_event_loop
 from commitbridge._rpc import PATIENCE_SECONDS, TRY_SECONDS, Metadata, call
 from commitbridge._threads import on_interruption
 from commitbridge._waits import reporting_waits
@@ -308,6 +309,7 @@ class AttemptClient:
         seconds: float,
     ) -> _Answer:
         """Makes a client-streaming call. `messages` is called again for each retry."""
+        require_event_loop("commit a task or upload a part")
 
         def send(channel: grpc.Channel, timeout: float, metadata: Metadata) -> _Answer:
             stub = channel.stream_unary(

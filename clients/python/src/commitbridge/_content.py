@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import io
-import threading
 import zlib
 from collections.abc import Callable
 from typing import BinaryIO
 
 from commitbridge._copies import ATTEMPT_BYTES, FILE_BYTES, Copies, Copy, CopyReader
-from commitbridge._gevent import is_outside_event_loop
+from commitbridge._gevent import is_outside_event_loop, new_lock, require_event_loop
 from commitbridge._threads import Work, shielded, wait_for_all
 from commitbridge._transfers import transfers
 from commitbridge._unsent import Unsent
@@ -27,7 +26,7 @@ class InlineBudget:
     def __init__(self, per_file: int, in_all: int) -> None:
         self._per_file = per_file
         self._left = in_all
-        self._lock = threading.Lock()
+        self._lock = new_lock()
 
     def take(self, size: int) -> bool:
         with self._lock:
@@ -139,6 +138,7 @@ class Content:
         return ClosedFile(pending=self.upload.pending, parts=parts)
 
     def _send_full_parts(self) -> None:
+        require_event_loop(f"upload, read or move {self.upload.uri}")
         while True:
             self._part_bytes = shielded(lambda: self.upload.part_bytes(self._next_part))
             if len(self._unsent) < self._part_bytes:
@@ -159,5 +159,6 @@ class Content:
         self._submit(part, send)
 
     def _submit(self, data: bytearray, send: Callable[[], list[UploadedPart]]) -> None:
+        require_event_loop(f"upload, read or move {self.upload.uri}")
         self._copy.append(data)
         shielded(lambda: self._sent.append(transfers().submit(len(data), send)))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import io
 import os
-import threading
 from typing import TYPE_CHECKING
 
+from commitbridge._gevent import new_lock
 from commitbridge._scratch import DiskBytes, Scratch
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ class Copies:
     def __init__(self) -> None:
         self.scratch = Scratch()
         self._size = 0
-        self._lock = threading.RLock()
+        self._lock = new_lock()
 
     def take(self, size: int) -> bool:
         with self._lock:

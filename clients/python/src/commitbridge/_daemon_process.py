@@ -17,6 +17,7 @@ from typing import IO, Any, cast
 from commitbridge._daemon import ENDPOINTS
 from commitbridge._daemon_log import DaemonLog
 from commitbridge._errors import DaemonUnreachableError
+from commitbridge._gevent import subprocess_module
 
 _BUNDLE = Path(__file__).with_name("bundle")
 _START_TIMEOUT_SECONDS = 60.0
@@ -45,7 +46,8 @@ class DaemonProcess:
         """A detached process survives Ctrl-C, so the program can still abort its job."""
         command = [*daemon_command(), "internal-python"]
         self._directory: Path | None = None
-        self._process = subprocess.Popen(
+        self._subprocess = subprocess_module()
+        self._process: subprocess.Popen[bytes] = self._subprocess.Popen(
             command,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -142,7 +144,8 @@ class DaemonProcess:
 
     def _failure(self, kind: type[DaemonUnreachableError]) -> DaemonUnreachableError:
         said = self.log.last_lines()
-        with suppress(subprocess.TimeoutExpired):  # Its pipes close just before a process ends.
+        # Its pipes close just before a process ends.
+        with suppress(self._subprocess.TimeoutExpired):
             if (code := self._process.wait(1)) < 0:
                 return KilledError(f"signal {-code} ended the private daemon. {said}".strip())
         return kind(f"the private daemon did not start: {said}")

@@ -12,6 +12,7 @@ import weakref
 from itertools import count
 
 from commitbridge._errors import CommitbridgeError
+from commitbridge._gevent import new_lock
 from commitbridge._output import AttemptOutput
 
 PROTOCOL = "commitbridge"
@@ -69,4 +70,4 @@ class Binding:
 _used: weakref.WeakSet[Binding] = weakref.WeakSet()
 _successors: weakref.WeakSet[Binding] = weakref.WeakSet()
 _numbers = count(2)
-_lock = threading.Lock()
+_lock = new_lock()

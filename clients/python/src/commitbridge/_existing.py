@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import io
-import threading
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Any, BinaryIO, cast
 
 from commitbridge._client import JobClient
 from commitbridge._errors import CommitbridgeError, DestinationExistsError
+from commitbridge._gevent import new_lock
 from commitbridge._overwrite import OverwriteWatch, Snapshot, listing_threads
 from commitbridge._paths import split_uri
 from commitbridge._threads import Work
@@ -171,7 +171,7 @@ class RemovableFiles(ExistingFiles):
         self._has_unsent = False
         self._listings: dict[str, Work[Snapshot]] = {}
         self._threads = listing_threads()
-        self._lock = threading.RLock()
+        self._lock = new_lock()
 
     def begin_removal(self, path: str) -> bool:
         if self.deletions.mode == CONFLICT_MODE_FAIL or path in self.deletions:

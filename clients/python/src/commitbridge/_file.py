@@ -16,6 +16,7 @@ from typing import IO, TYPE_CHECKING, Any, BinaryIO
 from commitbridge._call_stack import PolarsCall, is_failure, is_in_finalizer, is_leaving_with_block
 from commitbridge._content import Content
 from commitbridge._errors import CommitbridgeError
+from commitbridge._gevent import new_lock
 from commitbridge._owner import Owner
 from commitbridge._threads import shielded
 from commitbridge._upload import Upload
@@ -53,7 +54,7 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         self.is_written_at_once = False
         """Whether the writer passes all content in one call, and does not close the file."""
         self.before_close: Callable[[], None] = lambda: None
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._content = content
         self._owner = owner
         self._upload = content.upload

@@ -1,19 +1,45 @@
-"""Support for programs whose threads gevent has replaced with greenlets."""
+"""Support for programs that gevent has patched.
+
+Polars, PyArrow and DuckDB call the package on native threads while the event loop is blocked. Such
+a thread must never wait in gevent: it would start a loop of its own, which crashes DuckDB, or wait
+for the blocked one.
+"""
 
 from __future__ import annotations
 
+import _thread
+import importlib.util
+import math
 import os
+import subprocess
 import sys
 import threading
+import time
+from collections.abc import Callable
+from functools import cache
+from typing import Any, cast
 
+from commitbridge._errors import CommitbridgeError
+
+_POLL_SECONDS = 0.001
+_BLOCKED_LOOP_SECONDS = 30.0
+"""A native thread that has waited so long for a greenlet assumes that the event loop is blocked."""
 _event_loop_thread: int | None = None
+
+
+def is_patched(module: str) -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey is not None and bool(monkey.is_module_patched(module))
+
+
+def original(module: str, name: str) -> Any:
+    return sys.modules["gevent.monkey"].get_original(module, name)
 
 
 def adapt_grpc() -> None:
     """Makes gRPC yield while it waits. Otherwise the greenlet that sends a stream never runs."""
     global _event_loop_thread
-    monkey = sys.modules.get("gevent.monkey")
-    if monkey is not None and monkey.is_module_patched("threading"):
+    if is_patched("threading"):
         from grpc.experimental.gevent import init_gevent
 
         init_gevent()
@@ -23,6 +49,98 @@ def adapt_grpc() -> None:
 def is_outside_event_loop() -> bool:
     """Whether a greenlet that this thread started would not run, as on a thread of Polars."""
     return _event_loop_thread not in (None, threading.get_native_id())
+
+
+def require_event_loop(action: str) -> None:
+    if is_outside_event_loop():
+        raise _refusal(action)
+
+
+def _refusal(action: str) -> CommitbridgeError:
+    return CommitbridgeError(
+        f"cannot {action} on a native thread, because gevent has patched threading, and only its"
+        " event loop can do that: make the call from a greenlet, and run the library that writes"
+        " on one thread (in DuckDB: SET threads = 1)"
+    )
+
+
+def poll(
+    is_done: Callable[[], bool], needs_event_loop: Callable[[], bool], seconds: float = math.inf
+) -> bool:
+    """Waits on a greenlet or on a native thread. Returns False if the time is over."""
+    is_native = is_outside_event_loop()
+    pause = original("time", "sleep") if is_native else sys.modules["gevent"].sleep
+    begun = unblocked = time.monotonic()
+    while not is_done():
+        now = time.monotonic()
+        if now - begun >= seconds:
+            return False
+        if not (is_native and needs_event_loop()):
+            unblocked = now
+        elif now - unblocked > _BLOCKED_LOOP_SECONDS:
+            raise _refusal("wait for a greenlet")
+        pause(_POLL_SECONDS)
+    return True
+
+
+class _PolledLock:
+    """A reentrant lock for greenlets and native threads. gevent's own hangs between the latter."""
+
+    def __init__(self) -> None:
+        self._gate = original("_thread", "allocate_lock")()
+        self._holder: int | None = None
+        self._is_held_by_greenlet = False
+        self._depth = 0
+
+    def acquire(self) -> None:
+        if self._holder != threading.get_ident():
+            if not self._gate.acquire(False):
+                poll(lambda: self._gate.acquire(False), lambda: self._is_held_by_greenlet)
+            self._holder = threading.get_ident()
+            self._is_held_by_greenlet = not is_outside_event_loop()
+        self._depth += 1
+
+    def release(self, *_: object) -> None:
+        self._depth -= 1
+        if self._depth == 0:
+            self._holder = None
+            self._gate.release()
+
+    __enter__ = acquire
+    __exit__ = release
+
+
+def new_lock() -> _thread.RLock:
+    """Returns a reentrant lock that the threads of a library may take too."""
+    return cast(_thread.RLock, _PolledLock()) if is_patched("threading") else threading.RLock()
+
+
+def close_own_event_loop() -> None:
+    """Call this before a native thread ends. A patched call may have opened a loop for it."""
+    get_hub = getattr(sys.modules.get("gevent._hub_local"), "get_hub_if_exists", None)
+    if get_hub is not None and (hub := get_hub()) is not None:
+        hub.destroy(destroy_loop=True)
+
+
+def subprocess_module() -> Any:
+    """Returns a `subprocess` that suits the package's threads, which may be greenlets."""
+    if not is_patched("threading"):
+        return _unpatched_subprocess() if is_patched("subprocess") else subprocess
+    if not sys.modules["gevent"].get_hub().loop.default:
+        raise _refusal("start the private daemon")
+    return importlib.import_module("gevent.subprocess")
+
+
+@cache
+def _unpatched_subprocess() -> Any:
+    """gevent's `Popen` runs only on the main thread, and the original needs the original module."""
+    spec = subprocess.__spec__
+    assert spec is not None
+    assert spec.loader is not None
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    vars(module)["_USE_POSIX_SPAWN"] = False  # gevent has patched `os.posix_spawn` too.
+    return module
 
 
 def _forget_in_child() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import os
-import threading
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -29,6 +28,7 @@ from commitbridge._destination import (
 )
 from commitbridge._errors import CommitbridgeError, OutdatedDaemonError
 from commitbridge._existing import RemovableFiles
+from commitbridge._gevent import new_lock, require_event_loop
 from commitbridge._opening import OpensFiles
 from commitbridge._outcome import Ending, Outcome, Published
 from commitbridge._owner import Owner
@@ -118,6 +118,7 @@ def job(
         tags: the object tags of every file.
         metadata: the user metadata of every file, without a prefix such as `x-amz-meta-`.
     """
+    require_event_loop("begin a job")
     for value, known in ((conflict_mode, MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
@@ -223,7 +224,7 @@ class Job(OpensFiles):
         self._skipped: set[str] = set()
         self._receipts: dict[str, Receipt] = {}
         self._own: TaskAttempt | None = None
-        self._lock = threading.RLock()
+        self._lock = new_lock()
         self._is_sealed = False
         """Whether the daemon may already have decided the job. It would ignore later changes."""
         self._has_ended = False
@@ -309,6 +310,7 @@ class Job(OpensFiles):
             return self._commit()
 
     def _commit(self) -> Published:
+        require_event_loop("commit a job")
         self._cancel_warning()
         self._owner.refuse_if_misused()
         with self._lock:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import atexit
 import os
 import re
-import subprocess
 import threading
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
@@ -23,6 +22,7 @@ from commitbridge._daemon_process import (
     Notify,
     daemon_command,
 )
+from commitbridge._gevent import subprocess_module
 from commitbridge._threads import PerProcess, shielded
 
 _Result = TypeVar("_Result")
@@ -119,7 +119,7 @@ def _umask() -> bytes:
     with suppress(OSError):
         if found := re.search(rb"Umask:.*", Path("/proc/self/status").read_bytes()):
             return found[0]
-    return subprocess.run(["/bin/sh", "-c", "umask"], capture_output=True, check=False).stdout
+    return bytes(subprocess_module().run(["/bin/sh", "-c", "umask"], capture_output=True).stdout)
 
 
 processes = PerProcess(Processes)

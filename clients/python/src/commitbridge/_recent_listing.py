@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import threading
 import time
 from collections.abc import Callable
 
 from commitbridge._errors import CommitbridgeError
 from commitbridge._existing import parents
+from commitbridge._gevent import new_lock
 from commitbridge.v1.job_service_pb2 import ListFilesResponse
 
 MAX_FILES = 1_000
@@ -24,7 +24,7 @@ class RecentListing:
         self._paths: set[str] | None = set()
         """None once the destination has turned out to be too large, or its listing has failed."""
         self._expiry = 0.0
-        self._lock = threading.Lock()
+        self._lock = new_lock()
 
     def expire(self) -> None:
         with self._lock:

@@ -25,6 +25,7 @@ from commitbridge._errors import (
     DestinationExistsError,
     OutdatedDaemonError,
 )
+from commitbridge._threads import on_python_thread
 
 TRY_SECONDS = 60.0
 """The timeout of one try of an ordinary call."""
@@ -64,6 +65,12 @@ def call(
 
     Every RPC is safe to retry unchanged, because the daemon detects what an earlier try did.
     """
+    return on_python_thread(lambda: _call(daemon, name, send, seconds, patience))
+
+
+def _call(
+    daemon: Daemon, name: str, send: Send[Response], seconds: float, patience: float
+) -> Response:
     backoff = Backoff(patience)
     begun = answered = time.monotonic()
     addresses = daemon.addresses
@@ -86,7 +93,7 @@ def call(
         if (continues or failure.seconds > patience) and ended - begun < seconds:
             if continues and ended - answered > patience:
                 # A proxy that waits in vain for a connection to a daemon cuts calls too.
-                call(daemon, "GetServerInfo", _ping, patience=patience)
+                _call(daemon, "GetServerInfo", _ping, TRY_SECONDS, patience)
                 answered = time.monotonic()
             backoff.reset()
         if not backoff.wait(at_least=failure.retry_seconds):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import errno
 import os
 import tempfile
-import threading
 from contextlib import suppress
 from typing import IO
 
+from commitbridge._gevent import new_lock
 from commitbridge._threads import shielded
 
 _BLOCK_BYTES = 1024 * 1024
@@ -23,7 +23,7 @@ class Scratch:
         self._blocks = 0
         self._file: IO[bytes] | None = None
         self._is_closed = False
-        self._lock = threading.RLock()
+        self._lock = new_lock()
 
     def allocate(self) -> int:
         with self._lock:

@@ -5,13 +5,14 @@ from __future__ import annotations
 import gc
 import os
 import sys
-import threading
 from collections.abc import Callable
 from types import FrameType
 from typing import TypeVar
 
+from commitbridge._gevent import new_lock
+
 _Result = TypeVar("_Result")
-_lock = threading.RLock()
+_lock = new_lock()
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(
         before=_lock.acquire, after_in_parent=_lock.release, after_in_child=_lock.release

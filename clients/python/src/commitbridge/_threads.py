@@ -18,9 +18,17 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
+from functools import partial
 from typing import Any, Generic, TypeVar
 
-from commitbridge._gevent import is_outside_event_loop
+from commitbridge._gevent import (
+    close_own_event_loop,
+    is_outside_event_loop,
+    is_patched,
+    new_lock,
+    original,
+    poll,
+)
 
 _POLL_SECONDS = 0.2
 """An exception that another thread sends, as Dramatiq's time limit does, ends no blocking wait."""
@@ -33,6 +41,8 @@ class Latch:
 
     def __init__(self) -> None:
         self.is_set = False
+        self.needs_event_loop = True
+        """Under gevent, whether a greenlet may be the one that sets the latch."""
         self._gate = threading.Lock()
         self._gate.acquire()
 
@@ -42,6 +52,8 @@ class Latch:
             self._gate.release()
 
     def wait(self, seconds: float = math.inf) -> bool:
+        if is_outside_event_loop():
+            return poll(lambda: self.is_set, lambda: self.needs_event_loop, seconds)
         give_up = time.monotonic() + seconds
         while not self.is_set and (left := give_up - time.monotonic()) > 0:
             if self._gate.acquire(timeout=min(left, _POLL_SECONDS)):
@@ -65,6 +77,7 @@ class Work(Generic[_Result]):
         self._stop: Callable[[], object] = _nothing
 
     def run(self) -> None:
+        self.done.needs_event_loop = not is_outside_event_loop()
         outer = _running.set(self)
         try:
             # The function is not kept, because it may refer to the buffer of a part.
@@ -125,13 +138,30 @@ def start(function: Callable[[], object]) -> bool:
 def _start(work: Work[Any]) -> bool:
     if sys.is_finalizing() or is_outside_event_loop():
         return False
+    run = work.run if is_patched("threading") else partial(_run_natively, work)
     try:
-        _thread.start_new_thread(copy_context().run, (work.run,))
+        _thread.start_new_thread(copy_context().run, (run,))
     except RuntimeError as error:
         if error.__traceback__ is not None and error.__traceback__.tb_next is not None:
             raise  # Only the exception of a signal handler has passed through another frame.
         return False
     return True
+
+
+def _run_natively(work: Work[Any]) -> None:
+    work.run()
+    close_own_event_loop()
+
+
+def on_python_thread(function: Callable[[], _Result]) -> _Result:
+    """Lets a library's native thread call code that uses gevent, such as gRPC and `time.sleep`."""
+    if not is_outside_event_loop():
+        return function()
+    work = Work(function)
+    with _native_turn():  # The locks of gRPC are gevent's, which two native threads cannot share.
+        work.done.needs_event_loop = False
+        original("_thread", "start_new_thread")(_run_natively, (work,))
+        return work.result()
 
 
 def wait_for_all(works: Iterable[Work[Any]], seconds: float = math.inf) -> None:
@@ -147,7 +177,7 @@ class Pool:
         self._limit = limit
         self._threads = 0
         self._queue: deque[Work[Any]] = deque()
-        self._lock = threading.Lock()
+        self._lock = new_lock()
 
     def submit(self, function: Callable[[], _Result]) -> Work[_Result]:
         work = Work(function)
@@ -185,7 +215,7 @@ class PerProcess(Generic[_Result]):
         self._create = create
         self._inherited: list[_Result | None] = []
         """A child keeps its parent's state referenced, because freeing a gRPC channel may hang."""
-        self._lock = threading.Lock()
+        self._lock = new_lock()
         if hasattr(os, "register_at_fork"):
             # A fork while another thread creates the state could leave a lock of OpenSSL held.
             os.register_at_fork(
@@ -206,3 +236,6 @@ class PerProcess(Generic[_Result]):
         self._inherited.append(self.current)
         self.current = None
         self._lock.release()
+
+
+_native_turn = PerProcess(_thread.RLock)

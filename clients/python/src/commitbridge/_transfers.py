@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
+from functools import partial
 from typing import TypeVar
 
 import urllib3
 
+from commitbridge._gevent import is_patched
 from commitbridge._limits import affordable_threads
 from commitbridge._threads import PerProcess, Pool, Work
 from commitbridge._trust import store_context
@@ -33,13 +35,21 @@ class Transfers:
         self._bytes = 0
         self._spares: list[bytearray] = []
         self.streaming = threading.Semaphore(STREAMED_AT_ONCE)
-        self.http = urllib3.PoolManager(
+        self._new_http = partial(
+            urllib3.PoolManager,
             num_pools=2,  # Each host keeps its idle sockets, and macOS allows 256 open files.
             maxsize=threads,
             retries=False,
             ssl_context=store_context(),
             cert_reqs="CERT_REQUIRED",  # Older urllib3 does not verify certificates by default.
         )
+        self._http = self._new_http()
+
+    @property
+    def http(self) -> urllib3.PoolManager:
+        """A socket of gevent works only on the native thread that has opened it."""
+        can_share = is_patched("threading") or not is_patched("socket")
+        return self._http if can_share else self._new_http()
 
     def submit(self, size: int, work: Callable[[], _Result]) -> Work[_Result]:
         """Waits until `size` bytes fit into the limit, then queues the work.

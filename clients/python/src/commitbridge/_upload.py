@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import threading
 import time
 from collections.abc import Sequence
 
@@ -11,6 +10,7 @@ from commitbridge._backoff import Backoff
 from commitbridge._checksum import checksums_to_sign
 from commitbridge._client import AttemptClient
 from commitbridge._errors import CommitbridgeError, UploadError
+from commitbridge._gevent import new_lock
 from commitbridge._put import put
 from commitbridge._threads import Latch
 from commitbridge._transfers import transfers
@@ -42,7 +42,7 @@ class Upload:
         self._wanted_part_bytes = part_bytes or 0
         self._signed: dict[int, SignedPart] = {}
         self._first_part_bytes = 0
-        self._lock = threading.Lock()
+        self._lock = new_lock()
         self._stopped = Latch()
 
     def part_bytes(self, number: int) -> int:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import errno
 import os
-import threading
 from datetime import datetime, timezone
 from typing import BinaryIO, NamedTuple
 
 from commitbridge._existing import ExistingFiles, parents
 from commitbridge._file import OutputFile
+from commitbridge._gevent import new_lock
 from commitbridge._overwrite import is_data
 from commitbridge._recent_listing import RecentListing
 from commitbridge.v1.job_service_pb2 import ListedFile
@@ -38,7 +38,7 @@ class View:
         self._shallow = {""}
         """Directories that hold other partitions. The daemon replaces only their own files."""
         self._dropped_directories: set[str] = set()
-        self._lock = threading.RLock()
+        self._lock = new_lock()
 
     @property
     def files(self) -> dict[str, OutputFile]:
