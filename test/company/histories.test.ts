@@ -23,6 +23,7 @@ it.each([
   ['a repeat of a keyed append leaves extra rows', 4],
   ['a team is told to repair another table', 1],
   ['a file lacks the protection of its team', 2],
+  ['an append without a key leaves missing rows', 37],
 ])('with release 1b1bfd3b, the history finds that %s', async (kind, seed) => {
   const { findings } = await new History(seed, { older, usual: await loadEngine('1b1bfd3b') }).play();
   expect(findings.map((finding) => finding.kind)).toContain(kind);

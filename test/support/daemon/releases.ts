@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { cacheDir, installOnce, repoRoot, runTool } from '../servers/index.js';
 
 /** The commit of the newest release. */
-export const lastRelease = '86516a3a';
+export const lastRelease = '1b1bfd3b';
 /** The newest release that has no idempotency keys and cannot apply a job's encryption. */
 export const olderRelease = '502ea4e6';
 
