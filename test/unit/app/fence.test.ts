@@ -167,6 +167,8 @@ it.each([
     const options = { successMarker: true, emptySuccessMarker: true, conflictScope: 'destination' };
     const commit = {
       fence: new Fence(ctx),
+      ctx: { roots: { rootOf: () => undefined } },
+      job: { destination: { scheme: 's3', bucket: 'lake', key: 'table' } },
       record: { destination: 's3://lake/table', options },
       deciding: { root: { store, lacksConditionalPut: true }, outcomeMs: async () => 2 },
       published: { current: async () => ({ value: { outcome: 'published' } }) },

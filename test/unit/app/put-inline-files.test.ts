@@ -21,7 +21,7 @@ it('putInlineFiles limits how many task records it reads at once, and does not k
   const store = new MemoryObjectStore({ buckets: ['b'] });
   const ctx = {
     clock: { monotonicMs: () => 0 },
-    roots: { storeOf: () => store },
+    roots: { storeOf: () => store, rootOf: () => undefined },
     throttle: new CommitThrottle(new SystemClock()),
     options: { recordConcurrency: 16, completeConcurrency: 16 },
   } as unknown as AppContext;
