@@ -99,7 +99,7 @@ async function tryWholeFile(t: Trial): Promise<void> {
   await t.upload();
   const { presign, conditionalDelete } = t.store.capabilities;
   // A commit sends the condition too, and a policy may require it.
-  if (presign) await trySignedDelete(t, conditionalDelete ? { ifMatch: otherEtag } : {});
+  if (presign) await trySignedDelete(t, conditionalDelete ? { ifMatch: t.completedEtag ?? otherEtag } : {});
 }
 
 /**

@@ -39,6 +39,8 @@ export const uploadCleanup: CallOptions = { withinMs: 30_000 };
 export class Trial {
   readonly #uploads = new Set<UploadRef>();
   readonly #siblings: Trial[] = [];
+  /** The ETag of the last upload that this trial has completed. */
+  completedEtag: string | undefined;
   #mayExist = false;
 
   constructor(
@@ -96,7 +98,7 @@ export class Trial {
       await this.store.prepareDelete(this.object, options, signedSeconds),
       this.call,
     );
-    this.#mayExist &&= options.ifMatch !== undefined;
+    this.#mayExist &&= options.ifMatch !== undefined && options.ifMatch !== this.completedEtag;
   }
 
   async open(options: InitiateOptions = this.likeOutput): Promise<UploadRef> {
@@ -116,7 +118,7 @@ export class Trial {
 
   async complete(upload: UploadRef, parts: CompletedPart[], options: CompleteOptions = {}): Promise<void> {
     this.#mayExist = true;
-    await this.store.complete(upload, parts, options, this.call);
+    this.completedEtag = (await this.store.complete(upload, parts, options, this.call)).etag;
     this.#uploads.delete(upload);
   }
 
