@@ -15,7 +15,7 @@ export class OwnTables {
   }
 
   /** @param scope the directories in the job's ticket, which may be outside its destination */
-  areTouchedBy(destination: StoreUri, scope: Scope): boolean {
+  areTouchedBy(destination: StoreUri, scope: Iterable<ScopeDirectory> = []): boolean {
     return this.#scope.overlaps(new Scope([{ uri: destination, isShallow: false }, ...scope]));
   }
 

@@ -1,6 +1,5 @@
 import { CommitterError, isCommitterError } from '../../core/errors.js';
 import { haveSameKey } from '../../core/queue/order.js';
-import { Scope } from '../../core/queue/scope.js';
 import type { KeyHashes } from '../../core/records/ticket.js';
 import { formatUri } from '../../core/uri.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
@@ -85,7 +84,7 @@ async function isOfOtherProgram(
   keys: KeyHashes,
 ): Promise<boolean> {
   const { ownTables } = ctx;
-  if (ownTables === undefined || ownTables.areTouchedBy(destination, new Scope())) return false;
+  if (ownTables === undefined || ownTables.areTouchedBy(destination)) return false;
   const ticket = await readTicket(ctx, root, stale);
   // The same key means the same table, even if this program has mounted it at another path.
   if (ticket === undefined || haveSameKey(keys, ticket)) return false;
@@ -164,5 +163,7 @@ async function endStaleJob(ctx: PublicationContext, job: Job, liveness: Liveness
   ctx.metrics.count('commitbridge_repairs_total', { result: ending });
   const outcome = (await job.readOutcome())?.value;
   const told = outcome !== undefined && 'reason' in outcome ? outcome.reason : reason;
-  ctx.logger.warn('job repaired', { ...fields, result: ending, reason: told });
+  // A program's user need not hear that it has aborted another table's undecided job on its way through the queue.
+  const isOthers = ending === 'abort' && ctx.ownTables?.areTouchedBy(job.destination) === false;
+  ctx.logger[isOthers ? 'info' : 'warn']('job repaired', { ...fields, result: ending, reason: told });
 }
