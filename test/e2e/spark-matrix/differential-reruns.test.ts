@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { keyedPrograms } from './pyspark/keyed-programs.js';
 import { Notebook, withHive } from './pyspark/notebook.js';
@@ -12,5 +12,20 @@ describe.each(pipVersions())(
     afterAll(() => notebook.stop());
 
     keyedPrograms(notebook, { count: byDepth(12, 100), hasMetastore: true });
+
+    it('a new driver creates the tables that a killed full refresh has dropped', async () => {
+      const formats = { source: 'using csv', hive: 'stored as textfile' };
+      const query = "select /*+ COMMITBRIDGE_KEY('day') */ 1 id";
+      for (const [table, format] of Object.entries(formats)) {
+        await notebook.run(`spark.sql("create table ${table} ${format} as ${query}")`);
+        await notebook.run(`spark.sql("drop table ${table}")`);
+      }
+      await notebook.killDriver();
+      for (const [table, format] of Object.entries(formats)) {
+        await notebook.run(`spark.sql("create table ${table} ${format} as ${query}")`);
+        await notebook.run(`spark.sql("insert into ${table} ${query}")`);
+        expect(await notebook.run(`ids(spark.table("${table}"))`)).toEqual([1]);
+      }
+    });
   },
 );

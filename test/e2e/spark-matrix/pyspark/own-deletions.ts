@@ -83,6 +83,65 @@ export function ownDeletions(notebook: Notebook): void {
     expect(await ids()).toEqual([1]);
   });
 
+  const truncate = 'spark.sql(f"truncate table {t}"); frame.write.insertInto(t)';
+  const overwrite = 'frame.write.insertInto(t, overwrite=True)';
+  const lines = 'spark.sparkContext.textFile(uri(f"ware*/{t}"))';
+  it.each([
+    ['a checkpoint', 'spark.table(t).localCheckpoint()', truncate],
+    [
+      'a copy of a checkpoint',
+      'spark.table(t).localCheckpoint()',
+      `frame.write.saveAsTable(t + "_copy"); frame = spark.table(t + "_copy"); ${truncate}`,
+    ],
+    ['the RDD of a query', 'spark.table(t).rdd.map(tuple).toDF(schema)', overwrite],
+    ['a cached RDD of files', `spark.read.csv(${lines}.cache(), schema)`, `frame.count(); ${truncate}`],
+  ])('a key stays in use after a compaction through %s', async (_name, frame, refill) => {
+    const append = insert('a', '(1, 1)');
+    await sql(create, append);
+    await notebook.run(`schema = "id long, p int"; frame = ${frame}; ${refill}`);
+    await sql(append);
+    expect(await ids()).toEqual([1]);
+  });
+
+  it.each([
+    ['local rows', 'spark.table(t).count(); frame = spark.createDataFrame([(2, 2)], "id long, p int")'],
+    ['a checkpoint of other rows', 'frame = rows(2, 3).localCheckpoint()'],
+  ])('a keyed insert publishes again after a refill from %s', async (_name, frame) => {
+    const append = insert('a', '(1, 1)');
+    await sql(create, append);
+    await notebook.run(frame);
+    for (const refill of [truncate, overwrite]) {
+      await notebook.run(refill);
+      await sql(append);
+      expect(await ids()).toEqual([1, 2]);
+    }
+  });
+
+  const rule = '`commitbridge.spark.own-deletions`';
+  /** Leaves no record in the driver, like a statement of another application. */
+  const sqlElsewhere = (statement: string): Promise<unknown> =>
+    sql(`set ${rule} = false`, statement, `reset ${rule}`);
+
+  it('a table that an earlier driver has dropped is created again, with its keyed inserts', async () => {
+    const build = "create table if not exists {t} using csv select /*+ COMMITBRIDGE_KEY('a') */ 1 id, 1 p";
+    const task = [build, insert('b', '(2, 1)')];
+    await sql(...task);
+    await sqlElsewhere('drop table {t}');
+    await sql(...task, ...task, insert('a', '(1, 1)'));
+    expect(await ids()).toEqual([1, 2]);
+  });
+
+  it('a keyed saveAsTable is in doubt if someone else has emptied its table, but not dropped it', async () => {
+    const save = `${newSession}; spark.conf.set(KEY, t); rows(1, 2).write.saveAsTable(t, "csv", "append")`;
+    await sql(create);
+    await notebook.run(save);
+    await sqlElsewhere('truncate table {t}');
+    await expect(notebook.run(save)).rejects.toThrow('KEY_IN_DOUBT');
+    await sqlElsewhere('drop table {t}');
+    for (const _ of [1, 2]) await notebook.run(save);
+    expect(await ids()).toEqual([1]);
+  });
+
   it('the late retry of a keyed overwrite does not undo the next one', async () => {
     await sql(`${create} partitioned by (p)`, 'set spark.sql.sources.partitionOverwriteMode = dynamic');
     await sql(...[1, 2, 1].map((id) => insert(`k${id}`, `(${id}, 1)`).replace('into', 'overwrite')));

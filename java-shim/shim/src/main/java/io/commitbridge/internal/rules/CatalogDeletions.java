@@ -51,9 +51,12 @@ final class CatalogDeletions {
     } else if (event instanceof RenameTableEvent) {
       RenameTableEvent rename = (RenameTableEvent) event;
       for (CatalogTable old : PENDING.get()) {
+        String place = ReadHistory.placeOf(new Path(old.location()));
+        // A checkpoint of the renamed table has the rows of this place.
+        DeletionHistory.OWN.scanned(Collections.singleton(place));
         DeletionHistory.OWN.written(
             new Path(catalog.getTable(rename.database(), rename.newName()).location()), session,
-            null, Collections.singleton(ReadHistory.placeOf(new Path(old.location()))));
+            null, Collections.singletonMap(place, System.nanoTime()));
       }
       confirm(conf);
     } else if (event instanceof DropTableEvent || event instanceof DropDatabaseEvent) {

@@ -19,15 +19,21 @@ final class DeletionHistory {
   static final DeletionHistory OWN = new DeletionHistory();
   /** Also the most deletions that SetupJob accepts. */
   static final int MAX_ENTRIES = 10_000;
-  /** Stands for the sources of rows whose origin the plan does not show. */
-  static final String ANYWHERE = "";
+  /** The source of rows that may come from any scan of the application, such as a checkpoint's. */
+  static final String ANY_SCAN = "?";
+  /** The time of a read that may precede every deletion. */
+  static final long LONG_AGO = Long.MIN_VALUE;
   static final int MAX_SOURCES = 100;
+  /** Overlaps every place. */
+  private static final String ANYWHERE = "";
 
   private final Map<String, Deletion> deletions = new LinkedHashMap<>();
   /** When each key was last used for a destination. */
   private final Map<String, Long> uses = new LinkedHashMap<>();
   /** For each written place, the places whose rows it got, and when it first got them. */
   private final Map<String, Map<String, Long>> copies = new LinkedHashMap<>();
+  /** When the application first read each place. */
+  private final Map<String, Long> scans = new HashMap<>();
 
   /** One directory of a table. */
   static final class Deletion {
@@ -41,6 +47,8 @@ final class DeletionHistory {
     /** The session of the first write after the deletion, or null before that write. */
     private WeakReference<Object> writer;
     private String writersKey;
+    /** False if the directory was only found empty. A refusal then costs the user no data. */
+    private boolean isOwn = true;
 
     Deletion(Path table, Path directory, boolean removedFiles, long nanos) {
       this.directory = directory;
@@ -63,26 +71,43 @@ final class DeletionHistory {
     /** Whether the write of rows with these origins would bring the deleted rows back. */
     private boolean isUndoneBy(Map<String, Long> origins) {
       return origins.entrySet().stream()
-          .anyMatch(origin -> origin.getValue() - nanos < 0 && affects(origin.getKey()));
+          .anyMatch(origin -> origin.getValue() < nanos && affects(origin.getKey()));
     }
   }
 
   synchronized void add(Deletion deletion) {
-    put(deletions, deletion.removedFiles + deletion.place, deletion);
+    put(deletions, deletion.isOwn + " " + deletion.removedFiles + deletion.place, deletion);
     if (deletion.removedFiles) {
       copies.remove(deletion.place);
     }
   }
 
+  /** Records a directory that frees keys as a deletion does, but waives no refusal. */
+  synchronized void foundEmpty(Deletion deletion) {
+    deletion.isOwn = false;
+    add(deletion);
+  }
+
+  /** Records that a query reads these places. */
+  synchronized void scanned(Collection<String> places) {
+    long nanos = System.nanoTime();
+    places.forEach(place -> addScan(place, nanos));
+  }
+
+  /** Records that the application may have read any place without a record. */
+  synchronized void missedScans() {
+    addScan(ANYWHERE, LONG_AGO);
+  }
+
   /**
    * Records an overwrite, unless it is a compaction, which keeps the old rows.
    *
-   * @param sources the places that its query read
+   * @param sources the places that its query read, and the earliest time of each read
    * @param nanos a time just before its commit
    */
   synchronized void overwritten(
-      Path table, Collection<Path> directories, Collection<String> sources, long nanos) {
-    Map<String, Long> origins = originsOf(sources, nanos - 1);
+      Path table, Collection<Path> directories, Map<String, Long> sources, long nanos) {
+    Map<String, Long> origins = withScans(originsOf(sources, nanos - 1), table);
     for (Path directory : directories) {
       Deletion deletion = new Deletion(table, directory, true, nanos);
       if (!deletion.isUndoneBy(origins)) {
@@ -95,14 +120,15 @@ final class DeletionHistory {
    * Records a successful write.
    *
    * @param key its idempotency key, or null
-   * @param sources the places that its query read
+   * @param sources the places that its query read, and the earliest time of each read
    */
   synchronized void written(
-      Path destination, Object session, String key, Collection<String> sources) {
+      Path destination, Object session, String key, Map<String, Long> sources) {
     String place = ReadHistory.placeOf(destination);
     long nanos = System.nanoTime();
     Map<String, Long> origins = originsOf(sources, nanos);
-    deletions.values().removeIf(it -> it.affects(place) && it.isUndoneBy(origins));
+    Map<String, Long> possible = withScans(origins, destination);
+    deletions.values().removeIf(it -> it.affects(place) && it.isUndoneBy(possible));
     affecting(destination).filter(it -> it.writer == null).forEach(it -> {
       it.writer = new WeakReference<>(session);
       it.writersKey = key;
@@ -140,13 +166,13 @@ final class DeletionHistory {
    * the same key.
    */
   synchronized boolean isRefill(Path destination, Object session, String key) {
-    return affecting(destination).anyMatch(it -> it.writer == null
+    return affecting(destination).filter(it -> it.isOwn).anyMatch(it -> it.writer == null
         || it.writer.get() == session && key != null && key.equals(it.writersKey));
   }
 
   /** Whether the application has deleted files there, and has written nothing there since. */
   synchronized boolean isEmptied(Path destination) {
-    return affecting(destination).anyMatch(it -> it.removedFiles && it.writer == null);
+    return affecting(destination).anyMatch(it -> it.isOwn && it.removedFiles && it.writer == null);
   }
 
   private Stream<Deletion> affecting(Path destination) {
@@ -154,14 +180,30 @@ final class DeletionHistory {
     return deletions.values().stream().filter(it -> it.affects(place));
   }
 
-  private Map<String, Long> originsOf(Collection<String> sources, long readNanos) {
+  private Map<String, Long> originsOf(Map<String, Long> sources, long latestNanos) {
     Map<String, Long> origins = new HashMap<>();
-    for (String source : sources) {
-      origins.merge(source, readNanos, Math::min);
+    sources.forEach((source, readNanos) -> {
+      origins.merge(source, Math.min(readNanos, latestNanos), Math::min);
       copies.getOrDefault(source, Collections.emptyMap())
           .forEach((origin, since) -> origins.merge(origin, since, Math::min));
-    }
+    });
     return origins;
+  }
+
+  /** Replaces {@link #ANY_SCAN} with the scans of the places that overlap a table. */
+  private Map<String, Long> withScans(Map<String, Long> origins, Path table) {
+    Map<String, Long> all = new HashMap<>(origins);
+    if (all.remove(ANY_SCAN) != null) {
+      String place = ReadHistory.placeOf(table);
+      scans.entrySet().stream().filter(scan -> ReadHistory.overlap(scan.getKey(), place))
+          .forEach(scan -> all.merge(scan.getKey(), scan.getValue(), Math::min));
+    }
+    return all;
+  }
+
+  private void addScan(String place, long nanos) {
+    boolean fits = scans.size() < MAX_ENTRIES || scans.containsKey(place);
+    scans.merge(fits ? place : ANYWHERE, nanos, Math::min);
   }
 
   /** Forgets the oldest entry of a full map. */

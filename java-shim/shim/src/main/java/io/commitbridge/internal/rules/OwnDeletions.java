@@ -2,31 +2,21 @@ package io.commitbridge.internal.rules;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.RunningStatement;
 import io.commitbridge.internal.rules.DeletionHistory.Deletion;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.LogicalRDD;
-import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells a write what its own application has deleted before it. Such a write publishes its rows
  * again although its key is used, and it is not refused. See docs/decisions/0089.
  */
 public final class OwnDeletions {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnDeletions.class);
-
   private OwnDeletions() {}
 
   /** Whether a refusal of this write would leave its destination without the deleted data. */
@@ -50,7 +40,7 @@ public final class OwnDeletions {
   /** Records that the running statement has written the destination. */
   public static void written(Path destination, Configuration conf) {
     DeletionHistory.OWN.written(
-        placeOf(destination, conf), session(), IdempotencyKey.given(conf), sources(false));
+        placeOf(destination, conf), session(), IdempotencyKey.given(conf), sources());
   }
 
   /**
@@ -63,7 +53,7 @@ public final class OwnDeletions {
       Path destination, Collection<Path> directories, long nanos, Configuration conf) {
     if (IdempotencyKey.of(conf) == null
         && !conf.getTrimmed(ConfKeys.SPARK_OWN_DELETIONS, "").equalsIgnoreCase("false")) {
-      DeletionHistory.OWN.overwritten(destination, directories, sources(true), nanos);
+      DeletionHistory.OWN.overwritten(destination, directories, sources(), nanos);
     }
   }
 
@@ -86,43 +76,7 @@ public final class OwnDeletions {
     }
   }
 
-  /** Returns the places that the running statement reads. */
-  private static Set<String> sources(boolean isOverwrite) {
-    Set<Path> roots = new HashSet<>();
-    Set<String> places = new HashSet<>();
-    try {
-      LogicalPlan statement = session() == null ? null : new RunningStatement(session()).plan();
-      if (statement == null) {
-        return places;
-      }
-      for (LogicalPlan node : Plans.nodes(statement)) {
-        HadoopFsRelation files = Plans.fileSource(node);
-        if (files != null) {
-          roots.addAll(Plans.roots(files.location()));
-        } else if (node instanceof HiveTableRelation) {
-          ((HiveTableRelation) node).tableMeta().storage().locationUri()
-              .foreach(uri -> roots.add(new Path(uri)));
-        } else if (isOverwrite && node instanceof LogicalRDD
-            && ((LogicalRDD) node).rdd().isCheckpointed()) {
-          // Programs use a checkpoint to overwrite the table that they read.
-          places.add(DeletionHistory.ANYWHERE);
-        }
-      }
-    } catch (ReflectiveOperationException | LinkageError e) {
-      LOG.debug("The sources of the write are unknown: {}", e.toString());
-      places.add(DeletionHistory.ANYWHERE);
-    }
-    widened(roots).forEach(root -> places.add(ReadHistory.placeOf(root)));
-    return places;
-  }
-
-  /** Replaces a long list of files or partitions with the directories above them. */
-  private static Set<Path> widened(Set<Path> paths) {
-    if (paths.size() <= DeletionHistory.MAX_SOURCES || paths.stream().allMatch(Path::isRoot)) {
-      return paths;
-    }
-    int depth = paths.stream().mapToInt(Path::depth).max().getAsInt();
-    return widened(paths.stream().map(path -> path.depth() == depth ? path.getParent() : path)
-        .collect(Collectors.toSet()));
+  private static Map<String, Long> sources() {
+    return session() == null ? Collections.emptyMap() : WriteSources.of(session());
   }
 }

@@ -74,6 +74,7 @@ final class SessionWrite implements Rerun {
     try {
       write.checkKey();
       if (IdempotencyKey.of(conf) != null) {
+        NewTables.beforeWrite(write.statement, destination, conf);
         write.deletions = OwnDeletions.before(destination, IdempotencyKey.of(conf));
       }
       write.read = write.findRead();

@@ -45,7 +45,9 @@ final class StaleReads {
   static void record(SparkSession session, LogicalPlan plan) throws ReflectiveOperationException {
     WITH_EXTENSION.add(session);
     for (LogicalPlan node : Plans.nodes(plan)) {
-      HISTORY.readAgain(add(node));
+      Set<String> places = add(node);
+      HISTORY.readAgain(places);
+      DeletionHistory.OWN.scanned(places);
     }
     // A write of constants scans nothing, so its user needs another way to end a refusal.
     if (HISTORY.hasRefusals() && plan.nodeName().equals("RefreshTableCommand")) {
@@ -56,9 +58,14 @@ final class StaleReads {
     }
   }
 
+  /** Whether {@link #record} sees the queries of a session. */
+  static boolean hasRecorded(SparkSession session) {
+    return WITH_EXTENSION.contains(session);
+  }
+
   /** Says how the application can write again after a STALE_READ. */
   static String advice(SparkSession session) {
-    return WITH_EXTENSION.contains(session)
+    return hasRecorded(session)
         ? "Any session of this Spark application may have made that read. If this write does not"
             + " depend on it, run the SQL statement REFRESH TABLE for the table, and write again"
         : "Without the extension io.commitbridge.spark.BridgeSessionCheck, that needs a new"
@@ -75,7 +82,7 @@ final class StaleReads {
     if (statement != null) {
       for (LogicalPlan node : Plans.nodes(statement)) {
         HadoopFsRelation source = Plans.fileSource(node);
-        if (!WITH_EXTENSION.contains(session)) {
+        if (!hasRecorded(session)) {
           add(node);
         } else if (source != null && HISTORY.hasRefusals()
             && HISTORY.isRefreshed(source.location(), places(node))) {

@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.internal.rules.DeletionHistory.Deletion;
 import java.util.Collections;
-import java.util.Set;
+import java.util.Map;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
 
 class DeletionHistoryTest {
   private static final Path TABLE = new Path("s3a://lake/t");
-  private static final Set<String> NOTHING = Collections.emptySet();
+  private static final Map<String, Long> NOTHING = Collections.emptyMap();
+  private static final Map<String, Long> CHECKPOINT =
+      Collections.singletonMap(DeletionHistory.ANY_SCAN, DeletionHistory.LONG_AGO);
 
   private final DeletionHistory history = new DeletionHistory();
   private final Object session = new Object();
@@ -48,11 +50,30 @@ class DeletionHistoryTest {
 
   @Test
   void anOverwriteThatMayHaveReadItsTableIsNoDeletion() {
-    for (String source : new String[] {ReadHistory.placeOf(TABLE), DeletionHistory.ANYWHERE}) {
+    history.missedScans();
+    for (String source : new String[] {ReadHistory.placeOf(TABLE), DeletionHistory.ANY_SCAN}) {
+      long now = System.nanoTime();
       history.overwritten(
-          TABLE, Collections.singleton(TABLE), Collections.singleton(source), System.nanoTime());
+          TABLE, Collections.singleton(TABLE), Collections.singletonMap(source, now), now);
     }
     assertEquals(0, history.before(TABLE, session, "k").size());
+  }
+
+  @Test
+  void aCheckpointCannotHoldATableThatWasFirstReadAfterItsDeletion() {
+    history.scanned(Collections.singleton("//lake/t2/"));
+    delete("s3a://lake/t", true);
+    history.scanned(Collections.singleton("//lake/t/"));
+    history.written(TABLE, session, null, CHECKPOINT);
+    assertEquals(1, history.before(TABLE, session, "k").size());
+  }
+
+  @Test
+  void aDirectoryThatWasFoundEmptyFreesKeysButWaivesNoRefusal() {
+    history.foundEmpty(new Deletion(TABLE, TABLE, true, System.nanoTime()));
+    assertEquals(1, history.before(TABLE, session, "k").size());
+    assertFalse(history.isRefill(TABLE, session, "k"));
+    assertFalse(history.isEmptied(TABLE));
   }
 
   @Test
