@@ -94,6 +94,8 @@ export function ownDeletions(notebook: Notebook): void {
       `frame.write.saveAsTable(t + "_copy"); frame = spark.table(t + "_copy"); ${truncate}`,
     ],
     ['the RDD of a query', 'spark.table(t).rdd.map(tuple).toDF(schema)', overwrite],
+    ['the driver', 'spark.createDataFrame(spark.table(t).collect(), schema)', overwrite],
+    ['the driver and a truncation', 'spark.createDataFrame(spark.table(t).collect(), schema)', truncate],
     ['a cached RDD of files', `spark.read.csv(${lines}.cache(), schema)`, `frame.count(); ${truncate}`],
   ])('a key stays in use after a compaction through %s', async (_name, frame, refill) => {
     const append = insert('a', '(1, 1)');

@@ -21,6 +21,8 @@ final class DeletionHistory {
   static final int MAX_ENTRIES = 10_000;
   /** The source of rows that may come from any scan of the application, such as a checkpoint's. */
   static final String ANY_SCAN = "?";
+  /** The source of local rows, which may come from any query that the driver has collected. */
+  static final String DRIVER = "!";
   /** The time of a read that may precede every deletion. */
   static final long LONG_AGO = Long.MIN_VALUE;
   static final int MAX_SOURCES = 100;
@@ -34,6 +36,8 @@ final class DeletionHistory {
   private final Map<String, Map<String, Long>> copies = new LinkedHashMap<>();
   /** When the application first read each place. */
   private final Map<String, Long> scans = new HashMap<>();
+  /** When a query may first have brought the rows of each place to the driver. */
+  private final Map<String, Long> collections = new HashMap<>();
 
   /** One directory of a table. */
   static final class Deletion {
@@ -91,12 +95,18 @@ final class DeletionHistory {
   /** Records that a query reads these places. */
   synchronized void scanned(Collection<String> places) {
     long nanos = System.nanoTime();
-    places.forEach(place -> addScan(place, nanos));
+    places.forEach(place -> addRead(scans, place, nanos));
+  }
+
+  /** Records that a query may bring the rows of these places to the driver. */
+  synchronized void collected(Collection<String> places) {
+    long nanos = System.nanoTime();
+    places.forEach(place -> addRead(collections, place, nanos));
   }
 
   /** Records that the application may have read any place without a record. */
   synchronized void missedScans() {
-    addScan(ANYWHERE, LONG_AGO);
+    addRead(scans, ANYWHERE, LONG_AGO);
   }
 
   /**
@@ -190,20 +200,26 @@ final class DeletionHistory {
     return origins;
   }
 
-  /** Replaces {@link #ANY_SCAN} with the scans of the places that overlap a table. */
+  /** Replaces {@link #ANY_SCAN} and {@link #DRIVER} with their reads that overlap a table. */
   private Map<String, Long> withScans(Map<String, Long> origins, Path table) {
     Map<String, Long> all = new HashMap<>(origins);
-    if (all.remove(ANY_SCAN) != null) {
-      String place = ReadHistory.placeOf(table);
-      scans.entrySet().stream().filter(scan -> ReadHistory.overlap(scan.getKey(), place))
-          .forEach(scan -> all.merge(scan.getKey(), scan.getValue(), Math::min));
-    }
+    replace(all, ANY_SCAN, scans, table);
+    replace(all, DRIVER, collections, table);
     return all;
   }
 
-  private void addScan(String place, long nanos) {
-    boolean fits = scans.size() < MAX_ENTRIES || scans.containsKey(place);
-    scans.merge(fits ? place : ANYWHERE, nanos, Math::min);
+  private static void replace(
+      Map<String, Long> origins, String source, Map<String, Long> reads, Path table) {
+    if (origins.remove(source) != null) {
+      String place = ReadHistory.placeOf(table);
+      reads.entrySet().stream().filter(read -> ReadHistory.overlap(read.getKey(), place))
+          .forEach(read -> origins.merge(read.getKey(), read.getValue(), Math::min));
+    }
+  }
+
+  private static void addRead(Map<String, Long> reads, String place, long nanos) {
+    boolean fits = reads.size() < MAX_ENTRIES || reads.containsKey(place);
+    reads.merge(fits ? place : ANYWHERE, nanos, Math::min);
   }
 
   /** Forgets the oldest entry of a full map. */

@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Command;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
@@ -44,10 +45,14 @@ final class StaleReads {
   /** Records the scans of a query that is being optimized. Call {@link #refresh} first. */
   static void record(SparkSession session, LogicalPlan plan) throws ReflectiveOperationException {
     WITH_EXTENSION.add(session);
+    boolean mayCollect = mayCollectRows(plan);
     for (LogicalPlan node : Plans.nodes(plan)) {
       Set<String> places = add(node);
       HISTORY.readAgain(places);
       DeletionHistory.OWN.scanned(places);
+      if (mayCollect) {
+        DeletionHistory.OWN.collected(places);
+      }
     }
     // A write of constants scans nothing, so its user needs another way to end a refusal.
     if (HISTORY.hasRefusals() && plan.nodeName().equals("RefreshTableCommand")) {
@@ -56,6 +61,12 @@ final class StaleReads {
         HISTORY.readAgain(places(node));
       }
     }
+  }
+
+  /** Returns false for a write, and for queries such as {@code count()} and {@code show()}. */
+  private static boolean mayCollectRows(LogicalPlan query) {
+    return !(query instanceof Command || query.maxRows().contains(1L)
+        || query.nodeName().equals("GlobalLimit"));
   }
 
   /** Whether {@link #record} sees the queries of a session. */

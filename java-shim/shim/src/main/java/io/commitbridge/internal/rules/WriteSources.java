@@ -18,9 +18,11 @@ import org.apache.hadoop.mapred.JobConf;
 import org.apache.spark.Dependency;
 import org.apache.spark.rdd.HadoopRDD;
 import org.apache.spark.rdd.NewHadoopRDD;
+import org.apache.spark.rdd.ParallelCollectionRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.ExternalRDD;
 import org.apache.spark.sql.execution.LogicalRDD;
@@ -39,6 +41,7 @@ final class WriteSources {
   /** An RDD may have read these long ago, and have kept the rows in a cache or a shuffle. */
   private final Set<Path> readByRdds = new HashSet<>();
   private boolean hasHiddenSource;
+  private boolean hasLocalRows;
 
   private WriteSources() {}
 
@@ -66,6 +69,9 @@ final class WriteSources {
     if (found.hasHiddenSource) {
       sources.put(DeletionHistory.ANY_SCAN, now);
     }
+    if (found.hasLocalRows) {
+      sources.put(DeletionHistory.DRIVER, now);
+    }
     return sources;
   }
 
@@ -77,6 +83,9 @@ final class WriteSources {
       } else if (node instanceof HiveTableRelation) {
         ((HiveTableRelation) node).tableMeta().storage().locationUri()
             .foreach(uri -> scanned.add(new Path(uri)));
+      } else if (node instanceof LocalRelation) {
+        // The rows of a VALUES clause have a position in the text of their statement.
+        hasLocalRows |= node.origin().line().isEmpty() && !node.maxRows().contains(0L);
       } else if (node instanceof LogicalRDD) {
         addLineage(((LogicalRDD) node).rdd());
       } else if (node instanceof ExternalRDD) {
@@ -85,7 +94,7 @@ final class WriteSources {
     }
   }
 
-  /** The lineage of local rows adds nothing. A lineage can be too deep for recursion. */
+  /** A lineage can be too deep for recursion. */
   private void addLineage(RDD<?> last) throws ReflectiveOperationException {
     Set<Integer> seen = new HashSet<>();
     Deque<RDD<?>> pending = new ArrayDeque<>(Collections.singleton(last));
@@ -96,6 +105,7 @@ final class WriteSources {
       }
       // A checkpoint has no lineage, and that of a query lacks its broadcasts and subqueries.
       hasHiddenSource |= rdd.isCheckpointed() || rdd instanceof SQLExecutionRDD;
+      hasLocalRows |= rdd instanceof ParallelCollectionRDD;
       if (rdd instanceof HadoopRDD) {
         addInputs(((HadoopRDD<?, ?>) rdd).getConf());
       } else if (rdd instanceof NewHadoopRDD) {
