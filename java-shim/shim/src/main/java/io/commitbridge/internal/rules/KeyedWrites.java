@@ -68,7 +68,10 @@ final class KeyedWrites {
         || write.options().get(TableOptions.OF_STATEMENT).exists(names -> names.contains(KEY)));
     boolean hasPrefix = session.conf().getOption("spark.hadoop." + KEY).isDefined();
     boolean isKeyed = isOption || hasKey(session) || hasPrefix;
-    boolean isBound = new SparkSettings(key -> session.conf().get(key, "")).isProtocolOurs();
+    // Spark 4.2 validates a default value too, and rejects an empty name of a protocol.
+    boolean isBound =
+        new SparkSettings(key -> session.conf().getOption(key).getOrElse(() -> ""))
+            .isProtocolOurs();
     if (isBound && !isKeyed) {
       return;
     }
