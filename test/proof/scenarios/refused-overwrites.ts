@@ -15,7 +15,7 @@ const isWriteTo =
   ({ kind, key }: Asked): boolean =>
     (kind === 'put' || kind === 'complete') && key === `out/${name}`;
 
-/** A job writes two new names and reuses a third. Whoever ends it must leave the old table, with no damage. */
+/** A job writes two new names and reuses a third. Every recovery must leave the old table undamaged. */
 function refused({ isInline = false, refuses, ...rest }: Refused): Scenario {
   return {
     ...rest,
