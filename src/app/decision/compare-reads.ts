@@ -1,9 +1,10 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { directoriesAbove } from '../../core/destination/directories.js';
 import { missingFile, type ReadComparison } from '../../core/job/read-files.js';
+import { removedUris } from '../../core/job/removals.js';
 import { DeletionList } from '../../core/records/plan.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
-import { formatUri, joinKey, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { formatUri, parentKey, parseUri, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
 import { directoriesOf } from './conflicts.js';
 import type { DecisionContext } from './context.js';
@@ -37,10 +38,9 @@ export async function finishComparison(
 /** Returns a test of whether the commit would delete a data file if that file existed. */
 async function deletionTest(job: Job, keys: OutputKeys): Promise<(file: StoreUri) => boolean> {
   const { destination, record } = job;
-  const resolve = (path: string): string =>
-    formatUri({ ...destination, key: joinKey(destination.key, path) });
-  const files = new Set(record.removals?.files.map(resolve));
-  const trees = new Set(record.removals?.directories.map(resolve));
+  const removed = removedUris(destination, record.removals);
+  const files = new Set(removed.files.map(formatUri));
+  const trees = new Set(removed.directories.map(formatUri));
   const shallow = new Set<string>();
   for (const { uri, isShallow } of record.options.conflictMode === 'replace'
     ? await directoriesOf(job, keys)

@@ -1,10 +1,11 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import type { ReadComparison } from '../../core/job/read-files.js';
+import { removedUris } from '../../core/job/removals.js';
 import { Partitions } from '../../core/destination/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList } from '../../core/records/plan.js';
-import { isWithin, joinKey, parseUri, type StoreUri } from '../../core/uri.js';
+import { isWithin, parseUri, type StoreUri } from '../../core/uri.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import type { Job } from '../records/job.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -82,15 +83,11 @@ async function* removedObjects(
 ): AsyncGenerator<Conflict> {
   const { destination, record } = job;
   if (record.removals === undefined) return;
-  const resolve = (path: string): StoreUri => ({ ...destination, key: joinKey(destination.key, path) });
+  const removed = removedUris(destination, record.removals);
   const rewritten = new Set(markerAndManifestsOf(job).map(({ key }) => key));
-  const files = new Set(record.removals.files.map((path) => resolve(path).key));
+  const files = new Set(removed.files.map(({ key }) => key));
 
-  const directories = record.removals.directories.map((path) => ({
-    uri: resolve(path),
-    isShallow: false,
-    mayBeFile: false,
-  }));
+  const directories = removed.directories.map((uri) => ({ uri, isShallow: false, mayBeFile: false }));
   for await (const object of listConflicts(ctx, job, directories, { withHidden: true, needed })) {
     files.delete(object.key);
     yield object;

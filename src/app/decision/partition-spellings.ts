@@ -7,6 +7,7 @@ import {
   typedName,
 } from '../../core/destination/partition-names.js';
 import { CommitterError } from '../../core/errors.js';
+import { removedUris } from '../../core/job/removals.js';
 import { formatUri, isWithin, joinKey, parentKey, quote, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
 import { Limit } from '../support/limit.js';
@@ -96,8 +97,8 @@ class Table {
         this.#partitions.set(decodedName(path), (this.#partitions.get(decodedName(path)) ?? 0) + 1);
       }
     }
-    const { files = [], directories = [] } = job.record.removals ?? {};
-    this.#removed = new Set([...files, ...directories].map((path) => this.uriOf(path).key));
+    const { files, directories } = removedUris(job.destination, job.record.removals);
+    this.#removed = new Set([...files, ...directories].map(({ key }) => key));
   }
 
   uriOf(path: string): StoreUri {

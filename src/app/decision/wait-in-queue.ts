@@ -1,11 +1,12 @@
 import { CommitterError, msg } from '../../core/errors.js';
+import { removedUris } from '../../core/job/removals.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { idOf, type Neighbours } from '../../core/queue/listing.js';
 import { areasOverlap, withReads, type Dependencies } from '../../core/queue/rules.js';
 import { Scope } from '../../core/queue/scope.js';
 import { isExclusive } from '../../core/records/job-record.js';
 import { symlinkManifest } from '../../core/records/manifest.js';
-import { joinKey, parentKey } from '../../core/uri.js';
+import { joinKey, parentKey, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
 import { repairJob } from '../repair/repair-job.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -109,18 +110,20 @@ export async function passGates(
 export async function scopeOf(job: Job, outputs: OutputKeys): Promise<Scope> {
   const { destination, record } = job;
   const scope = new Scope(record.options.conflictMode === 'append' ? [] : await directoriesOf(job, outputs));
-  const add = (path: string, isShallow: boolean): void => {
-    scope.add({ uri: { ...destination, key: joinKey(destination.key, path) }, isShallow });
+  const addParentOf = (uri: StoreUri): void => {
+    scope.add({ uri: { ...uri, key: parentKey(uri.key) }, isShallow: true });
   };
-  for (const path of record.removals?.directories ?? []) add(path, false);
-  for (const path of record.removals?.files ?? []) add(parentKey(path), true);
+  const removed = removedUris(destination, record.removals);
+  for (const uri of removed.directories) scope.add({ uri, isShallow: false });
+  for (const uri of removed.files) addParentOf(uri);
   for await (const { keys, scheme, bucket } of outputs.blocks()) {
     for (const key of new Set(keys.map(parentKey)))
       scope.add({ uri: { scheme, bucket, key }, isShallow: true });
   }
   // Manifests cover all partitions. An overwrite must not delete files that another job is about to list.
-  if (record.options.publishManifest === true) add(parentKey(symlinkManifest.name), true);
+  if (record.options.publishManifest === true)
+    addParentOf({ ...destination, key: joinKey(destination.key, symlinkManifest.name) });
   // A job without files still replaces the success marker.
-  if ([...scope].length === 0) add('', true);
+  if ([...scope].length === 0) scope.add({ uri: destination, isShallow: true });
   return scope;
 }

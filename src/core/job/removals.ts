@@ -1,5 +1,6 @@
 import { CommitterError } from '../errors.js';
 import { compareUtf8, utf8Length } from '../text/utf8.js';
+import { joinKey, type StoreUri } from '../uri.js';
 
 /** What a job deletes at its commit in any conflict mode. All paths are relative to the job's destination. */
 export interface Removals {
@@ -35,4 +36,13 @@ export function mergeRemovals(a: Removals, b: Removals): Removals {
 
 export function countRemovals({ files, directories }: Removals): number {
   return files.length + directories.length;
+}
+
+/** The locations that a job's removals name. */
+export function removedUris(
+  destination: StoreUri,
+  { files, directories }: Removals = noRemovals,
+): { readonly files: readonly StoreUri[]; readonly directories: readonly StoreUri[] } {
+  const resolve = (path: string): StoreUri => ({ ...destination, key: joinKey(destination.key, path) });
+  return { files: files.map(resolve), directories: directories.map(resolve) };
 }

@@ -118,7 +118,7 @@ export const lostUpdateScenarios: readonly Scenario[] = [
       await readyJob(stage, { ...readTable(stage, true).options, token: 'compaction', daemon: 0 }, ['a-new']);
       await readyJob(stage, { token: 'append', daemon: 1 }, ['b-new']);
     },
-    run: commitTogether,
+    run: raceToCommit,
     check(stage) {
       const [compaction, appended] = stage.drivers.map(({ told }) => told === 'committed');
       if (compaction === true && appended === true) expectRows(stage, ['a', 'b'], 'after both commits');
@@ -140,14 +140,14 @@ export const lostUpdateScenarios: readonly Scenario[] = [
           ['n'],
         );
     },
-    run: commitTogether,
+    run: raceToCommit,
     check({ drivers, checks }) {
       if (drivers.every(({ told }) => told === 'committed')) checks.violate('both increments were committed');
     },
   },
 ];
 
-async function commitTogether(stage: Stage): Promise<void> {
+async function raceToCommit(stage: Stage): Promise<void> {
   await Promise.all(
     stage.drivers.map(async (driver) => {
       await stage.moments(20);
