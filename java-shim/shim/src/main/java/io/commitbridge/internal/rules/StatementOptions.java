@@ -93,7 +93,7 @@ final class StatementOptions {
   }
 
   /**
-   * With Hive support, Spark before 4.3 runs no hint rule of an extension, and has discarded the
+   * With Hive support, Spark 4.2 runs no hint rule of an extension, and has discarded the
    * options of a Hive table before any other rule. So the start of the insert is parsed again.
    */
   static LogicalPlan recoverDiscarded(SparkSession session, LogicalPlan plan) {
