@@ -1,8 +1,7 @@
 import type { ListedDirectories } from '../../core/destination/listed-directories.js';
 import { isCommitterError } from '../../core/errors.js';
 import { damageKey, type DamageName } from '../../core/layout/damage-layout.js';
-import { intentFor } from '../../core/queue/layout.js';
-import { areasOverlap } from '../../core/queue/rules.js';
+import { intentFor, areasOverlap } from '../../core/queue/rules.js';
 import { recordedUri } from '../../core/queue/spellings.js';
 import { decodeDamage, type DamageEntry, type DamageRecord } from '../../core/records/damage-record.js';
 import { formatUri, parseUri } from '../../core/uri.js';

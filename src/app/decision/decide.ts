@@ -20,7 +20,7 @@ import { keyHashesOf } from '../reruns/receipts.js';
 import { allDone } from '../support/map-limit.js';
 import type { NamedWinners } from '../task-records/task-records.js';
 import { awaitDriver, whileUndecided } from './await-driver.js';
-import { scopeOf, passGates, waitInQueue } from './wait-in-queue.js';
+import { passGates, waitInQueue } from './wait-in-queue.js';
 import { finishComparison, withoutKeptDirectories } from './compare-reads.js';
 import { judgeConflicts } from './conflicts.js';
 import type { DecisionContext } from './context.js';
@@ -167,8 +167,7 @@ async function queueAndJudge(
     return undefined;
   const key = job.record.options.idempotencyKey;
   const directory = directoryRead(job.root.uri, job.destination, named.read);
-  return waitInQueue(ctx, turn, {
-    scope: await scopeOf(job, winners.keys),
+  return waitInQueue(ctx, turn, winners.keys, {
     mayGrow: named.byHand === true,
     ...keyHashesOf(job, key),
     hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),

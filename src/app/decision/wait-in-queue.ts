@@ -2,9 +2,8 @@ import { CommitterError, msg } from '../../core/errors.js';
 import { removedUris } from '../../core/job/removals.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { idOf, type Neighbours } from '../../core/queue/listing.js';
-import { areasOverlap, withReads, type Dependencies } from '../../core/queue/rules.js';
+import { isExclusive, areasOverlap, withReads, type Dependencies } from '../../core/queue/rules.js';
 import { Scope } from '../../core/queue/scope.js';
-import { isExclusive } from '../../core/records/job-record.js';
 import { symlinkManifest } from '../../core/records/manifest.js';
 import { joinKey, parentKey, type StoreUri } from '../../core/uri.js';
 import type { Job } from '../records/job.js';
@@ -26,14 +25,16 @@ import type { OutputKeys } from './output-keys.js';
  *
  * @returns `undefined` if another call decided the job meanwhile.
  */
-export function waitInQueue<T>(
+export async function waitInQueue<T>(
   ctx: DecisionContext,
   turn: Turn,
-  request: Omit<TurnRequest<T>, 'repair' | 'checkBlocker' | 'isStillWanted'>,
+  outputs: OutputKeys,
+  request: Omit<TurnRequest<T>, 'scope' | 'repair' | 'checkBlocker' | 'isStillWanted'>,
 ): Promise<T | undefined> {
   const repairs = new Repairs(ctx, turn, request);
   return waitForTurn(ctx, turn, {
     ...request,
+    scope: await scopeOf(turn.job, outputs),
     repair: (neighbours) => repairs.run(neighbours),
     checkBlocker: (blocker) => repairs.throwIfFailed(blocker),
     isStillWanted: (pause) => whileUndecided(ctx, turn, pause),
@@ -107,7 +108,7 @@ export async function passGates(
 }
 
 /** The directories that receive the job's files, and those in which it deletes or forbids existing files. */
-export async function scopeOf(job: Job, outputs: OutputKeys): Promise<Scope> {
+async function scopeOf(job: Job, outputs: OutputKeys): Promise<Scope> {
   const { destination, record } = job;
   const scope = new Scope(record.options.conflictMode === 'append' ? [] : await directoriesOf(job, outputs));
   const addParentOf = (uri: StoreUri): void => {

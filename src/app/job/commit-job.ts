@@ -9,7 +9,7 @@ import { hasEnded, type JobState } from '../../core/job/job-state.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import type { Change } from '../../core/records/change-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
-import { isExclusive } from '../../core/records/job-record.js';
+import { isExclusive } from '../../core/queue/rules.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import { abortLeftovers } from '../cleanup/sweep.js';
 import { tableWarnings } from '../damage/table-check.js';

@@ -1,6 +1,7 @@
 import { CommitterError, msg } from '../../core/errors.js';
 import { countRemovals, mergeRemovals, noRemovals, type Removals } from '../../core/job/removals.js';
-import { isExclusive, type JobRecord, type JobOptions } from '../../core/records/job-record.js';
+import type { JobRecord, JobOptions } from '../../core/records/job-record.js';
+import { isExclusive } from '../../core/queue/rules.js';
 import { settings } from '../../core/text/advice.js';
 import { inTime } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';

@@ -1,8 +1,8 @@
 import { CommitterError, isCommitterError, msg } from '../../core/errors.js';
 import type { JobToken } from '../../core/ids.js';
 import { isOpenCommit } from '../../core/job/job-state.js';
-import { intentFor, type GcLease } from '../../core/queue/layout.js';
-import { areasOverlap } from '../../core/queue/rules.js';
+import type { GcLease } from '../../core/queue/layout.js';
+import { intentFor, areasOverlap } from '../../core/queue/rules.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { Decision } from '../../core/records/decision.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';

@@ -33,15 +33,20 @@ import { anyRepair, callerId, quietCaller } from '../../core/queue/caller.js';
 import {
   closingKey,
   everywhere,
-  intentFor,
   intentKey,
   ticketKey,
   type QueueName,
   type Intent,
 } from '../../core/queue/layout.js';
 import type { Queue, Neighbours } from '../../core/queue/listing.js';
-import { departureRules, blockingRules, leaseMs, type Departure } from '../../core/queue/rules.js';
-import { isExclusive } from '../../core/records/job-record.js';
+import {
+  isExclusive,
+  intentFor,
+  departureRules,
+  blockingRules,
+  leaseMs,
+  type Departure,
+} from '../../core/queue/rules.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
 import { randomHex } from '../context.js';

@@ -2,6 +2,7 @@ import { CommitterError } from '../../core/errors.js';
 import type { QueueName } from '../../core/queue/layout.js';
 import { idOf, type QueuedJob, type Neighbours, type QueuedCall } from '../../core/queue/listing.js';
 import {
+  isExclusive,
   withReads,
   mustWaitFor,
   mayWaitFor,
@@ -14,7 +15,6 @@ import {
 } from '../../core/queue/rules.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { Wait } from '../../core/queue/wait.js';
-import { isExclusive } from '../../core/records/job-record.js';
 import type { Ticket } from '../../core/records/ticket.js';
 import { isWithin } from '../../core/uri.js';
 import { attemptOf } from '../records/job-attempt.js';
@@ -212,6 +212,7 @@ async function blocksUntilMs(ctx: TurnContext, root: Root, name: QueueName, nowM
 export function landsUntilMs(ctx: TurnContext, root: Root, job: QueuedJob): number {
   const endOf = (call: QueuedCall): number => {
     const blocks = blockingRules.done[kindOfCall(ctx, root, job, call)];
+    // `renewedMs` is the store's date of the call's newest entry.
     if (blocks === 'until its lease and a request expire')
       return call.renewedMs + leaseMs + ctx.options.requestBoundMs;
     return blocks === 'never' ? -Infinity : Infinity;

@@ -1,7 +1,8 @@
 import { isDataFile } from '../destination/data-objects.js';
 import type { Change } from '../records/change-record.js';
 import type { CommitDecision } from '../records/decision.js';
-import { forbidsOverwrites, isExclusive, type JobRecord } from '../records/job-record.js';
+import { forbidsOverwrites, type JobRecord } from '../records/job-record.js';
+import { isExclusive } from '../queue/rules.js';
 import type { Plan } from '../records/plan.js';
 import type { Receipt } from '../records/receipt.js';
 import { successMarkerName } from '../records/success-marker.js';

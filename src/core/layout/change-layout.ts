@@ -1,5 +1,6 @@
 import { isToken } from '../ids.js';
-import { everywhere, intentFor, type QueueName } from '../queue/layout.js';
+import { everywhere, type QueueName } from '../queue/layout.js';
+import { intentFor } from '../queue/rules.js';
 import { changesDirectory } from './staging-layout.js';
 import { joinKey, type StoreUri } from '../uri.js';
 

@@ -1,7 +1,6 @@
-import { sha256Hex } from '../records/canonical-json.js';
 import { isToken, type JobToken } from '../ids.js';
 import { queueDirectory } from '../layout/staging-layout.js';
-import { formatUri, joinKey, type StoreUri } from '../uri.js';
+import { joinKey } from '../uri.js';
 import { parseCaller, type Caller } from './caller.js';
 
 /**
@@ -30,8 +29,8 @@ export interface Intent {
   /** A hash of the job's destination. */
   readonly destination: string;
   /**
-   * The area is a directory that holds the commit's whole scope. It is written as short hashes of the bucket
-   * and of each path segment, so two areas overlap if one is a prefix of the other.
+   * A directory in which the commit may write or delete, as `intentFor` encodes it. A call may announce
+   * several.
    */
   readonly area: string;
   /** Set on a copy that assumes that the job's bucket is an alias of the reader's. It is never stored. */
@@ -47,19 +46,6 @@ export type QueueEntry = QueueName &
 
 /** The area of a commit with files outside its destination. It overlaps every other area. */
 export const everywhere = '';
-
-/**
- * Keeps an intent's file name well under the 255 bytes that a disk allows, because servers add suffixes to
- * temporary files. Deeper destinations use their ancestor at this depth.
- */
-const maxAreaDepth = 16;
-
-export function intentFor(destination: StoreUri, isExclusive: boolean): Intent {
-  const { scheme, bucket, key } = destination;
-  const segments = [`${scheme}:${bucket}`, ...(key === '' ? [] : key.split('/'))];
-  const hashes = segments.slice(0, maxAreaDepth).map((segment) => sha256Hex(segment).slice(0, 4));
-  return { isExclusive, destination: sha256Hex(formatUri(destination)).slice(0, 16), area: hashes.join('') };
-}
 
 /** The part of an area that is the same under every name of its bucket. */
 export function withoutBucket(area: string): string {

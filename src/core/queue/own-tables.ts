@@ -1,7 +1,7 @@
 import type { StoreUri } from '../uri.js';
-import { everywhere, intentFor } from './layout.js';
+import { everywhere } from './layout.js';
 import type { Queue } from './listing.js';
-import { areasOverlap } from './rules.js';
+import { intentFor, areasOverlap } from './rules.js';
 import { Scope, type ScopeDirectory } from './scope.js';
 
 /**

@@ -1,8 +1,11 @@
 // The rules of the commit queue. src/app/turn/call-turn.ts explains why they are safe.
 import type { JobState } from '../job/job-state.js';
+import { sha256Hex } from '../records/canonical-json.js';
+import type { JobRecord } from '../records/job-record.js';
 import type { KeyHashes, Ticket } from '../records/ticket.js';
+import { formatUri, type StoreUri } from '../uri.js';
 import type { Caller } from './caller.js';
-import { intentFor, type Intent, type QueueName } from './layout.js';
+import type { Intent, QueueName } from './layout.js';
 import type { Scope } from './scope.js';
 
 /** A store rejects a signed write that arrives later than this. */
@@ -14,7 +17,7 @@ const marginSeconds = 15;
  * `requestBoundMs`.
  */
 export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
-/** A call sends a signed request only if its intent in the queue was at most this old when it signed. */
+/** A call sends a signed request only if it last wrote its intent no more than this before the signing. */
 export const leaseMs = 10_000;
 
 /** Why a call leaves the commit queue. */
@@ -104,6 +107,32 @@ export const blockingRules = {
 
 // The rest of this file orders conflicting commits with Lamport's bakery algorithm (docs/decisions/0023).
 
+/**
+ * True if the job's commit deletes or forbids existing data, so that it must not run concurrently with
+ * another commit in the same directories.
+ */
+export function isExclusive({ options, removals }: JobRecord): boolean {
+  return options.conflictMode !== 'append' || removals !== undefined;
+}
+
+/**
+ * Keeps an intent's file name well under the 255 bytes that a disk allows, because servers add suffixes to
+ * temporary files. Deeper destinations use their ancestor at this depth.
+ */
+const maxAreaDepth = 16;
+
+/** An area is a short hash of the bucket and of each path segment, so a parent's area is a prefix. */
+export function intentFor(destination: StoreUri, exclusive: boolean): Intent {
+  const { scheme, bucket, key } = destination;
+  const segments = [`${scheme}:${bucket}`, ...(key === '' ? [] : key.split('/'))];
+  const hashes = segments.slice(0, maxAreaDepth).map((segment) => sha256Hex(segment).slice(0, 4));
+  return {
+    isExclusive: exclusive,
+    destination: sha256Hex(formatUri(destination)).slice(0, 16),
+    area: hashes.join(''),
+  };
+}
+
 export function areasOverlap(
   own: readonly Pick<Intent, 'area'>[],
   others: readonly Pick<Intent, 'area'>[],
@@ -116,7 +145,7 @@ export function areasOverlap(
  * {@link conflicts}.
  */
 export function mayConflict(own: readonly Intent[], others: readonly Intent[]): boolean {
-  return [...own, ...others].some(({ isExclusive }) => isExclusive) && areasOverlap(own, others);
+  return [...own, ...others].some((intent) => intent.isExclusive) && areasOverlap(own, others);
 }
 
 /** What makes a commit wait for appends too. Intents do not show it, so other commits pay nothing for it. */

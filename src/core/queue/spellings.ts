@@ -1,5 +1,6 @@
 import type { StoreUri } from '../uri.js';
-import { everywhere, intentFor, withoutBucket, type Intent } from './layout.js';
+import { everywhere, withoutBucket, type Intent } from './layout.js';
+import { intentFor } from './rules.js';
 import { Scope } from './scope.js';
 
 type Bucket = Pick<StoreUri, 'scheme' | 'bucket'>;

@@ -95,14 +95,6 @@ export interface JobRecord {
   readonly removals?: Removals | undefined;
 }
 
-/**
- * True if the job's commit deletes or forbids existing data, so that it must not run concurrently with
- * another commit in the same directories.
- */
-export function isExclusive({ options, removals }: JobRecord): boolean {
-  return options.conflictMode !== 'append' || removals !== undefined;
-}
-
 const format = 'commitbridge/job/1';
 /**
  * Removals have their own format number, so that an older daemon rejects the record instead of ignoring them.

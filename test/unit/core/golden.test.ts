@@ -5,14 +5,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { decodeUpload, encodeUpload } from '../../../src/adapters/uploads/upload-description.js';
 import type { JobToken, TaskName } from '../../../src/core/ids.js';
 import { anyRepair, callerId, parseCaller, quietCaller } from '../../../src/core/queue/caller.js';
-import {
-  closingKey,
-  everywhere,
-  gcLeaseKey,
-  intentFor,
-  intentKey,
-  ticketKey,
-} from '../../../src/core/queue/layout.js';
+import { closingKey, everywhere, gcLeaseKey, intentKey, ticketKey } from '../../../src/core/queue/layout.js';
+import { intentFor } from '../../../src/core/queue/rules.js';
 import { Scope } from '../../../src/core/queue/scope.js';
 import {
   decodeAttemptRecord,

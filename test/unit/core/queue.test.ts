@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JobToken } from '../../../src/core/ids.js';
 import { callerId, quietCaller } from '../../../src/core/queue/caller.js';
-import { intentFor, intentKey, parseQueueKey, ticketKey } from '../../../src/core/queue/layout.js';
-import { mayConflict } from '../../../src/core/queue/rules.js';
+import { intentKey, parseQueueKey, ticketKey } from '../../../src/core/queue/layout.js';
+import { intentFor, mayConflict } from '../../../src/core/queue/rules.js';
 import { Scope, type ScopeDirectory } from '../../../src/core/queue/scope.js';
 
 const uriOf = (key: string) => ({ scheme: 's3', bucket: 'lake', key });
