@@ -72,7 +72,7 @@ export class Publication {
     const { known, job } = this;
     // A second pass means that another call works on the job too, so it reads everything from the store.
     this.known = { decidedHere: false };
-    const published = await this.turn.beginPublishing(from === 'published');
+    const published = await this.turn.beginPublishing(from === 'published', known.decidedHere);
     const overtaken = (error: unknown): Promise<'stopped'> => this.#throwUnlessOvertaken(error, from);
     const commit = await this.#load(known, decision, published).catch(overtaken);
     if (commit === 'stopped') return job.decidedBy.readState();

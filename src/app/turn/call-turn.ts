@@ -6,20 +6,20 @@
  *
  * 1. A request expires. The engine's stores have no callable write, so a write goes through the fence, which
  *    first signs it (fence.ts). It then takes effect within the request bound (core/queue/rules.ts).
- * 2. A request is checked. After the signing, the call renews its lease if necessary. A new request then
- *    shows that the job has not ended (publication/delete-replaced.ts). So a call that stalls before the
- *    check sends nothing. One that stalls later has signed before the job ended.
+ * 2. A request is checked. After the signing, the call renews its lease if necessary. It then writes or reads
+ *    the outcome, which shows that the job has not ended (publication/delete-replaced.ts). So a call that
+ *    stalls before the check sends nothing. One that stalls later has signed before the job ended.
  * 3. The call's intent survives. {@link Turn.beginPublishing} awaits this entry in the commit queue, and the
  *    lease rewrites it. The call deletes the intent only as `departureRules` allows (rules.ts). Other calls
  *    delete it only once it blocks no job (waiting.ts). Each call has its own, so no retry can lose one.
  * 4. The next job sees the intent. That job writes its own intent, lists the queue, and draws a ticket with a
- *    higher number. Tickets name all directories of their jobs (decision/wait-in-queue.ts). A job that
- *    deletes is exclusive, so it conflicts with every job that writes to those directories (rules.ts).
+ *    higher number. Intents and tickets cover all directories of their jobs (decision/wait-in-queue.ts). A
+ *    job that deletes is exclusive, so it conflicts with every job that writes there (rules.ts).
  * 5. The next job waits (waiting.ts). {@link Turn.decideToCommit} requires that `blockingRules` has released
  *    every earlier conflicting job. For a job that is done, that is when the requests of step 2 have expired.
  *
- * A rollback's check is a HEAD that finds the job's own object, and the rollback itself waits for late
- * DELETEs and new files (late-requests.ts). Jobs with different staging roots share no queue. Also outside
+ * A rollback's check is a HEAD that finds the job's own object, and a rollback ends only once the requests of
+ * other calls have expired (late-requests.ts). Jobs with different staging roots share no queue. Also outside
  * the argument are:
  *
  * - The first manifests, and SetupJob's removal of an old success marker, which have only a condition.
@@ -62,9 +62,6 @@ import { shutDown } from './polling.js';
 /** A renewal that hangs must time out, so that its connection is free for the next one. */
 const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };
 
-/** For requests whose failure only makes other jobs wait longer. */
-const ignoreStoreError = ignoring();
-
 /** Deletes a job's records, in one batch with the given entries of the queue. */
 type CleanUp = (entries: readonly string[]) => void;
 
@@ -80,6 +77,7 @@ export class Turn {
   isFirst = false;
   readonly #caller: string;
   readonly #intent: Intent;
+  readonly #ticketKey: string;
   /** This call's intents, by object key. */
   readonly #intents = new Map<string, Intent>();
   readonly #lease: Lease;
@@ -110,6 +108,7 @@ export class Turn {
     );
     this.fence = new Fence(ctx, this.#lease);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
+    this.#ticketKey = ticketKey(job.root.staging.key, this.name);
     const request = attendance?.hasCaller() === true ? attendance.request : undefined;
     const { daemon, driver } = ctx.host ?? {};
     this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, request, daemon, driver });
@@ -153,7 +152,7 @@ export class Turn {
       await turn.#announced;
       return await work(turn);
     } finally {
-      await turn.#return().catch(ignoreStoreError);
+      await turn.#return().catch(ignoring());
     }
   }
 
@@ -197,12 +196,17 @@ export class Turn {
   }
 
   /** Returns the check for the job's writes. A repair first adds an intent of its own to the shared one. */
-  async beginPublishing(isPublished: boolean): Promise<PublishedOutcome> {
+  async beginPublishing(isPublished: boolean, decidedHere: boolean): Promise<PublishedOutcome> {
     if (this.#quietKey !== undefined) throw shutDown();
     if (this.isRepair && this.#stage === 'unqueued') this.#announced = this.#announce(this.#intent);
     this.#stage = 'publishing';
     await this.#announced;
-    return new PublishedOutcome(this.job.decidedBy, isPublished);
+    // A call that resumes a job may outlive the call that has announced the job's other locations.
+    if (!decidedHere && this.job.record.options.allowOtherLocations) {
+      const { intents } = (await this.listAgain()).own;
+      if (intents.some(({ area }) => area === everywhere)) await this.widen();
+    }
+    return new PublishedOutcome(this.job, this.#lease, isPublished);
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
@@ -213,6 +217,7 @@ export class Turn {
 
   /** Begins to leave at once, because the next job may be waiting. */
   markJobDone(cleanUp?: CleanUp): void {
+    if (this.fence.senders > 0) throw new Error('a call was about to leave the queue while it sends writes');
     if (this.#stage !== 'returned') this.#stage = 'done';
     this.ctx.background.start('leave the commit queue', () => this.#return(cleanUp).catch(() => undefined));
   }
@@ -254,16 +259,12 @@ export class Turn {
   async #markQuiet(): Promise<void> {
     if (this.#quietKey !== undefined || this.#ownKeys.length === 0) return;
     this.#quietKey = intentKey(this.job.root.staging.key, this.name, this.#intent, quietCaller(this.#caller));
-    await this.#put(this.#quietKey).catch(ignoreStoreError);
+    await this.#put(this.#quietKey).catch(ignoring());
   }
 
   get #ownKeys(): string[] {
     const keys = [...this.#intents.keys(), this.#closingKey, this.#quietKey];
     return keys.filter((key) => key !== undefined).filter((key) => !key.endsWith(anyRepair));
-  }
-
-  get #ticketKey(): string {
-    return ticketKey(this.job.root.staging.key, this.name);
   }
 
   #announce(intent: Intent, caller: string = this.#caller): Promise<unknown> {

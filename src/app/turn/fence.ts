@@ -1,5 +1,5 @@
 import { groupsOf } from '../../core/collections/groups-of.js';
-import { leaseMs, signatureSeconds, type Requests } from '../../core/queue/rules.js';
+import { leaseMs, signatureSeconds, youngCallMs, type Requests } from '../../core/queue/rules.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import type { Clock } from '../../ports/clock.js';
 import {
@@ -21,7 +21,7 @@ import {
   type Write,
 } from '../../ports/signed-writes.js';
 import type { Context } from '../context.js';
-import type { JobAttempt } from '../records/job-attempt.js';
+import type { Job } from '../records/job.js';
 import type { Stored } from '../records/record-store.js';
 import type { GroupLimit } from '../support/group-limit.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -63,15 +63,19 @@ interface Pending<T> {
   writes: Signed[];
 }
 
-/** Tracks when a call last wrote its intents. */
+/** Tracks when a call began, and when it last wrote its intents. */
 export class Lease {
+  readonly isOld: () => boolean;
   #renewed = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
 
   constructor(
     private readonly clock: Clock,
     private readonly writeIntents: () => Promise<unknown>,
-  ) {}
+  ) {
+    const began = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
+    this.isOld = () => this.#ageMs(began) > youngCallMs;
+  }
 
   /** The lease counts from the start of the write, because the store may use any later time as its date. */
   async renew(writeIntents: () => Promise<unknown>): Promise<void> {
@@ -83,19 +87,19 @@ export class Lease {
   /** A call that wakes from a stall must renew its lease before it sends a request that it has signed. */
   async hold(): Promise<void> {
     // A renewal that is in flight may have begun too long before the signing. The next one begins after it.
-    for (let tries = 0; tries < 2 && this.#ageMs > heldMs; tries++)
+    for (let tries = 0; tries < 2 && this.#ageMs() > heldMs; tries++)
       await (this.#renewing ??= this.renew(this.writeIntents).finally(() => (this.#renewing = undefined)));
   }
 
   /** Uses both clocks: the monotonic one stops in a suspended machine, and the wall clock can be set back. */
-  get #ageMs(): number {
-    const { clock } = this;
-    return Math.max(clock.monotonicMs() - this.#renewed.monotonicMs, clock.nowMs() - this.#renewed.wallMs);
+  #ageMs({ monotonicMs, wallMs } = this.#renewed): number {
+    return Math.max(this.clock.monotonicMs() - monotonicMs, this.clock.nowMs() - wallMs);
   }
 }
 
 /** Signs, checks and sends the requests with which one call changes a destination. */
 export class Fence {
+  senders = 0;
   #inFlight = 0;
   /** When a request of each kind last went unanswered. */
   readonly #unansweredMs = { write: -Infinity, complete: -Infinity };
@@ -121,7 +125,12 @@ export class Fence {
   }
 
   /** Sends the writes of all items, in as many rounds as they need. Returns false if a check has failed. */
-  async sendAll<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
+  sendAll<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
+    this.senders++;
+    return this.#sendRounds(items, how).finally(() => this.senders--);
+  }
+
+  async #sendRounds<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
     const { concurrency = 1, limit, throttle } = how;
     let left = items.map((item): Pending<T> => ({ item, expiries: 0, delays: 0, writes: [] }));
     for (let round = 1; left.length > 0; round++) {
@@ -245,15 +254,21 @@ export class PublishedOutcome {
 
   /** @param isReached this call has found the job published, or has made it so. */
   constructor(
-    private readonly deciding: JobAttempt,
+    private readonly job: Job,
+    private readonly lease: Lease,
     public isReached: boolean,
   ) {}
 
   /** The outcome is write-once, so another call or a rollback may win. Waiters get the result or error. */
   async write(at: string): Promise<void> {
     this.#mayBeSent = true;
-    const writing = this.deciding.createOutcome({ outcome: 'published', at }).then((stored) => {
+    const writing = this.job.decidedBy.createOutcome({ outcome: 'published', at }).then(async (stored) => {
       if (stored.status !== 'created') return undefined;
+      // After a long stall, the key may be free because gc has purged the job. gc deletes job.json first.
+      if (this.lease.isOld() && (await this.job.readJob())?.hmacKey !== this.job.record.hmacKey) {
+        await this.job.records.deleteUnchanged(this.job.decidedBy.layout.outcome, stored.etag);
+        return undefined;
+      }
       this.isReached = true;
       return stored;
     });
@@ -276,7 +291,7 @@ export class PublishedOutcome {
   /** Returns the outcome from a request that begins now or later, and so after the caller has signed. */
   async current(): Promise<Seen> {
     if (!this.isReached && !this.#mayBeSent) return this.whenWritten();
-    return (await this.whenReached()) ? this.deciding.readOutcome() : undefined;
+    return (await this.whenReached()) ? this.job.decidedBy.readOutcome() : undefined;
   }
 
   async holds(): Promise<boolean> {

@@ -19,6 +19,8 @@ const marginSeconds = 15;
 export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
 /** A call sends a signed request only if it last wrote its intent no more than this before the signing. */
 export const leaseMs = 10_000;
+/** gc keeps an ended job for an hour or more, so it cannot have purged the job of a younger call. */
+export const youngCallMs = 15 * 60_000;
 
 /** Why a call leaves the commit queue. */
 export type Departure =

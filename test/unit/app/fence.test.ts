@@ -1,10 +1,10 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { Fence, PublishedOutcome, type Fenced } from '../../../src/app/turn/fence.js';
+import { Fence, Lease, PublishedOutcome, type Fenced } from '../../../src/app/turn/fence.js';
 import { GroupLimit } from '../../../src/app/support/group-limit.js';
 import type { Context } from '../../../src/app/context.js';
 import type { Commit } from '../../../src/app/publication/commit.js';
 import { writeMarker } from '../../../src/app/publication/success-marker.js';
-import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
+import type { Job } from '../../../src/app/records/job.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { StoreError, type ObjectRef, type ObjectStore } from '../../../src/ports/object-store.js';
 
@@ -146,7 +146,11 @@ it.each([
       return { status, value: { outcome } };
     };
     const job = { createOutcome: answer('put', 'published'), readOutcome: answer('get', 'done') };
-    const published = new PublishedOutcome(job as unknown as JobAttempt, false);
+    const published = new PublishedOutcome(
+      { decidedBy: job } as unknown as Job,
+      new Lease(ctx.clock, async () => undefined),
+      false,
+    );
     const checks = Promise.all([published.holds(), published.holds()]);
     await published.firstWaiter;
     expect(requests).toEqual([]);

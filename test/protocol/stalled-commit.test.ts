@@ -1,0 +1,103 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { MemoryObjectStore } from '../../src/adapters/memory/memory-object-store.js';
+import { SystemClock } from '../../src/adapters/system/clock.js';
+import { collectGarbage } from '../../src/app/gc/collect-garbage.js';
+import {
+  bucket,
+  closeAllDaemons,
+  expectError,
+  newDestination,
+  smallParts,
+  startMemoryDaemon,
+  TestJob,
+  type MemoryDaemonOptions,
+  type StoreCall,
+} from '../support/memory-daemon/index.js';
+import { append, ReadyJob, replace, SharedTable } from '../support/memory-daemon/shared-table.js';
+
+const day = 86_400_000;
+
+let skippedMs: number;
+let memory: MemoryObjectStore;
+let table: SharedTable;
+
+beforeEach(() => {
+  skippedMs = 0;
+  memory = new MemoryObjectStore({ buckets: [bucket], capabilities: smallParts, clock: { nowMs } });
+  table = new SharedTable(memory, newDestination());
+});
+afterEach(closeAllDaemons);
+
+function nowMs(): number {
+  return Date.now() + skippedMs;
+}
+
+/** As in a suspended machine, only the wall clock skips time. */
+function start(options: MemoryDaemonOptions = {}) {
+  return startMemoryDaemon({ memory, clock: Object.assign(new SystemClock(), { nowMs }), ...options });
+}
+
+/** Each of these appends gives the file `a` the same ETag. */
+async function appendSameBytes(options?: MemoryDaemonOptions): Promise<ReadyJob> {
+  const daemon = await start(options);
+  const job = new TestJob(daemon.client, memory, { destination: table.destination });
+  await job.setup(append);
+  await job.runTask(0, { a: 'same' });
+  return new ReadyJob(daemon, job);
+}
+
+async function stallOverwrite() {
+  await (await appendSameBytes()).job.commit();
+  const overwrite = await table.job(['b'], replace, { on: await start() });
+  const resume = await overwrite.commitUntil(({ op, key }) => op === 'put' && key.endsWith('/outcome.json'));
+  return { job: overwrite.job, resume };
+}
+
+it('a call that wakes after gc has purged its job does not delete the file of a later job', async () => {
+  const { job, resume } = await stallOverwrite();
+  const other = await start();
+  await job.through(other.client).commit();
+  await other.idle();
+  skippedMs += 8 * day;
+  await collectGarbage(other.app.context, { olderThanMs: day, ttlMs: 7 * day, dryRun: false });
+  expect(job.fact('outcome.json')).toBeUndefined();
+  await (await appendSameBytes()).job.commit();
+
+  const resumed = resume();
+  await Promise.allSettled([resumed]);
+  expect(table.names()).toEqual(['a', 'b']);
+  expect(job.fact('outcome.json')).toBeUndefined();
+  await expectError(resumed, 'RECORD_UNREADABLE', /no longer exists/);
+});
+
+it('a call that wakes after days finishes its job if nobody else has', async () => {
+  const { resume } = await stallOverwrite();
+  skippedMs += 8 * day;
+  await resume();
+  expect(table.names()).toEqual(['b']);
+});
+
+it('a job waits for the stalled retry of an overwrite that deletes outside its destination', async () => {
+  const patient = { requestBoundMs: 2_000_000, recovery: { afterMs: 3_000_000 } };
+  const isDelete = ({ op, key }: StoreCall) => op === 'delete' && key.endsWith('/a');
+  await (await appendSameBytes()).job.commit();
+  const first = await new SharedTable(memory, newDestination()).job(
+    ['b'],
+    {
+      ...replace,
+      conflictScope: 'CONFLICT_SCOPE_PATHS',
+      conflictPaths: [table.destination],
+      allowOtherLocations: true,
+    },
+    { on: await start(patient) },
+  );
+  const resumeFirst = await first.commitUntil(isDelete);
+  const other = await start(patient);
+  const resumeRetry = await new ReadyJob(other, first.job.through(other.client)).commitUntil(isDelete);
+  await resumeFirst();
+  await first.daemon.idle();
+
+  const { done } = await (await appendSameBytes(patient)).commitUntilWaiting();
+  await Promise.all([resumeRetry(), done]);
+  expect(table.names()).toEqual(['a']);
+});
