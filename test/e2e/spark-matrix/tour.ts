@@ -45,6 +45,21 @@ export function tour(version: SparkVersion, more: (stage: () => Stage) => void):
     expect(copies).toHaveLength(isHive && !hasAllRules ? 5 : 0);
   });
 
+  it.each(hasAllRules ? ['using csv', 'stored as textfile'] : ['using csv'])(
+    'the key of a statement applies to a table %s, until the application truncates that table',
+    async (format) => {
+      const table = `keyed_${format.split(' ').at(-1)}`;
+      const hinted = `insert into ${table} select /*+ COMMITBRIDGE_KEY('monday') */ 1`;
+      const withOption = `insert into ${table} with ('commitbridge.job.idempotency-key' = 'monday') select 1`;
+      const rerun = version.spark.startsWith('3.') ? hinted : withOption;
+      const all = `select * from ${table}`;
+      expect(await stage.sql(`create table ${table} (id int) ${format}`, hinted, rerun, all)).toEqual([
+        '[1]',
+      ]);
+      expect(await stage.sql(`truncate table ${table}`, rerun, all)).toEqual(['[1]']);
+    },
+  );
+
   it('the driver names the rules that do not support this Spark', () => {
     const rules = new Set(stage.spark.log.match(/(?<=the rule commitbridge\.spark\.)\S+/g));
     expect([...rules].sort()).toEqual(hasAllRules ? [] : ['hive-writes', 'save-modes']);

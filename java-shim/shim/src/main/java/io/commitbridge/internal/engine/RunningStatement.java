@@ -2,7 +2,6 @@ package io.commitbridge.internal.engine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.Command;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -21,11 +20,6 @@ public final class RunningStatement {
   public RunningStatement(SparkSession session) {
     id = session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ID_KEY());
     this.session = session;
-  }
-
-  /** Spark 3.3 has no root id, and {@link #writes} must work there too. */
-  private String rootId() {
-    return session.sparkContext().getLocalProperty(SQLExecution.EXECUTION_ROOT_ID_KEY());
   }
 
   /** Returns the statement's file source writes. Spark 4 runs a multi-insert as one statement. */
@@ -69,11 +63,6 @@ public final class RunningStatement {
   /** Returns the statement's execution, or null if Spark has none. */
   public QueryExecution execution() {
     return id == null ? null : SQLExecution.getQueryExecution(Long.parseLong(id));
-  }
-
-  /** Whether another statement has started this one. */
-  public boolean isNested() {
-    return !Objects.equals(id, rootId());
   }
 
   /** Returns the plan of the outermost statement, or null if Spark no longer has it. */

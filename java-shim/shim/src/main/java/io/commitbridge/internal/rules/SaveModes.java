@@ -5,13 +5,16 @@ import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.RunningStatement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkContext;
 import org.apache.spark.internal.io.FileCommitProtocol;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.execution.SQLExecution;
 import org.apache.spark.sql.execution.command.InsertIntoDataSourceDirCommand;
 import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
 import org.slf4j.Logger;
@@ -86,9 +89,19 @@ public final class SaveModes {
    */
   private static boolean mayCreateTable(
       InsertIntoHadoopFsRelationCommand write, RunningStatement statement) {
-    return statement.isNested() && write.catalogTable().isEmpty()
+    return isNested() && write.catalogTable().isEmpty()
         && write.staticPartitions().isEmpty()
         && !(statement.root() instanceof InsertIntoDataSourceDirCommand);
+  }
+
+  /**
+   * Whether another statement has started the running one. Spark 3.3 has no root id, and each rule
+   * whose classes name that key is off there. So no class that other rules use may name the key.
+   */
+  private static boolean isNested() {
+    SparkContext context = SparkSession.active().sparkContext();
+    return !Objects.equals(context.getLocalProperty(SQLExecution.EXECUTION_ID_KEY()),
+        context.getLocalProperty(SQLExecution.EXECUTION_ROOT_ID_KEY()));
   }
 
   /** Returns the directory names of the partition columns whose values the statement gives. */
