@@ -53,14 +53,18 @@ async function stallOverwrite() {
   return { job: overwrite.job, resume };
 }
 
-it('a call that wakes after gc has purged its job does not delete the file of a later job', async () => {
-  const { job, resume } = await stallOverwrite();
+async function finishAndPurge(job: TestJob): Promise<void> {
   const other = await start();
   await job.through(other.client).commit();
   await other.idle();
   skippedMs += 8 * day;
   await collectGarbage(other.app.context, { olderThanMs: day, ttlMs: 7 * day, dryRun: false });
   expect(job.fact('outcome.json')).toBeUndefined();
+}
+
+it('a call that wakes after gc has purged its job does not delete the file of a later job', async () => {
+  const { job, resume } = await stallOverwrite();
+  await finishAndPurge(job);
   await (await appendSameBytes()).job.commit();
 
   const resumed = resume();
@@ -68,6 +72,22 @@ it('a call that wakes after gc has purged its job does not delete the file of a 
   expect(table.names()).toEqual(['a', 'b']);
   expect(job.fact('outcome.json')).toBeUndefined();
   await expectError(resumed, 'RECORD_UNREADABLE', /no longer exists/);
+});
+
+it('a call that wakes after gc has purged its job does not trust an outcome that another such call writes', async () => {
+  await (await appendSameBytes()).job.commit();
+  const overwrite = await table.job(['b'], replace, { on: await start() });
+  const { job } = overwrite;
+  const resume = await overwrite.commitUntil(({ op, key }) => op === 'delete' && key.endsWith('/a'));
+  const [key, published] = [...memory.entries(bucket)].find(([name]) =>
+    name.endsWith(`${job.token}/0/outcome.json`),
+  )!;
+  await finishAndPurge(job);
+  await (await appendSameBytes()).job.commit();
+  await memory.put({ bucket, key }, published.body, {});
+
+  await Promise.allSettled([resume()]);
+  expect(table.names()).toEqual(['a', 'b']);
 });
 
 it('a call that wakes after days finishes its job if nobody else has', async () => {

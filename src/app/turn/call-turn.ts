@@ -6,26 +6,25 @@
  *
  * 1. A request expires. The engine's stores have no callable write, so a write goes through the fence, which
  *    first signs it (fence.ts). It then takes effect within the request bound (core/queue/rules.ts).
- * 2. A request is checked. After the signing, the call renews its lease if necessary. It then writes or reads
- *    the outcome, which shows that the job has not ended (publication/delete-replaced.ts). So a call that
- *    stalls before the check sends nothing. One that stalls later has signed before the job ended.
+ * 2. A request is checked (publication/delete-replaced.ts). After the signing, the call renews its lease if
+ *    necessary. It then writes or reads the outcome, and an old call also rules out a purge by gc. A call
+ *    that stalls before this check sends nothing. One that stalls later has signed before the job ended.
  * 3. The call's intent survives. {@link Turn.beginPublishing} awaits this entry in the commit queue, and the
  *    lease rewrites it. The call deletes the intent only as `departureRules` allows (rules.ts). Other calls
- *    delete it only once it blocks no job (waiting.ts). Each call has its own, so no retry can lose one.
+ *    delete it only once it blocks no job (waiting.ts). Every call that publishes has an intent of its own.
  * 4. The next job sees the intent. That job writes its own intent, lists the queue, and draws a ticket with a
  *    higher number. Intents and tickets cover all directories of their jobs (decision/wait-in-queue.ts). A
- *    job that deletes is exclusive, so it conflicts with every job that writes there (rules.ts).
+ *    job that replaces files is exclusive, so it conflicts with every job that writes there (rules.ts).
  * 5. The next job waits (waiting.ts). {@link Turn.decideToCommit} requires that `blockingRules` has released
  *    every earlier conflicting job. For a job that is done, that is when the requests of step 2 have expired.
  *
- * A rollback's check is a HEAD that finds the job's own object, and a rollback ends only once the requests of
- * other calls have expired (late-requests.ts). Jobs with different staging roots share no queue. Also outside
- * the argument are:
+ * Jobs with different staging roots share no queue. Also outside the argument are:
  *
- * - The first manifests, and SetupJob's removal of an old success marker, which have only a condition.
+ * - A rollback. It deletes only its own job's files, and the rollback itself waits (late-requests.ts).
+ * - The first manifests and the removal of an old success marker, which rely on their conditions.
  * - Real directories, which a store deletes only if they are empty.
  * - A disk, which checks the expiry in the daemon's own process, and a store that cannot presign.
- * - An operator's force. It can evict a job, and does not wait for the DELETE of a file in a directory's way.
+ * - An eviction by an operator, and a rollback after the DELETE of a file in a directory's way was signed.
  */
 import type { CommitDecision } from '../../core/records/decision.js';
 import { CommitProgress } from '../../core/job/progress.js';
@@ -45,6 +44,7 @@ import {
   departureRules,
   blockingRules,
   leaseMs,
+  sendingCalls,
   type Departure,
 } from '../../core/queue/rules.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
@@ -56,7 +56,7 @@ import type { Attendance } from './callers.js';
 import type { TurnContext } from './context.js';
 import { Lease, PublishedOutcome, Fence } from './fence.js';
 import { listEntries, findOwn, type Patience } from './list-queue.js';
-import { sendingCalls, Renewal } from './liveness.js';
+import { surroundingsOf, Renewal } from './liveness.js';
 import { shutDown } from './polling.js';
 
 /** A renewal that hangs must time out, so that its connection is free for the next one. */
@@ -101,10 +101,11 @@ export class Turn {
     readonly attendance?: Attendance,
   ) {
     this.progress = attendance?.progress ?? new CommitProgress();
-    // A call that has returned must not create its intents again.
     this.#lease = new Lease(
       ctx.clock,
+      // A call that has returned must not create its intents again.
       async () => this.#stage !== 'returned' && this.#putIntents({ isUrgent: true }),
+      async () => (await job.readJob())?.hmacKey === job.record.hmacKey,
     );
     this.fence = new Fence(ctx, this.#lease);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
@@ -206,7 +207,7 @@ export class Turn {
       const { intents } = (await this.listAgain()).own;
       if (intents.some(({ area }) => area === everywhere)) await this.widen();
     }
-    return new PublishedOutcome(this.job, this.#lease, isPublished);
+    return new PublishedOutcome(this.job.decidedBy, this.#lease, isPublished);
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
@@ -222,23 +223,26 @@ export class Turn {
     this.ctx.background.start('leave the commit queue', () => this.#return(cleanUp).catch(() => undefined));
   }
 
-  /** The only way out of the queue. A call that has stopped leaves once more when it returns. */
+  /** A call's only way out of the queue. A call that has stopped leaves once more when it returns. */
   async leave(departure: Departure, cleanUp?: CleanUp): Promise<void> {
-    const { ctx, fence } = this;
+    const { ctx, fence, job } = this;
+    const remove = async (keys: readonly string[]): Promise<void> => {
+      await job.records.deleteAll(keys, 1);
+    };
     const remains = departureRules[departure][fence.requests];
     const isBatched = cleanUp !== undefined && remains === 'nothing' && this.#isAlone && ctx.options.cleanup;
     cleanUp?.(isBatched ? [...this.#ownKeys, this.#ticketKey] : []);
     if (isBatched || remains === 'its intent') return;
     if (remains === 'a quiet intent') return this.#markQuiet();
-    if (remains === 'the other entries') return this.#delete(this.#ownKeys);
+    if (remains === 'the other entries') return remove(this.#ownKeys);
     if (remains === 'nothing, after the write expires')
       await ctx.clock.sleep(fence.landsWithinMs('write'), ctx.background.closing);
-    if (this.#isAlone) return this.#delete([...this.#ownKeys, this.#ticketKey]);
-    await this.#delete(this.#ownKeys);
+    if (this.#isAlone) return remove([...this.#ownKeys, this.#ticketKey]);
+    await remove(this.#ownKeys);
     // Keep the ticket while another call's request may land, so that other partitions' commits need not wait.
     const left = await listEntries(this.job.root, this.name);
-    if (left === undefined || sendingCalls(ctx, this.job.root, left).length > 0) return;
-    await this.#delete([...left.calls.flatMap((call) => (call.isRepair ? [] : call.keys)), this.#ticketKey]);
+    if (left === undefined || sendingCalls(surroundingsOf(ctx, this.job.root), left).length > 0) return;
+    await remove([...left.calls.flatMap((call) => (call.isRepair ? [] : call.keys)), this.#ticketKey]);
   }
 
   #return(cleanUp?: CleanUp): Promise<void> {
@@ -281,10 +285,6 @@ export class Turn {
 
   #put(key: string, call?: CallOptions): Promise<unknown> {
     return this.job.records.put(key, queueEntryBody, {}, call);
-  }
-
-  async #delete(keys: readonly string[]): Promise<void> {
-    await this.job.records.deleteAll(keys, 1);
   }
 
   async #list(call?: Patience): Promise<Neighbours> {

@@ -21,7 +21,7 @@ import {
   type Write,
 } from '../../ports/signed-writes.js';
 import type { Context } from '../context.js';
-import type { Job } from '../records/job.js';
+import type { JobAttempt } from '../records/job-attempt.js';
 import type { Stored } from '../records/record-store.js';
 import type { GroupLimit } from '../support/group-limit.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -37,6 +37,7 @@ export type Signed = Readonly<Record<typeof sender, Send>>;
 
 type Kind = 'write' | 'complete';
 type Recovery = 'retry' | 'done';
+type Seen = Stored<Outcome> | undefined;
 
 export interface Fenced<T> {
   /** What to send for an item, in order. It is asked again for each retry. */
@@ -63,18 +64,20 @@ interface Pending<T> {
   writes: Signed[];
 }
 
-/** Tracks when a call began, and when it last wrote its intents. */
+/** Tracks a call's age, and when the call last wrote its intents. */
 export class Lease {
-  readonly isOld: () => boolean;
+  /** The job of a call that has stalled for long may have ended, although no record says so any more. */
+  readonly isPurged: () => Promise<boolean>;
   #renewed = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
 
   constructor(
     private readonly clock: Clock,
     private readonly writeIntents: () => Promise<unknown>,
+    hasJob: () => Promise<boolean>,
   ) {
     const began = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
-    this.isOld = () => this.#ageMs(began) > youngCallMs;
+    this.isPurged = async () => this.#ageMs(began) > youngCallMs && !(await hasJob());
   }
 
   /** The lease counts from the start of the write, because the store may use any later time as its date. */
@@ -141,7 +144,7 @@ export class Fence {
         const shrinks = limit?.watch(size);
         const group = await this.#signSome(how, wanted);
         if (group.length < wanted.length) groups.push(wanted.filter((each) => !group.includes(each)));
-        if (!(await how.check())) return false;
+        if (!(await how.check()) || (await this.lease?.isPurged()) === true) return false;
         const next = await mapLimit(throttle?.paced(group) ?? group, concurrency, (each) =>
           this.#send(how, each, round, shrinks),
         );
@@ -237,8 +240,6 @@ export class Fence {
   }
 }
 
-type Seen = Stored<Outcome> | undefined;
-
 /**
  * The fence's check for every write after the point of no return: the job's outcome must be `published`. Any
  * call that ends the job replaces that outcome. Only {@link write} creates it, and all checks wait for that.
@@ -254,7 +255,7 @@ export class PublishedOutcome {
 
   /** @param isReached this call has found the job published, or has made it so. */
   constructor(
-    private readonly job: Job,
+    private readonly deciding: JobAttempt,
     private readonly lease: Lease,
     public isReached: boolean,
   ) {}
@@ -262,11 +263,10 @@ export class PublishedOutcome {
   /** The outcome is write-once, so another call or a rollback may win. Waiters get the result or error. */
   async write(at: string): Promise<void> {
     this.#mayBeSent = true;
-    const writing = this.job.decidedBy.createOutcome({ outcome: 'published', at }).then(async (stored) => {
+    const writing = this.deciding.createOutcome({ outcome: 'published', at }).then(async (stored) => {
       if (stored.status !== 'created') return undefined;
-      // After a long stall, the key may be free because gc has purged the job. gc deletes job.json first.
-      if (this.lease.isOld() && (await this.job.readJob())?.hmacKey !== this.job.record.hmacKey) {
-        await this.job.records.deleteUnchanged(this.job.decidedBy.layout.outcome, stored.etag);
+      if (await this.lease.isPurged()) {
+        await this.deciding.records.deleteUnchanged(this.deciding.layout.outcome, stored.etag);
         return undefined;
       }
       this.isReached = true;
@@ -291,7 +291,7 @@ export class PublishedOutcome {
   /** Returns the outcome from a request that begins now or later, and so after the caller has signed. */
   async current(): Promise<Seen> {
     if (!this.isReached && !this.#mayBeSent) return this.whenWritten();
-    return (await this.whenReached()) ? this.job.decidedBy.readOutcome() : undefined;
+    return (await this.whenReached()) ? this.deciding.readOutcome() : undefined;
   }
 
   async holds(): Promise<boolean> {

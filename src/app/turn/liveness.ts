@@ -1,6 +1,5 @@
-import { everywhere } from '../../core/queue/layout.js';
-import { siblingsOf, type QueuedJob, type Neighbours, type QueuedCall } from '../../core/queue/listing.js';
-import { entryKindOf, type EntryKind } from '../../core/queue/rules.js';
+import { siblingsOf, type QueuedJob, type Neighbours } from '../../core/queue/listing.js';
+import type { Surroundings } from '../../core/queue/rules.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { ProcessId } from '../../ports/host.js';
 import type { Context, RecoveryOptions } from '../context.js';
@@ -136,16 +135,10 @@ export function isOnLocalDisk({ host }: TurnContext, { uri, staging }: Root): bo
   );
 }
 
-export function kindOfCall(ctx: TurnContext, root: Root, job: QueuedJob, call: QueuedCall): EntryKind {
-  const writesLocally = (): boolean =>
-    job.intents.every(({ area }) => area !== everywhere) && isOnLocalDisk(ctx, root);
-  return entryKindOf(call, {
-    hasDiedOnLocalDisk: !call.isQuiet && hasEnded(ctx, call.daemon) && writesLocally(),
+export function surroundingsOf(ctx: TurnContext, root: Root): Surroundings {
+  return {
+    hasEnded: (process) => hasEnded(ctx, process),
+    isOnLocalDisk: () => isOnLocalDisk(ctx, root),
     hasLateCompletes: ctx.roots.all.some(({ store }) => store.capabilities.lateCompletes),
-  });
-}
-
-/** The calls of a job that may have a request in flight, or may still send one. */
-export function sendingCalls(ctx: TurnContext, root: Root, job: QueuedJob): QueuedCall[] {
-  return job.calls.filter((call) => kindOfCall(ctx, root, job, call) !== 'quiet');
+  };
 }

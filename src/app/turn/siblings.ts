@@ -1,5 +1,6 @@
 import { isOpenCommit, whyLeft } from '../../core/job/job-state.js';
 import { idOf, siblingsOf, type QueuedJob } from '../../core/queue/listing.js';
+import { sendingCalls } from '../../core/queue/rules.js';
 import { causeOf } from '../../core/records/outcome.js';
 import { readDecidingState } from '../records/deciding-states.js';
 import { attemptOf, type JobAttempt } from '../records/job-attempt.js';
@@ -11,7 +12,7 @@ import type { Turn } from './call-turn.js';
 import type { TurnContext } from './context.js';
 import { outwait } from './late-requests.js';
 import { listedName } from './list-queue.js';
-import { sendingCalls } from './liveness.js';
+import { surroundingsOf } from './liveness.js';
 import { Poller } from './polling.js';
 
 /**
@@ -27,9 +28,10 @@ const usualClosingMs = 1_000;
 
 /** Returns once no sibling can write the marker without having seen this job. */
 export async function outwaitClosingSiblings(ctx: TurnContext, turn: Turn): Promise<void> {
+  const known = surroundingsOf(ctx, turn.job.root);
   // The marker was signed before `closing` was announced, so it expires even if the sibling's daemon dies.
   const remainingMs = (job: QueuedJob): number =>
-    Math.max(...sendingCalls(ctx, turn.job.root, job).flatMap(({ closingMs }) => closingMs ?? [])) +
+    Math.max(...sendingCalls(known, job).flatMap(({ closingMs }) => closingMs ?? [])) +
     ctx.options.requestBoundMs -
     turn.storeNowMs;
   const isClosing = (job: QueuedJob): boolean => job.closingMs !== undefined && remainingMs(job) > 0;

@@ -9,6 +9,7 @@ import {
   nextNumber,
   compareTickets,
   blockingRules,
+  entryKindOf,
   leaseMs,
   type Waiter,
   type Dependencies,
@@ -24,7 +25,7 @@ import { mapLimit } from '../support/map-limit.js';
 import type { Turn } from './call-turn.js';
 import type { TurnContext } from './context.js';
 import { listEntries, readTicket, isNamesake } from './list-queue.js';
-import { livenessOf, waitFor, kindOfCall, overdueSiblings } from './liveness.js';
+import { livenessOf, waitFor, surroundingsOf, overdueSiblings } from './liveness.js';
 import { Poller } from './polling.js';
 
 export interface TurnRequest<T> extends Dependencies {
@@ -211,7 +212,7 @@ async function blocksUntilMs(ctx: TurnContext, root: Root, name: QueueName, nowM
  */
 export function landsUntilMs(ctx: TurnContext, root: Root, job: QueuedJob): number {
   const endOf = (call: QueuedCall): number => {
-    const blocks = blockingRules.done[kindOfCall(ctx, root, job, call)];
+    const blocks = blockingRules.done[entryKindOf(surroundingsOf(ctx, root), job, call)];
     // `renewedMs` is the store's date of the call's newest entry.
     if (blocks === 'until its lease and a request expire')
       return call.renewedMs + leaseMs + ctx.options.requestBoundMs;

@@ -5,7 +5,7 @@ import type { JobRecord } from '../records/job-record.js';
 import type { KeyHashes, Ticket } from '../records/ticket.js';
 import { formatUri, type StoreUri } from '../uri.js';
 import type { Caller } from './caller.js';
-import type { Intent, QueueName } from './layout.js';
+import { everywhere, type Intent, type QueueName } from './layout.js';
 import type { Scope } from './scope.js';
 
 /** A store rejects a signed write that arrives later than this. */
@@ -19,7 +19,10 @@ const marginSeconds = 15;
 export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
 /** A call sends a signed request only if it last wrote its intent no more than this before the signing. */
 export const leaseMs = 10_000;
-/** gc keeps an ended job for an hour or more, so it cannot have purged the job of a younger call. */
+/**
+ * gc purges an ended job after an hour at the earliest, and deletes job.json before the outcome. So a call
+ * that is older than this must find its job.json after each check.
+ */
 export const youngCallMs = 15 * 60_000;
 
 /** Why a call leaves the commit queue. */
@@ -62,16 +65,30 @@ export type EntryKind =
   | 'leased' // The call signs a request only while its entry is at most one lease old.
   | 'unleased'; // An older release wrote the entry, or an adapter signs requests outside the fence.
 
-/**
- * @param known.hasLateCompletes a store's adapter assembles uploads itself, and signs those requests outside
- * the fence.
- */
-export function entryKindOf(
-  { isQuiet, keepsLease }: Caller,
-  known: { readonly hasDiedOnLocalDisk: boolean; readonly hasLateCompletes: boolean },
-): EntryKind {
-  if (isQuiet || known.hasDiedOnLocalDisk) return 'quiet';
-  return keepsLease && !known.hasLateCompletes ? 'leased' : 'unleased';
+/** What a daemon knows about its host and its stores. */
+export interface Surroundings {
+  hasEnded(process: string | undefined): boolean;
+  /** A network can deliver the request of a dead process. A local disk cannot. */
+  isOnLocalDisk(): boolean;
+  /** A store's adapter assembles uploads itself, and signs those requests outside the fence. */
+  readonly hasLateCompletes: boolean;
+}
+
+interface Entries<Call extends Caller = Caller> {
+  readonly intents: readonly Intent[];
+  readonly calls: readonly Call[];
+}
+
+export function entryKindOf(known: Surroundings, job: Entries, call: Caller): EntryKind {
+  const writesLocally = (): boolean =>
+    job.intents.every(({ area }) => area !== everywhere) && known.isOnLocalDisk();
+  if (call.isQuiet || (known.hasEnded(call.daemon) && writesLocally())) return 'quiet';
+  return call.keepsLease && !known.hasLateCompletes ? 'leased' : 'unleased';
+}
+
+/** The calls of a job that may have a request in flight, or may still send one. */
+export function sendingCalls<Call extends Caller>(known: Surroundings, job: Entries<Call>): Call[] {
+  return job.calls.filter((call) => entryKindOf(known, job, call) !== 'quiet');
 }
 
 export type Blocking =
@@ -89,8 +106,8 @@ const untilEnd = {
 
 /**
  * Until when an entry blocks a conflicting job, by the state of the entry's job. docs/internals/protocol.md
- * shows this table. An aborted or superseded job has sent no write, and a rollback waits for late requests
- * before it ends.
+ * shows this table. An aborted or superseded job has sent no write, and a rollback waits itself for the
+ * requests that could still create a file.
  */
 export const blockingRules = {
   undecided: untilEnd,

@@ -53,9 +53,8 @@ export function tour(version: SparkVersion, more: (stage: () => Stage) => void):
       const withOption = `insert into ${table} with ('commitbridge.job.idempotency-key' = 'monday') select 1`;
       const rerun = version.spark.startsWith('3.') ? hinted : withOption;
       const all = `select * from ${table}`;
-      expect(await stage.sql(`create table ${table} (id int) ${format}`, hinted, rerun, all)).toEqual([
-        '[1]',
-      ]);
+      const create = `create table ${table} (id int) ${format} location '${uri(table)}'`;
+      expect(await stage.sql(create, hinted, rerun, all)).toEqual(['[1]']);
       expect(await stage.sql(`truncate table ${table}`, rerun, all)).toEqual(['[1]']);
     },
   );

@@ -42,7 +42,7 @@ export const waitMutations: readonly Mutation[] = [
   },
   {
     name: 'waits: a dead process has no request in the network',
-    edits: [edit('app/turn/liveness.ts', ' && writesLocally()', '')],
+    edits: [edit('core/queue/rules.ts', ' && writesLocally()', '')],
     tryFirst: ['waits, two jobs on one host'],
   },
   {

@@ -4,7 +4,7 @@ import { GroupLimit } from '../../../src/app/support/group-limit.js';
 import type { Context } from '../../../src/app/context.js';
 import type { Commit } from '../../../src/app/publication/commit.js';
 import { writeMarker } from '../../../src/app/publication/success-marker.js';
-import type { Job } from '../../../src/app/records/job.js';
+import type { JobAttempt } from '../../../src/app/records/job-attempt.js';
 import type { Root } from '../../../src/app/records/roots.js';
 import { StoreError, type ObjectRef, type ObjectStore } from '../../../src/ports/object-store.js';
 
@@ -146,11 +146,12 @@ it.each([
       return { status, value: { outcome } };
     };
     const job = { createOutcome: answer('put', 'published'), readOutcome: answer('get', 'done') };
-    const published = new PublishedOutcome(
-      { decidedBy: job } as unknown as Job,
-      new Lease(ctx.clock, async () => undefined),
-      false,
+    const lease = new Lease(
+      ctx.clock,
+      async () => undefined,
+      async () => true,
     );
+    const published = new PublishedOutcome(job as unknown as JobAttempt, lease, false);
     const checks = Promise.all([published.holds(), published.holds()]);
     await published.firstWaiter;
     expect(requests).toEqual([]);
