@@ -48,13 +48,16 @@ export function tour(version: SparkVersion, more: (stage: () => Stage) => void):
   it.each(hasAllRules ? ['using csv', 'stored as textfile'] : ['using csv'])(
     'the key of a statement applies to a table %s, until the application truncates that table',
     async (format) => {
-      const table = `keyed_${format.split(' ').at(-1)}`;
+      const database = `keyed_${format.split(' ').at(-1)}`;
+      const table = `${database}.t`;
       const hinted = `insert into ${table} select /*+ COMMITBRIDGE_KEY('monday') */ 1`;
       const withOption = `insert into ${table} with ('commitbridge.job.idempotency-key' = 'monday') select 1`;
       const rerun = version.spark.startsWith('3.') ? hinted : withOption;
       const all = `select * from ${table}`;
-      const create = `create table ${table} (id int) ${format} location '${uri(table)}'`;
-      expect(await stage.sql(create, hinted, rerun, all)).toEqual(['[1]']);
+      await stage.sql(`create database ${database} location '${uri(database)}'`);
+      expect(await stage.sql(`create table ${table} (id int) ${format}`, hinted, rerun, all)).toEqual([
+        '[1]',
+      ]);
       expect(await stage.sql(`truncate table ${table}`, rerun, all)).toEqual(['[1]']);
     },
   );

@@ -25,6 +25,11 @@ export function keepsDefaultDirectory(
   return files.length > 0 && files.every((file) => unused.some((directory) => file.startsWith(directory)));
 }
 
+/** Stock Spark deletes `_temporary`. Commitbridge keeps the file that a program has put there for another job. */
+export function withoutOthersWork(fromStock: string[]): string[] {
+  return fromStock.filter((fact) => !/^bridged: file .*\/_temporary\/0\/part$/.test(fact));
+}
+
 /** Hive 4 records no size when it loads an existing dynamic partition. Commitbridge has Hive record it. */
 export function withoutExtraSizes(fromStock: string[]): string[] {
   const unsized = fromStock.flatMap(

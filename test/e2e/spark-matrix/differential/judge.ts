@@ -1,6 +1,12 @@
 import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
-import { beyondStock, keepsDefaultDirectory, updatesSerde, withoutExtraSizes } from './departures.js';
+import {
+  beyondStock,
+  keepsDefaultDirectory,
+  updatesSerde,
+  withoutExtraSizes,
+  withoutOthersWork,
+} from './departures.js';
 import { diff } from './diff.js';
 import { reasonOf, refusals, warnings, type Write } from './documented-reasons.js';
 import { captured, isFile } from './facts.js';
@@ -178,7 +184,8 @@ class Trial {
     const avoidsCache = this.program.conf[consistentReadsKey] === 'true' && !state.some(isStale);
     if (avoidsCache && seen.some(isStale))
       this.outcomes.push('compared with stock after a refresh of its cache');
-    return withoutExtraSizes(diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged'));
+    const fromStock = diff(avoidsCache ? afterRefresh(seen) : seen, state, 'stock', 'bridged');
+    return withoutOthersWork(withoutExtraSizes(fromStock));
   }
 
   private checkFrames(step: Step, { frames = [] }: StatementResult): Verdict | undefined {
