@@ -164,6 +164,36 @@ def test_a_compaction_can_keep_an_append(any_table: Table, write: Step) -> None:
     assert (added, replaced, changes.kept) == (1, 0, 1)
 
 
+@pytest.mark.parametrize("keeps", [False, True])
+@pytest.mark.parametrize(
+    ("other", "pattern"),
+    [(removing("day=1"), "day=1/*"), (lambda job: job.filesystem.rm("day=2", True), "*/*.csv")],
+    ids=["compacted", "erased"],
+)
+def test_a_compaction_by_pattern_fails_if_a_read_file_is_gone(
+    any_table: Table, other: Step, pattern: str, keeps: bool
+) -> None:
+    with pytest.raises(CommitbridgeError) as raised, any_table.job(keep_new_files=keeps) as job:
+        scan(job)
+        any_table.run(scan, {}, other)
+        expected = any_table.files
+        job.filesystem.rm(pattern)
+        job.filesystem.pipe("day=1/again.csv", b"again")
+    assert raised.value.reason == "STALE_READ"
+    assert any_table.files == expected
+
+
+def test_a_new_partition_below_a_pruned_one_is_not_deleted(table: Table) -> None:
+    table.commit({"day=3/hour=1/a.csv": b"n\n4\n"})
+
+    def read(job: Job) -> None:
+        scan(job, day=1)
+
+    table.expect_refusal(read, {"day=3/hour=2/a.csv": LATE}, removing("day=3/hour=2"))
+    table.run(read, {"day=3/hour=1/b.csv": LATE}, removing("day=3"))
+    assert not any(path.startswith("day=3") for path in table.files)
+
+
 def test_an_overwrite_of_partitions_fails_if_it_would_delete_an_append(table: Table) -> None:
     options = {"conflict_mode": "replace", "conflict_scope": "partitions"}
     table.expect_refusal(open_by_name, {"day=1/c.csv": LATE}, writing("day=1/z.csv"), **options)

@@ -35,6 +35,7 @@ class ReadCheck:
         self, reads: Reads, deletions: Deletions, destination: str, *, keeps_new_files: bool
     ) -> None:
         self._unlisted = reads.unlisted
+        self._vanished = reads.vanished
         self._read = reads.directories(with_empty=keeps_new_files)
         self._files = {
             f"{directory}/{name}".removeprefix("/")
@@ -55,6 +56,7 @@ class ReadCheck:
             written: the paths of the job's own files.
             has_tasks: whether tasks have written more files. Their paths are unknown here.
         """
+        self._refuse_vanished_files()
         if self._keeps_new_files:
             self._require_complete_reads()
             self._require_opened_files()
@@ -85,6 +87,18 @@ class ReadCheck:
         entries = (self._read.get(each) for each in (directory, *parents(directory)))
         nearest = next(filter(None, entries), None)
         return nearest is not None and nearest.extent == READ_EXTENT_TREE
+
+    def _refuse_vanished_files(self) -> None:
+        """A pattern matches no file that is gone, so the daemon would not see it as replaced."""
+        for removed in filter(_is_data_path, self._deletions.files if self._vanished else ()):
+            if gone := next(filter(None, map(self._vanished.get, parents(removed))), None):
+                raise CommitbridgeError(
+                    f"{self._destination}/{gone} has been deleted since this job read the data that"
+                    " it replaces, so the commit would bring back rows that another writer has"
+                    " removed or moved. Nothing was published or deleted. Run the job again,"
+                    " including its reads",
+                    "STALE_READ",
+                )
 
     def _require_complete_reads(self) -> None:
         """In a place that the job has not read, the daemon cannot tell new files from old ones."""

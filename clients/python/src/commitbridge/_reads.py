@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import islice
+from posixpath import join
 from typing import NamedTuple
 
 from commitbridge._client import JobClient
@@ -51,16 +52,24 @@ class Reads:
     def __init__(self, client: JobClient) -> None:
         self.unlisted: set[str] = set()
         """Read directories whose other files are unknown, so a new file there goes unnoticed."""
+        self.vanished: dict[str, str] = {}
+        """For a directory, a read path in it that a later listing of the directory lacked."""
         self._client = client
         self._opened: set[tuple[str, Version]] = set()
+        self._opened_in: dict[str, set[str]] = {}
+        """For a directory, its files that the job has opened, and its directories that have one."""
         self._listings: dict[str, _Listing] = {}
         self._listed_by_program: set[str] = set()
         self._trees: set[str] = set()
         """The directories that the program has listed before it opened a file in or below them."""
 
     def add_listing(self, directory: str, entries: Iterable[ListedFile]) -> None:
-        self._listings.setdefault(directory, _listing(directory, entries))
+        listing = _listing(directory, entries)
+        self._listings.setdefault(directory, listing)
         self._listed_by_program.add(directory)
+        listed = {*listing.directories, *(join(directory, name) for name in listing.files)}
+        if gone := self._opened_in.get(directory, set()) - listed:
+            self.vanished[directory] = min(gone)
 
     def before_opening(self, path: str) -> None:
         """Lists the file's directory if the program has not. Later, a new file would look old."""
@@ -79,8 +88,10 @@ class Reads:
     def add_file(self, path: str, version: Version) -> None:
         self._opened.add((path, version))
         for directory in parents(path):
-            if not is_data(path[len(directory) :].lstrip("/").partition("/")[0]):
+            name = path[len(directory) :].lstrip("/").partition("/")[0]
+            if not is_data(name):
                 return  # Readers of this directory skip the file, so it shows no read of the table.
+            self._opened_in.setdefault(directory, set()).add(join(directory, name))
             if directory in self._listed_by_program:
                 self._trees.add(directory)
 
@@ -98,10 +109,17 @@ class Reads:
             directory: self._read_of(directory, opened.get(directory, []), directory in trees)
             for directory in {*opened, *trees}
         }
-        for tree in trees:
-            for pruned in self._listings[tree].directories:
-                if pruned not in read and not self._is_empty(pruned):
-                    read[pruned] = DirectoryRead(READ_EXTENT_NAMED_FILES, [])
+        below = [path for tree in trees for path in self._listings[tree].directories]
+        while below:
+            pruned = below.pop()
+            if pruned in read or self._is_empty(pruned):
+                continue
+            listing = self._listings.get(pruned)
+            if listing is None or _has_rows(listing):
+                read[pruned] = DirectoryRead(READ_EXTENT_NAMED_FILES, [])
+            else:  # The job has seen the partitions of this upper level, so it can tell new ones.
+                read[pruned] = self._read_of(pruned, [], is_tree=True)
+                below += listing.directories
         return read
 
     def _read_of(
@@ -118,9 +136,13 @@ class Reads:
 
     def _is_empty(self, directory: str) -> bool:
         listing = self._listings.get(directory)
-        if listing is None or any(version.size for version in listing.files.values()):
+        if listing is None or _has_rows(listing):
             return False
         return all(map(self._is_empty, listing.directories))
+
+
+def _has_rows(listing: _Listing) -> bool:
+    return any(version.size for version in listing.files.values())
 
 
 def _listing(directory: str, entries: Iterable[ListedFile]) -> _Listing:
