@@ -10,11 +10,13 @@ import { ScriptedEndpoint } from './scripted-endpoint.js';
  *
  * Each line of stdout asks for one call, as `CALL ENDPOINTS CLOCK` with tabs in between. The test makes the
  * call, and writes one line to stdin: the error's message, or nothing after a success. At the end, this
- * program lists the failed cases on stderr, and exits with 1 if there are any.
+ * program lists the failed cases on stderr, and exits with 1 if there are any. An argument names another call
+ * that takes the place of CommitJob.
  *
  * No case waits in real time. CLOCK is a file with the time in milliseconds. The test makes its client read
  * the time there, and add to it instead of sleeping. This program adds the duration of each try.
  */
+const [commitCall = 'CommitJob'] = process.argv.slice(2);
 const home = mkdtempSync(join(tmpdir(), 'commitbridge-retry-'));
 const clock = join(home, 'clock');
 const replies = createInterface(process.stdin)[Symbol.asyncIterator]();
@@ -39,7 +41,7 @@ interface Result {
 }
 
 async function play({ call: wanted, steps, failsAllCalls, route }: Case): Promise<Result> {
-  const call = wanted ?? 'CommitJob';
+  const call = wanted ?? commitCall;
   const script = (function* () {
     for (const step of steps) for (let done = 0; done < (step.times ?? 1); done++) yield step;
   })();

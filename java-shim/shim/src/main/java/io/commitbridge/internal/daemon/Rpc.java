@@ -31,8 +31,8 @@ final class Rpc {
   private static final long TELLING_MS = 2_000;
   private static final long PING_MS = 60_000;
   /** The calls whose work survives a cut. */
-  private static final Set<String> JOB_ENDS =
-      ImmutableSet.of("CommitJob", "CommitJobWithPendingsets", "AbortJob", "RepairDestination");
+  private static final Set<String> JOB_ENDS = ImmutableSet.of("CommitJob",
+      "CommitJobWithPendingsets", "CommitJobWithReads", "AbortJob", "RepairDestination");
 
   private Rpc() {}
 

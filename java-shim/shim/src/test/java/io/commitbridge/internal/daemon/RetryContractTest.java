@@ -1,6 +1,7 @@
 package io.commitbridge.internal.daemon;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.emptyList;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,6 +9,7 @@ import com.google.common.io.ByteStreams;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.AbortJobRequest;
+import io.commitbridge.proto.v1.CommitJobHeader;
 import io.commitbridge.proto.v1.CommitJobRequest;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.TaskAttemptRef;
@@ -20,14 +22,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import org.apache.hadoop.conf.Configuration;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The retry cases that all clients share. test/clients/retry/referee.ts explains the dialogue. */
 class RetryContractTest {
-  @Test
-  void theJarFollowsTheRetryContract() throws Exception {
-    Process referee = new ProcessBuilder("node", "--import", "tsx", "test/clients/retry/referee.ts")
-        .directory(new File("../..")).start();
+  @ParameterizedTest
+  @ValueSource(strings = {"CommitJob", "CommitJobWithPendingsets", "CommitJobWithReads"})
+  void theJarFollowsTheRetryContract(String commitCall) throws Exception {
+    Process referee =
+        new ProcessBuilder("node", "--import", "tsx", "test/clients/retry/referee.ts", commitCall)
+            .directory(new File("../..")).start();
     try (PrintStream replies = new PrintStream(referee.getOutputStream(), true, "UTF-8");
         BufferedReader requests =
             new BufferedReader(new InputStreamReader(referee.getInputStream(), UTF_8))) {
@@ -53,6 +58,9 @@ class RetryContractTest {
       DaemonClient client = new DaemonClient(new Settings(conf), Progress.NONE);
       if (call.equals("CommitJob")) {
         client.commitJob(CommitJobRequest.getDefaultInstance(), null);
+      } else if (call.startsWith("CommitJobWith")) {
+        client.commitJobWithWinners(CommitJobHeader.getDefaultInstance(), emptyList(), null,
+            call.endsWith("Reads") ? new NamedReads(emptyList(), false) : null);
       } else if (call.equals("AbortJob")) {
         client.abortJob(AbortJobRequest.getDefaultInstance());
       } else {
