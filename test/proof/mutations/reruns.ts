@@ -31,7 +31,11 @@ const writeNote = 'await recordRepair(ctx, deciding, decision, result, mayRemain
 
 export const rerunMutations: readonly Mutation[] = [
   mutation('a keyed append has no rivals', atOnce, edit(order, 'keyHash === undefined &&', '')),
-  mutation('tickets with one key do not conflict', atOnce, edit(order, 'a.keyHash === b.keyHash', 'false')),
+  mutation(
+    'tickets with one key do not conflict',
+    atOnce,
+    edit(order, 'if (haveSameKey(a, b)) return true;', ''),
+  ),
   mutation(
     'the commit does not read the receipt',
     atOnce,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { JobToken } from '../../../src/core/ids.js';
 import { callerId, quietCaller } from '../../../src/core/queue/caller.js';
 import { intentKey, parseQueueKey, ticketKey } from '../../../src/core/queue/layout.js';
-import { intentFor, mayConflict } from '../../../src/core/queue/rules.js';
+import { conflicts, intentFor, mayConflict } from '../../../src/core/queue/rules.js';
 import { Scope, type ScopeDirectory } from '../../../src/core/queue/scope.js';
 
 const uriOf = (key: string) => ({ scheme: 's3', bucket: 'lake', key });
@@ -87,4 +87,15 @@ describe('the name of an intent', () => {
       expect([mayConflict(overwrite, append), mayConflict(append, overwrite)]).toEqual([expected, expected]);
     },
   );
+});
+
+it.each(['keyHash', 'volumeKeyHash'])('two appends conflict only if they have the same %s', (field) => {
+  const append = { number: 0, isExclusive: false, scope: new Scope([directory('t', false)]) };
+  const keyed = (hash: string) => ({ ...append, [field]: hash });
+  const pairs = [
+    [keyed('a'), keyed('a')],
+    [keyed('a'), keyed('b')],
+    [append, append],
+  ] as const;
+  expect(pairs.map(([a, b]) => conflicts(a, b))).toEqual([true, false, false]);
 });
