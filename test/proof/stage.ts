@@ -274,6 +274,11 @@ export class Stage {
         }
         // The operator cannot commit this job, because an upload is lost or the driver held the pendingsets.
         if (command === 'commit' && isCommitterError(error, 'FOREIGN_OBJECT', 'WINNER_NOT_COMMITTED')) return;
+        // The scenario's policy forbids one of the job's files, so the operator's commit has rolled the job back.
+        const isRefused =
+          this.world.injector.authorize !== undefined && isCommitterError(error, 'STORE_ACCESS_DENIED');
+        if (command === 'commit' && isRefused && this.checks.factsOfSync(token)[0]?.outcome === 'rolled-back')
+          return;
         // Another writer has changed the job's files.
         if (command === 'abort' && isCommitterError(error, 'FOREIGN_OBJECT'))
           return this.operate(token, 'force');
