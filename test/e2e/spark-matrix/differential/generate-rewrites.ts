@@ -127,7 +127,9 @@ class Rewrites {
     const columns = ['id + 1000 id', 'v', ...(first === undefined ? [] : [moved, ...others])];
     const rows = `select ${columns.join(', ')} from ${source} where ${this.pick(filters)}`;
     const all = this.chance(0.4) ? `${rows} union all ${this.newRows()}` : rows;
-    return `select /*+ ${this.pick(['coalesce', 'repartition'])}(1) */ * from (${all})`;
+    // Input files have random names. Without the sort, their order would change the size of a compressed file.
+    const order = [...this.partitionBy, 'id'].join(', ');
+    return `select /*+ ${this.pick(['coalesce', 'repartition'])}(1) */ * from (${all}) sort by ${order}`;
   }
 
   private newRows(): string {
