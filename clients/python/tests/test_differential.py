@@ -9,6 +9,7 @@ import json
 import random
 import re
 import subprocess
+import threading
 import zipfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -205,10 +206,14 @@ def test_an_exception_at_a_random_write_publishes_no_truncated_file(
 
 
 def test_a_failed_polars_sink_publishes_none_of_its_files(tmp_path: Path) -> None:
+    # Polars asks for the files on several threads and in any order. Two must be open when it fails.
+    calls, lock = count(), threading.Lock()
+
     def provide(arguments: Any) -> Any:
-        if arguments.index_in_partition == 2:
-            raise InjectedError
-        return job.open(f"{arguments.index_in_partition}.csv")
+        with lock:
+            if next(calls) >= 2:
+                raise InjectedError
+            return job.open(f"{arguments.index_in_partition}.csv")
 
     parts = pl.PartitionBy(tmp_path, max_rows_per_file=1, file_path_provider=provide)
     with pytest.raises(commitbridge.CommitbridgeError, match="still open"):
