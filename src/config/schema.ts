@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { minRetentionMs } from '../core/queue/rules.js';
 import { store, storeName } from './stores/store-schema.js';
 import { duration, flag, integer, oneOf, path, section, size, text } from './values.js';
 
@@ -226,7 +227,7 @@ export const schema = section('', {
         'rolled-back objects after 45 s, in case a request was still in flight.',
     ).prefault(true),
     ttl: duration(
-      '1h',
+      `${minRetentionMs / 3_600_000}h`,
       '365d',
       'How long the decision of an ended job is kept, so that late calls get the right response.',
     ).prefault('7d'),

@@ -27,3 +27,17 @@ export interface Random {
   /** Returns a uniform value in [0, 1). Use it only for jitter. */
   fraction(): number;
 }
+
+export interface Instant {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+}
+
+export function instantOf(clock: Clock): Instant {
+  return { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
+}
+
+/** Uses both clocks: the monotonic one stops in a suspended machine, and the wall clock can be set back. */
+export function ageMs(clock: Clock, { monotonicMs, wallMs }: Instant): number {
+  return Math.max(clock.monotonicMs() - monotonicMs, clock.nowMs() - wallMs);
+}

@@ -16,6 +16,9 @@ import {
 import { append, ReadyJob, replace, SharedTable } from '../support/memory-daemon/shared-table.js';
 
 const day = 86_400_000;
+const patient = { requestBoundMs: 2_000_000, recovery: { afterMs: 3_000_000 } };
+const isDelete = ({ op, key }: StoreCall) => op === 'delete' && key.endsWith('/a');
+const listsQueue = ({ op, key }: StoreCall) => op === 'list' && key.endsWith('/.queue/');
 
 let skippedMs: number;
 let memory: MemoryObjectStore;
@@ -44,6 +47,11 @@ async function appendSameBytes(options?: MemoryDaemonOptions): Promise<ReadyJob>
   await job.setup(append);
   await job.runTask(0, { a: 'same' });
   return new ReadyJob(daemon, job);
+}
+
+async function retryOf({ job }: ReadyJob): Promise<ReadyJob> {
+  const daemon = await start(patient);
+  return new ReadyJob(daemon, job.through(daemon.client));
 }
 
 async function stallOverwrite() {
@@ -78,7 +86,7 @@ it('a call that wakes after gc has purged its job does not trust an outcome that
   await (await appendSameBytes()).job.commit();
   const overwrite = await table.job(['b'], replace, { on: await start() });
   const { job } = overwrite;
-  const resume = await overwrite.commitUntil(({ op, key }) => op === 'delete' && key.endsWith('/a'));
+  const resume = await overwrite.commitUntil(isDelete);
   const [key, published] = [...memory.entries(bucket)].find(([name]) =>
     name.endsWith(`${job.token}/0/outcome.json`),
   )!;
@@ -98,8 +106,6 @@ it('a call that wakes after days finishes its job if nobody else has', async () 
 });
 
 it('a job waits for the stalled retry of an overwrite that deletes outside its destination', async () => {
-  const patient = { requestBoundMs: 2_000_000, recovery: { afterMs: 3_000_000 } };
-  const isDelete = ({ op, key }: StoreCall) => op === 'delete' && key.endsWith('/a');
   await (await appendSameBytes()).job.commit();
   const first = await new SharedTable(memory, newDestination()).job(
     ['b'],
@@ -112,12 +118,67 @@ it('a job waits for the stalled retry of an overwrite that deletes outside its d
     { on: await start(patient) },
   );
   const resumeFirst = await first.commitUntil(isDelete);
-  const other = await start(patient);
-  const resumeRetry = await new ReadyJob(other, first.job.through(other.client)).commitUntil(isDelete);
+  const resumeRetry = await (await retryOf(first)).commitUntil(isDelete);
   await resumeFirst();
   await first.daemon.idle();
 
   const { done } = await (await appendSameBytes(patient)).commitUntilWaiting();
   await Promise.all([resumeRetry(), done]);
   expect(table.names()).toEqual(['a']);
+});
+
+it('a job waits for a stalled call, although another call stores a later ticket for the ended job', async () => {
+  await (await appendSameBytes()).job.commit();
+  const first = await table.job(['b'], replace, { on: await start(patient) });
+  const resumeFirst = await first.commitUntil(({ op, key }) => op === 'put' && key.endsWith('.ticket'));
+  const resumeLate = await (await retryOf(first)).commitUntil(listsQueue);
+  const resumeDelete = await (await retryOf(first)).commitUntil(isDelete);
+  await resumeFirst();
+  await first.daemon.idle();
+  const hasTicket = ({ job }: ReadyJob) =>
+    table.queued().some((key) => key.endsWith(`${job.token}/0.ticket`));
+  expect(hasTicket(first)).toBe(false);
+
+  const next = await appendSameBytes(patient);
+  const resumeNext = await next.commitUntil((call) => listsQueue(call) && hasTicket(next));
+  await resumeLate();
+  expect(hasTicket(first)).toBe(true);
+
+  const { done } = await next.untilWaiting(resumeNext());
+  await Promise.all([resumeDelete(), done]);
+  expect(table.names()).toEqual(['a', 'b']);
+});
+
+it('a job waits for a stalled call that began before its job had removals', async () => {
+  await (await appendSameBytes()).job.commit();
+  const early = await table.job(['b'], append, { on: await start(patient) });
+  const resumeEarly = await early.commitUntil(listsQueue);
+  const retry = await retryOf(early);
+  await retry.daemon.client.addRemovals({ job: early.job.ref, files: ['a'] });
+  const resumeRetry = await retry.commitUntil(isDelete);
+  const stalled = early.hold(isDelete);
+  const earlyDone = resumeEarly();
+  await stalled.reached();
+  await resumeRetry();
+  await retry.daemon.idle();
+
+  const { done } = await (await appendSameBytes(patient)).commitUntilWaiting();
+  stalled.release();
+  await Promise.all([earlyDone, done]);
+  expect(table.names()).toEqual(['a', 'b']);
+});
+
+it('a job waits for a removal that the committing daemon has not cached', async () => {
+  await (await table.job(['d1/a', 'd2/a'], append)).job.commit();
+  const first = await table.job(['d1/b'], append, { on: await start(patient) });
+  const { job } = first;
+  await first.daemon.client.addRemovals({ job: job.ref, files: ['d1/a'] });
+  await (await start()).client.addRemovals({ job: job.ref, files: ['d2/a'] });
+  const resume = await first.commitUntil(({ op, key }) => op === 'delete' && key.endsWith('/d2/a'));
+
+  const next = await table.job(['b'], append, { below: 'd2' });
+  const { done } = await next.commitUntilWaiting();
+  expect(table.names()).not.toContain('d2/b');
+  await Promise.all([resume(), done]);
+  expect(table.names()).toEqual(['d1/b', 'd2/b']);
 });

@@ -70,7 +70,7 @@ export async function whileUndecided(
     // Listen first, so that an abort during the read below is not missed.
     const next = turn.attendance?.unlessWoken(work) ?? work;
     next.catch(() => undefined);
-    if ((await turn.job.readDecision()) !== undefined || !(await awaitDriver(ctx, turn))) return false;
+    if ((await turn.job.isDecided()) || !(await awaitDriver(ctx, turn))) return false;
     if ((await next) !== 'woken') return true;
   }
 }

@@ -106,7 +106,7 @@ export async function decide(
   // After all slow steps, because the driver may have died during any of them.
   if (!(await awaitDriver(ctx, turn))) return { state: await job.readState(), decidedHere: false };
   // After the plan, or a crash would leave a decision that no daemon can carry out. An abort may win instead.
-  const creating = turn.decideToCommit({
+  const creating = turn.decideToCommit(plan, {
     decision: 'commit',
     plan: hash,
     tasks: list.length,
@@ -167,7 +167,7 @@ async function queueAndJudge(
     return undefined;
   const key = job.record.options.idempotencyKey;
   const directory = directoryRead(job.root.uri, job.destination, named.read);
-  return waitInQueue(ctx, turn, winners.keys, {
+  return waitInQueue(ctx, job, turn, winners.keys, {
     mayGrow: named.byHand === true,
     ...keyHashesOf(job, key),
     hasRead: named.read && new Scope([{ uri: directory, isShallow: false }]),

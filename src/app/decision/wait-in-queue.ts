@@ -23,10 +23,12 @@ import type { OutputKeys } from './output-keys.js';
 /**
  * Waits for the job's turn, and then reads the destination. Dead jobs are repaired meanwhile.
  *
+ * @param job as the plan will see it. The turn's copy may lack the latest removals.
  * @returns `undefined` if another call decided the job meanwhile.
  */
 export async function waitInQueue<T>(
   ctx: DecisionContext,
+  job: Job,
   turn: Turn,
   outputs: OutputKeys,
   request: Omit<TurnRequest<T>, 'scope' | 'repair' | 'checkBlocker' | 'isStillWanted'>,
@@ -34,7 +36,7 @@ export async function waitInQueue<T>(
   const repairs = new Repairs(ctx, turn, request);
   return waitForTurn(ctx, turn, {
     ...request,
-    scope: await scopeOf(turn.job, outputs),
+    scope: await scopeOf(job, outputs),
     repair: (neighbours) => repairs.run(neighbours),
     checkBlocker: (blocker) => repairs.throwIfFailed(blocker),
     isStillWanted: (pause) => whileUndecided(ctx, turn, pause),

@@ -1,4 +1,5 @@
 import { isRecordName, tokenPrefix } from '../../core/layout/staging-layout.js';
+import { purgeOrder } from '../../core/queue/rules.js';
 import type { ListedObject } from '../../ports/object-store.js';
 import { readStates } from '../records/deciding-states.js';
 import type { JobAttempt } from '../records/job-attempt.js';
@@ -59,7 +60,7 @@ function stateFilesByAttempt(
     const number = Number(object.key.split('/').at(-2));
     if (!Number.isSafeInteger(number)) return undefined;
     const { layout } = job.at(number);
-    const order = [layout.job, layout.outcome, layout.decision];
+    const order = purgeOrder.map((name) => layout[name]);
     const rank = order.indexOf(object.key);
     const first = [layout.plan(''), layout.newDirectories('')];
     if (rank === -1 && !first.some((start) => object.key.startsWith(start))) return undefined;

@@ -148,7 +148,7 @@ async function writeEnd(ctx: JobContext, attempt: JobAttempt, reason: string): P
   await recordRepair(ctx, attempt, decision?.value ?? { decidedAt: at }, 'left');
   const left = { outcome: 'rolled-back', keepsFiles: true, reason, cause: 'other', at } as const;
   const stored = await attempt.createOutcome(left).catch(ignoreUnreadable);
-  if (stored?.value.outcome === 'rollback') await attempt.replaceOutcome(left, stored.etag);
+  if (stored?.value.outcome === 'rollback') await attempt.replaceOutcome(left, stored);
   if (stored?.value.outcome === 'published')
-    await attempt.replaceOutcome({ ...left, outcome: 'done' }, stored.etag);
+    await attempt.replaceOutcome({ ...left, outcome: 'done' }, stored);
 }

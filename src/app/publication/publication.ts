@@ -1,6 +1,6 @@
 import { CommitterError, isCommitterError, msg } from '../../core/errors.js';
 import { jobStep } from '../../core/job/job-rules.js';
-import { isUndone, type JobState } from '../../core/job/job-state.js';
+import { isUndone, type JobState, type Unfinished } from '../../core/job/job-state.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { PublishedOutcome } from '../turn/fence.js';
@@ -21,8 +21,6 @@ export interface Known extends Pick<Commit, 'decidedHere'> {
   readonly planned?: Planned | undefined;
   readonly oldMarker?: OldMarker | undefined;
 }
-
-type Unfinished = 'publishing' | 'published';
 
 /** Runs {@link runSteps} from the state in the store, and again whenever another call changes it. */
 export class Publication {
@@ -46,7 +44,7 @@ export class Publication {
       switch (now.step) {
         case 'publish':
         case 'finish':
-          state = await this.#advance(now.decision, now.state);
+          state = await this.#advance(now);
           break;
         case 'return the result':
           this.turn.markJobDone();
@@ -68,12 +66,13 @@ export class Publication {
   }
 
   /** Runs the remaining steps until the job is done or another call changes its state, and returns that. */
-  async #advance(decision: CommitDecision, from: Unfinished): Promise<JobState> {
+  async #advance(from: Unfinished): Promise<JobState> {
+    const { decision } = from;
     const { known, job } = this;
     // A second pass means that another call works on the job too, so it reads everything from the store.
     this.known = { decidedHere: false };
-    const published = await this.turn.beginPublishing(from === 'published', known.decidedHere);
-    const overtaken = (error: unknown): Promise<'stopped'> => this.#throwUnlessOvertaken(error, from);
+    const published = await this.turn.beginPublishing(from, known.decidedHere);
+    const overtaken = (error: unknown): Promise<'stopped'> => this.#throwUnlessOvertaken(error, from.state);
     const commit = await this.#load(known, decision, published).catch(overtaken);
     if (commit === 'stopped') return job.decidedBy.readState();
     const result = await runSteps(commit, known.oldMarker).catch((error: unknown) => {

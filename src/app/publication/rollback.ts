@@ -127,7 +127,7 @@ export class Rollback {
     await recordRepair(ctx, deciding, decision, result, mayRemain);
     await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
     const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
-    await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored.etag, inTime(ctx));
+    await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored, inTime(ctx));
     scheduleRollbackRecheck(ctx, [deciding], processed, tolerance);
   }
 

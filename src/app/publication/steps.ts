@@ -139,7 +139,7 @@ async function writeDone(commit: Commit, seen: Stored<Outcome> | undefined): Pro
   if (seen?.value.outcome === 'published') await auditEnd(ctx, deciding, { ...commit, result: 'committed' });
   for (let stored = seen; stored?.value.outcome === 'published'; stored = await deciding.readOutcome()) {
     const done = { outcome: 'done', at: isoNow(ctx.clock) } as const;
-    if (await deciding.replaceOutcome(done, stored.etag, inTime(ctx))) return true;
+    if (await deciding.replaceOutcome(done, stored, inTime(ctx))) return true;
   }
   // The outcome is `done` or missing, so another call has finished the job, and gc may have purged it.
   return false;

@@ -1,3 +1,4 @@
+import { mayReplace } from '../../core/queue/rules.js';
 import type { TaskName, JobToken } from '../../core/ids.js';
 import { jobState, type JobState } from '../../core/job/job-state.js';
 import type { QueueName } from '../../core/queue/layout.js';
@@ -118,6 +119,10 @@ export class JobAttempt {
     return (await this.records.read(this.layout.decision, decodeDecision))?.value;
   }
 
+  async isDecided(): Promise<boolean> {
+    return (await this.readDecision()) !== undefined;
+  }
+
   /** When the job was decided, by the store's clock in ms since the epoch. */
   decidedMs(): Promise<number | undefined> {
     return this.records.writtenMs(this.layout.decision);
@@ -140,9 +145,10 @@ export class JobAttempt {
     return this.records.writtenMs(this.layout.outcome);
   }
 
-  /** Returns false if the outcome no longer has that ETag. The caller should then read it again. */
-  replaceOutcome(outcome: Outcome, etag: string, call: CallOptions = {}): Promise<boolean> {
-    return this.records.replace(this.layout.outcome, encodeOutcome(outcome), etag, call);
+  /** Returns false if the outcome has changed since it was read. The caller should then read it again. */
+  replaceOutcome(outcome: Outcome, old: Stored<Outcome>, call: CallOptions = {}): Promise<boolean> {
+    if (!mayReplace(old.value, outcome)) throw new Error('a published job was about to be rolled back');
+    return this.records.replace(this.layout.outcome, encodeOutcome(outcome), old.etag, call);
   }
 
   readRecord(

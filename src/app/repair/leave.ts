@@ -35,8 +35,7 @@ export async function leaveAsItIs(
       mayHoldRowsOf(ctx, job, state.decision, tolerance),
     );
     await auditEnd(ctx, deciding, { result: 'left', reason, decision: state.decision, wasPublished: true });
-    if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored.etag, inTime(ctx))))
-      return false;
+    if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored, inTime(ctx)))) return false;
     removeProcessed(ctx, processed);
     return true;
   }
@@ -46,7 +45,7 @@ export async function leaveAsItIs(
   } else if (state.outcome.keepsFiles !== true) {
     const stored = await deciding.readOutcome();
     if (stored?.value.outcome !== 'rollback') return false;
-    if (!(await deciding.replaceOutcome(outcome, stored.etag, inTime(ctx)))) return false;
+    if (!(await deciding.replaceOutcome(outcome, stored, inTime(ctx)))) return false;
   }
   await new Rollback(ctx, deciding, tolerance).finish(state.decision, observe);
   return true;

@@ -14,7 +14,7 @@ import { readContent, scanRecords } from './scan.js';
  * never finished.
  */
 export async function findUnrecordedFiles(ctx: TaskRecordsContext, job: Job): Promise<string[]> {
-  if (!hasRecordGroups(job) || (await job.readDecision()) !== undefined) return [];
+  if (!hasRecordGroups(job) || (await job.isDecided())) return [];
   const opened = new PackedList<UploadIdentity>();
   const recorded = new UploadSet();
   await scanRecords(ctx, job, async (listed) => {

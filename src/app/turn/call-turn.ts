@@ -2,33 +2,35 @@
  * Why a stalled daemon cannot delete the file of a later job.
  *
  * A daemon may stall at any point, while another one ends its job and a later job writes the same keys. An
- * ETag does not protect the newer files, because equal bytes have equal ETags. The argument has five steps:
+ * ETag does not protect the newer files, because equal bytes have equal ETags. Each call that commits a job
+ * writes an intent into the commit queue, and keeps its lease by rewriting it. A ticket orders the job.
  *
  * 1. A request expires. The engine's stores have no callable write, so a write goes through the fence, which
  *    first signs it (fence.ts). It then takes effect within the request bound (core/queue/rules.ts).
  * 2. A request is checked (publication/delete-replaced.ts). After the signing, the call renews its lease if
- *    necessary. It then writes or reads the outcome, and an old call also rules out a purge by gc. A call
+ *    necessary. It then requires the job's outcome to be `published`, which can only become `done`. A call
  *    that stalls before this check sends nothing. One that stalls later has signed before the job ended.
- * 3. The call's intent survives. {@link Turn.beginPublishing} awaits this entry in the commit queue, and the
- *    lease rewrites it. The call deletes the intent only as `departureRules` allows (rules.ts). Other calls
- *    delete it only once it blocks no job (waiting.ts). Every call that publishes has an intent of its own.
- * 4. The next job sees the intent. That job writes its own intent, lists the queue, and draws a ticket with a
- *    higher number. Intents and tickets cover all directories of their jobs (decision/wait-in-queue.ts). A
- *    job that replaces files is exclusive, so it conflicts with every job that writes there (rules.ts).
- * 5. The next job waits (waiting.ts). {@link Turn.decideToCommit} requires that `blockingRules` has released
- *    every earlier conflicting job. For a job that is done, that is when the requests of step 2 have expired.
+ * 3. The call's intent survives. Only {@link Turn.beginPublishing} creates the check, after it has written an
+ *    intent that is exclusive if the job deletes. The call deletes its intent only as `departureRules` allows
+ *    (rules.ts). Other calls and gc delete it only once it blocks no job (waiting.ts).
+ * 4. The next job conflicts. Its ticket covers the directories of its files (decision/wait-in-queue.ts), and
+ *    {@link Turn.decideToCommit} accepts only deletions that the job's own ticket protects (rules.ts).
+ * 5. The next job waits (waiting.ts). It is decided only after `blockingRules` has released every conflicting
+ *    job that is earlier or decided. A job that is done is released once the requests of step 2 have expired.
  *
  * Jobs with different staging roots share no queue. Also outside the argument are:
  *
  * - A rollback. It deletes only its own job's files, and the rollback itself waits (late-requests.ts).
- * - The first manifests and the removal of an old success marker, which rely on their conditions.
- * - Real directories, which a store deletes only if they are empty.
+ * - A table's first manifests and the removal of an old success marker, which rely on their conditions.
+ * - Real directories, which a store deletes only if they are empty, and a file that a directory replaces.
  * - A disk, which checks the expiry in the daemon's own process, and a store that cannot presign.
- * - An eviction by an operator, and a rollback after the DELETE of a file in a directory's way was signed.
+ * - An operator's eviction, and a stalled call that stores a new ticket for other tasks or fewer removals.
  */
 import type { CommitDecision } from '../../core/records/decision.js';
+import type { Plan } from '../../core/records/plan.js';
+import type { Unfinished } from '../../core/job/job-state.js';
 import { CommitProgress } from '../../core/job/progress.js';
-import { anyRepair, callerId, quietCaller } from '../../core/queue/caller.js';
+import { anyRepair, quietCaller } from '../../core/queue/caller.js';
 import {
   closingKey,
   everywhere,
@@ -43,24 +45,20 @@ import {
   intentFor,
   departureRules,
   blockingRules,
-  leaseMs,
+  protects,
   sendingCalls,
   type Departure,
 } from '../../core/queue/rules.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import { randomHex } from '../context.js';
 import type { Job } from '../records/job.js';
 import { ignoring } from '../support/store-errors.js';
-import type { Attendance } from './callers.js';
+import { newCaller, type Attendance } from './callers.js';
 import type { TurnContext } from './context.js';
 import { Lease, PublishedOutcome, Fence } from './fence.js';
 import { listEntries, findOwn, type Patience } from './list-queue.js';
-import { surroundingsOf, Renewal } from './liveness.js';
+import { surroundingsOf, Renewal, renewing } from './liveness.js';
 import { shutDown } from './polling.js';
-
-/** A renewal that hangs must time out, so that its connection is free for the next one. */
-const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };
 
 /** Deletes a job's records, in one batch with the given entries of the queue. */
 type CleanUp = (entries: readonly string[]) => void;
@@ -74,9 +72,9 @@ export class Turn {
   /** Until this is set, other daemons take each renewal as a sign that the driver is waiting. */
   isDecided = false;
   /** Set by `waitForTurn`, once no earlier conflicting job can change the destination. */
-  isFirst = false;
+  grantedTicket: Ticket | undefined;
   readonly #caller: string;
-  readonly #intent: Intent;
+  #intent: Intent;
   readonly #ticketKey: string;
   /** This call's intents, by object key. */
   readonly #intents = new Map<string, Intent>();
@@ -101,18 +99,15 @@ export class Turn {
     readonly attendance?: Attendance,
   ) {
     this.progress = attendance?.progress ?? new CommitProgress();
-    this.#lease = new Lease(
-      ctx.clock,
+    this.#lease = new Lease(ctx.clock, {
       // A call that has returned must not create its intents again.
-      async () => this.#stage !== 'returned' && this.#putIntents({ isUrgent: true }),
-      async () => (await job.readJob())?.hmacKey === job.record.hmacKey,
-    );
+      writeIntents: async () => this.#stage !== 'returned' && this.#putIntents({ isUrgent: true }),
+      hasJob: async () => (await job.readJob())?.hmacKey === job.record.hmacKey,
+    });
     this.fence = new Fence(ctx, this.#lease);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
     this.#ticketKey = ticketKey(job.root.staging.key, this.name);
-    const request = attendance?.hasCaller() === true ? attendance.request : undefined;
-    const { daemon, driver } = ctx.host ?? {};
-    this.#caller = callerId(randomHex(ctx.random, 8), { isRepair, request, daemon, driver });
+    this.#caller = newCaller(ctx, isRepair, attendance);
     this.#intent = intentFor(job.destination, isExclusive(job.record));
     this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
     this.#renewal = new Renewal(ctx, async () => {
@@ -191,15 +186,20 @@ export class Turn {
     return (await this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket)).value;
   }
 
-  decideToCommit(decision: CommitDecision): ReturnType<Job['createDecision']> {
-    if (!this.isFirst) throw new Error('a commit was about to be decided before its turn');
+  decideToCommit(plan: Plan, decision: CommitDecision): ReturnType<Job['createDecision']> {
+    if (this.grantedTicket === undefined || !protects(this.grantedTicket, plan.deletions))
+      throw new Error('a commit was about to be decided before its turn, or to delete outside its ticket');
     return this.job.createDecision(decision);
   }
 
   /** Returns the check for the job's writes. A repair first adds an intent of its own to the shared one. */
-  async beginPublishing(isPublished: boolean, decidedHere: boolean): Promise<PublishedOutcome> {
-    if (this.#quietKey !== undefined) throw shutDown();
-    if (this.isRepair && this.#stage === 'unqueued') this.#announced = this.#announce(this.#intent);
+  async beginPublishing({ state, decision }: Unfinished, decidedHere: boolean): Promise<PublishedOutcome> {
+    if (this.#lease.isReleased) throw shutDown();
+    // Another call may have decided after the job got its first removals.
+    const isOutdated = decision.deletions > 0 && !this.#intent.isExclusive;
+    if (isOutdated) this.#intent = { ...this.#intent, isExclusive: true };
+    if (isOutdated || (this.isRepair && this.#stage === 'unqueued'))
+      this.#announced = Promise.all([this.#announced, this.#announce(this.#intent)]);
     this.#stage = 'publishing';
     await this.#announced;
     // A call that resumes a job may outlive the call that has announced the job's other locations.
@@ -207,7 +207,7 @@ export class Turn {
       const { intents } = (await this.listAgain()).own;
       if (intents.some(({ area }) => area === everywhere)) await this.widen();
     }
-    return new PublishedOutcome(this.job.decidedBy, this.#lease, isPublished);
+    return new PublishedOutcome(this.job.decidedBy, this.#lease, state === 'published');
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
@@ -218,7 +218,7 @@ export class Turn {
 
   /** Begins to leave at once, because the next job may be waiting. */
   markJobDone(cleanUp?: CleanUp): void {
-    if (this.fence.senders > 0) throw new Error('a call was about to leave the queue while it sends writes');
+    if (this.fence.isSending) throw new Error('a call was about to leave the queue while it sends writes');
     if (this.#stage !== 'returned') this.#stage = 'done';
     this.ctx.background.start('leave the commit queue', () => this.#return(cleanUp).catch(() => undefined));
   }
@@ -226,19 +226,18 @@ export class Turn {
   /** A call's only way out of the queue. A call that has stopped leaves once more when it returns. */
   async leave(departure: Departure, cleanUp?: CleanUp): Promise<void> {
     const { ctx, fence, job } = this;
-    const remove = async (keys: readonly string[]): Promise<void> => {
-      await job.records.deleteAll(keys, 1);
-    };
+    const remove = (keys: readonly string[]): Promise<unknown> => job.records.deleteAll(keys, 1);
+    this.#lease.isReleased = true;
     const remains = departureRules[departure][fence.requests];
     const isBatched = cleanUp !== undefined && remains === 'nothing' && this.#isAlone && ctx.options.cleanup;
     cleanUp?.(isBatched ? [...this.#ownKeys, this.#ticketKey] : []);
     if (isBatched || remains === 'its intent') return;
     if (remains === 'a quiet intent') return this.#markQuiet();
-    if (remains === 'the other entries') return remove(this.#ownKeys);
     if (remains === 'nothing, after the write expires')
       await ctx.clock.sleep(fence.landsWithinMs('write'), ctx.background.closing);
-    if (this.#isAlone) return remove([...this.#ownKeys, this.#ticketKey]);
-    await remove(this.#ownKeys);
+    const withTicket = remains !== 'the other entries' && this.#isAlone;
+    await remove(withTicket ? [...this.#ownKeys, this.#ticketKey] : this.#ownKeys);
+    if (withTicket || remains === 'the other entries') return;
     // Keep the ticket while another call's request may land, so that other partitions' commits need not wait.
     const left = await listEntries(this.job.root, this.name);
     if (left === undefined || sendingCalls(surroundingsOf(ctx, this.job.root), left).length > 0) return;
@@ -252,6 +251,7 @@ export class Turn {
   async #stopAndLeave(cleanUp: CleanUp | undefined): Promise<void> {
     const stage = this.#stage;
     this.#stage = 'returned';
+    this.#lease.isReleased = true;
     await Promise.allSettled([this.#announced, this.#renewal.stop()]);
     if (this.isRepair) return this.leave('repair', cleanUp);
     if (stage === 'unqueued' || stage === 'done') return this.leave(stage, cleanUp);

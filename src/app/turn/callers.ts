@@ -1,7 +1,9 @@
 import type { JobToken } from '../../core/ids.js';
 import { CommitProgress } from '../../core/job/progress.js';
+import { callerId } from '../../core/queue/caller.js';
 import { sha256Hex } from '../../core/records/canonical-json.js';
 import type { CallSignal } from '../../ports/call-signal.js';
+import { randomHex, type Context } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 
 /** The CommitJob calls on this daemon that wait for the same commit: a call and its retries. */
@@ -77,4 +79,10 @@ export class Callers {
   progressOf({ name }: JobAttempt): CommitProgress | undefined {
     return [...this.#commits.values()].find(({ job }) => job.name === name)?.progress;
   }
+}
+
+/** The name under which a call writes its entries in the commit queue. */
+export function newCaller({ host, random }: Context, isRepair: boolean, attendance?: Attendance): string {
+  const request = attendance?.hasCaller() === true ? attendance.request : undefined;
+  return callerId(randomHex(random, 8), { isRepair, request, daemon: host?.daemon, driver: host?.driver });
 }

@@ -1,7 +1,7 @@
 import { groupsOf } from '../../core/collections/groups-of.js';
 import { leaseMs, signatureSeconds, youngCallMs, type Requests } from '../../core/queue/rules.js';
 import type { Outcome } from '../../core/records/outcome.js';
-import type { Clock } from '../../ports/clock.js';
+import { ageMs, instantOf, type Clock, type Instant } from '../../ports/clock.js';
 import {
   isStoreError,
   type CallOptions,
@@ -11,11 +11,9 @@ import {
 } from '../../ports/object-store.js';
 import {
   maxExpiries,
-  maxQuotaWaits,
   mayHaveExpired,
   signWrite,
   unfenced,
-  isSigningQuota,
   type Send,
   type FencedStore,
   type Write,
@@ -23,7 +21,7 @@ import {
 import type { Context } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
 import type { Stored } from '../records/record-store.js';
-import type { GroupLimit } from '../support/group-limit.js';
+import { signSome, type GroupLimit } from '../support/group-limit.js';
 import { mapLimit } from '../support/map-limit.js';
 
 /** Stores round dates down to whole seconds, so a call gives up its lease before others see it expire. */
@@ -64,25 +62,35 @@ interface Pending<T> {
   writes: Signed[];
 }
 
+/** The call that holds a lease. */
+interface Holder {
+  readonly writeIntents: () => Promise<unknown>;
+  readonly hasJob: () => Promise<boolean>;
+}
+
 /** Tracks a call's age, and when the call last wrote its intents. */
 export class Lease {
-  /** The job of a call that has stalled for long may have ended, although no record says so any more. */
-  readonly isPurged: () => Promise<boolean>;
-  #renewed = { monotonicMs: -Infinity, wallMs: -Infinity };
+  /** Set before the call deletes an intent or calls itself quiet. */
+  isReleased = false;
+  readonly #began: Instant;
+  #renewed: Instant = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
 
   constructor(
     private readonly clock: Clock,
-    private readonly writeIntents: () => Promise<unknown>,
-    hasJob: () => Promise<boolean>,
+    private readonly holder: Holder,
   ) {
-    const began = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
-    this.isPurged = async () => this.#ageMs(began) > youngCallMs && !(await hasJob());
+    this.#began = instantOf(clock);
+  }
+
+  /** The job of a call that has stalled for long may have ended, although no record says so any more. */
+  async isPurged(): Promise<boolean> {
+    return ageMs(this.clock, this.#began) > youngCallMs && !(await this.holder.hasJob());
   }
 
   /** The lease counts from the start of the write, because the store may use any later time as its date. */
   async renew(writeIntents: () => Promise<unknown>): Promise<void> {
-    const started = { monotonicMs: this.clock.monotonicMs(), wallMs: this.clock.nowMs() };
+    const started = instantOf(this.clock);
     await writeIntents();
     if (started.monotonicMs >= this.#renewed.monotonicMs) this.#renewed = started;
   }
@@ -90,19 +98,16 @@ export class Lease {
   /** A call that wakes from a stall must renew its lease before it sends a request that it has signed. */
   async hold(): Promise<void> {
     // A renewal that is in flight may have begun too long before the signing. The next one begins after it.
-    for (let tries = 0; tries < 2 && this.#ageMs() > heldMs; tries++)
-      await (this.#renewing ??= this.renew(this.writeIntents).finally(() => (this.#renewing = undefined)));
-  }
-
-  /** Uses both clocks: the monotonic one stops in a suspended machine, and the wall clock can be set back. */
-  #ageMs({ monotonicMs, wallMs } = this.#renewed): number {
-    return Math.max(this.clock.monotonicMs() - monotonicMs, this.clock.nowMs() - wallMs);
+    for (let tries = 0; tries < 2 && ageMs(this.clock, this.#renewed) > heldMs; tries++)
+      await (this.#renewing ??= this.renew(this.holder.writeIntents).finally(
+        () => (this.#renewing = undefined),
+      ));
   }
 }
 
 /** Signs, checks and sends the requests with which one call changes a destination. */
 export class Fence {
-  senders = 0;
+  #senders = 0;
   #inFlight = 0;
   /** When a request of each kind last went unanswered. */
   readonly #unansweredMs = { write: -Infinity, complete: -Infinity };
@@ -113,9 +118,16 @@ export class Fence {
     private readonly lease?: Lease,
   ) {}
 
+  /** True from the signing of a write until its last answer. */
+  get isSending(): boolean {
+    return this.#senders > 0;
+  }
+
   get requests(): Requests {
     if (this.landsWithinMs('write') > 0) return 'lost write';
-    return this.#inFlight > 0 || this.landsWithinMs('complete') > 0 ? 'pending' : 'answered';
+    return this.isSending || this.#inFlight > 0 || this.landsWithinMs('complete') > 0
+      ? 'pending'
+      : 'answered';
   }
 
   /** For how long a request that got no answer can still take effect. */
@@ -129,8 +141,8 @@ export class Fence {
 
   /** Sends the writes of all items, in as many rounds as they need. Returns false if a check has failed. */
   sendAll<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
-    this.senders++;
-    return this.#sendRounds(items, how).finally(() => this.senders--);
+    this.#senders++;
+    return this.#sendRounds(items, how).finally(() => this.#senders--);
   }
 
   async #sendRounds<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
@@ -142,7 +154,7 @@ export class Fence {
       left = [];
       for (const wanted of groups) {
         const shrinks = limit?.watch(size);
-        const group = await this.#signSome(how, wanted);
+        const group = await signSome(wanted, concurrency, (each) => this.#signAll(how, each));
         if (group.length < wanted.length) groups.push(wanted.filter((each) => !group.includes(each)));
         if (!(await how.check()) || (await this.lease?.isPurged()) === true) return false;
         const next = await mapLimit(throttle?.paced(group) ?? group, concurrency, (each) =>
@@ -178,24 +190,10 @@ export class Fence {
     return { [sender]: send };
   }
 
-  /** If the signing quota runs out, returns the items signed so far, which would expire during a wait. */
-  async #signSome<T>(how: Fenced<T>, group: readonly Pending<T>[]): Promise<readonly Pending<T>[]> {
-    const signed: Pending<T>[] = [];
-    const signAll = async (pending: Pending<T>): Promise<void> => {
-      pending.writes = [];
-      for (const write of await how.writes(pending.item))
-        pending.writes.push(sender in write ? write : await this.signAndRenew(write));
-      signed.push(pending);
-    };
-    for (let waits = 1; signed.length === 0; waits++) {
-      try {
-        await mapLimit(group, how.concurrency ?? 1, signAll);
-        return group;
-      } catch (error) {
-        if (!isSigningQuota(error) || waits === maxQuotaWaits) throw error;
-      }
-    }
-    return signed;
+  async #signAll<T>(how: Fenced<T>, pending: Pending<T>): Promise<void> {
+    pending.writes = [];
+    for (const write of await how.writes(pending.item))
+      pending.writes.push(sender in write ? write : await this.signAndRenew(write));
   }
 
   async #send<T>(
@@ -295,6 +293,6 @@ export class PublishedOutcome {
   }
 
   async holds(): Promise<boolean> {
-    return (await this.current())?.value.outcome === 'published';
+    return !this.lease.isReleased && (await this.current())?.value.outcome === 'published';
   }
 }

@@ -1,7 +1,8 @@
 import { siblingsOf, type QueuedJob, type Neighbours } from '../../core/queue/listing.js';
-import type { Surroundings } from '../../core/queue/rules.js';
+import { leaseMs, type Surroundings } from '../../core/queue/rules.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { ProcessId } from '../../ports/host.js';
+import type { CallOptions } from '../../ports/object-store.js';
 import type { Context, RecoveryOptions } from '../context.js';
 import type { Root } from '../records/roots.js';
 import type { TurnContext } from './context.js';
@@ -142,3 +143,6 @@ export function surroundingsOf(ctx: TurnContext, root: Root): Surroundings {
     hasLateCompletes: ctx.roots.all.some(({ store }) => store.capabilities.lateCompletes),
   };
 }
+
+/** A renewal that hangs must time out, so that its connection is free for the next one. */
+export const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };

@@ -53,10 +53,6 @@ export async function outwaitClosingSiblings(ctx: TurnContext, turn: Turn): Prom
   });
 }
 
-async function isDecided(attempt: JobAttempt): Promise<boolean> {
-  return (await attempt.readDecision()) !== undefined;
-}
-
 async function isPublished(attempt: JobAttempt): Promise<boolean> {
   const outcome = (await attempt.readOutcome())?.value.outcome;
   return outcome === 'published' || outcome === 'done';
@@ -82,7 +78,7 @@ export async function hasUnfinishedSibling(ctx: TurnContext, turn: Turn): Promis
       // `closing` is announced concurrently with the outcome, so a rollback may still have won.
       if (await has('published', () => isPublished(attempt))) return false;
     }
-    if (!(await has('decided', () => isDecided(attempt)))) return false;
+    if (!(await has('decided', () => attempt.isDecided()))) return false;
     const { state, isOver } = await readDecidingState(attempt);
     // A repair may have given up on the sibling since the listing, which then lacks its damage record.
     if (whyLeft(state) !== undefined || ('outcome' in state && causeOf(state.outcome) === 'force'))

@@ -4,7 +4,7 @@ import { idOf, type QueuedJob, type Neighbours, type QueuedCall } from '../../co
 import {
   isExclusive,
   withReads,
-  mustWaitFor,
+  waitsFor,
   mayWaitFor,
   nextNumber,
   compareTickets,
@@ -22,6 +22,8 @@ import { attemptOf } from '../records/job-attempt.js';
 import { RecordStore } from '../records/record-store.js';
 import type { Root } from '../records/roots.js';
 import { mapLimit } from '../support/map-limit.js';
+import { isUnreadable } from '../support/refusals.js';
+import { fallback } from '../support/store-errors.js';
 import type { Turn } from './call-turn.js';
 import type { TurnContext } from './context.js';
 import { listEntries, readTicket, isNamesake } from './list-queue.js';
@@ -88,7 +90,7 @@ export async function waitForTurn<T>(
     );
   }
   if (ticket.number !== 0 && !(await waitForBlockers(ctx, turn, ticket, request))) return undefined;
-  turn.isFirst = true;
+  turn.grantedTicket = ticket;
   return (ticket.number === 0 ? early : undefined) ?? read();
 }
 
@@ -143,11 +145,14 @@ export class Blockers {
     const { own, others } = neighbours;
     const isRival = (job: QueuedJob): boolean =>
       this.#tickets?.has(idOf(job)) ?? mayWaitFor(this.own.ticket, own.intents, job.intents);
-    const rivals = await mapLimit(others.filter(isRival), ctx.options.recordConcurrency, async (job) => ({
-      ...job,
-      ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(ctx, root, job)),
-    }));
-    const ahead = rivals.filter((rival) => mustWaitFor(this.own, rival)).sort(compareTickets);
+    const rivals = await mapLimit(others.filter(isRival), ctx.options.recordConcurrency, async (job) => {
+      const rival = { ...job, ticket: this.#tickets?.get(idOf(job)) ?? (await readTicket(ctx, root, job)) };
+      const waits = waitsFor(this.own, rival);
+      if (waits !== 'if it is decided') return waits === 'yes' ? [rival] : [];
+      // No call publishes a job whose decision is unreadable, so that record must not fail an earlier job.
+      return (await attemptOf(root, job).isDecided().catch(fallback(isUnreadable, false))) ? [rival] : [];
+    });
+    const ahead = rivals.flat().sort(compareTickets);
     const tickets = new Map(ahead.map((rival) => [idOf(rival), rival.ticket]));
     this.#tickets = tickets;
     const areas = withReads(own.intents, this.own.ticket.hasRead);
@@ -179,7 +184,7 @@ async function overdueBlocker(
     ctx.options.recordConcurrency,
     async (job) =>
       livenessOf(ctx, job, nowMs) === 'overdue' &&
-      (await attemptOf(root, job).readDecision()) !== undefined &&
+      (await attemptOf(root, job).isDecided()) &&
       (await isActive(ctx, root, job, nowMs)),
   );
   return jobs.find((_, index) => blocks[index]);

@@ -77,3 +77,6 @@ export function hasEnded({ state }: Pick<JobState, 'state'>): boolean {
       return false;
   }
 }
+
+/** A commit that is decided, and neither done nor rolled back. */
+export type Unfinished = Extract<JobState, { readonly state: 'publishing' | 'published' }>;

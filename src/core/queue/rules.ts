@@ -2,11 +2,12 @@
 import type { JobState } from '../job/job-state.js';
 import { sha256Hex } from '../records/canonical-json.js';
 import type { JobRecord } from '../records/job-record.js';
+import type { Outcome } from '../records/outcome.js';
 import type { KeyHashes, Ticket } from '../records/ticket.js';
-import { formatUri, type StoreUri } from '../uri.js';
+import { formatUri, parentKey, type StoreUri } from '../uri.js';
 import type { Caller } from './caller.js';
 import { everywhere, type Intent, type QueueName } from './layout.js';
-import type { Scope } from './scope.js';
+import { Scope } from './scope.js';
 
 /** A store rejects a signed write that arrives later than this. */
 export const signatureSeconds = 30;
@@ -19,11 +20,12 @@ const marginSeconds = 15;
 export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
 /** A call sends a signed request only if it last wrote its intent no more than this before the signing. */
 export const leaseMs = 10_000;
-/**
- * gc purges an ended job after an hour at the earliest, and deletes job.json before the outcome. So a call
- * that is older than this must find its job.json after each check.
- */
-export const youngCallMs = 15 * 60_000;
+/** gc keeps the state of an ended job for at least this long, and then deletes it in {@link purgeOrder}. */
+export const minRetentionMs = 3_600_000;
+/** If a call finds job.json after it has read the outcome, then gc had not deleted that outcome. */
+export const purgeOrder = ['job', 'outcome', 'decision'] as const;
+/** A call that is older than this must find its job.json after each check. */
+export const youngCallMs = minRetentionMs / 4;
 
 /** Why a call leaves the commit queue. */
 export type Departure =
@@ -91,10 +93,15 @@ export function sendingCalls<Call extends Caller>(known: Surroundings, job: Entr
   return job.calls.filter((call) => entryKindOf(known, job, call) !== 'quiet');
 }
 
+/** A published job can only become done, so a job that is rolled back has deleted no replaced file. */
+export function mayReplace({ outcome }: Outcome, next: Outcome): boolean {
+  return next.outcome === 'done' || (outcome !== 'published' && outcome !== 'done');
+}
+
 export type Blocking =
   | 'never'
   | 'until the job ends'
-  | 'until its lease and a request expire' // But no longer than the next value.
+  | 'until its lease and a request expire' // Or until a request expires, if that is earlier.
   | 'until a request expires'; // The time counts from the outcome `done`.
 
 const never = { quiet: 'never', leased: 'never', unleased: 'never' } as const;
@@ -200,6 +207,22 @@ export function conflicts(a: Ticket, b: Ticket): boolean {
 }
 
 /**
+ * True if the ticket conflicts with every job that writes one of these objects. Directories are exempt, and
+ * so is a file that has the name of one of the ticket's directories.
+ */
+export function protects({ isExclusive: exclusive, scope }: Ticket, deletions: Iterable<StoreUri>): boolean {
+  const covers = (uri: StoreUri): boolean => scope.covers(new Scope([{ uri, isShallow: true }]));
+  let covered: string | undefined;
+  for (const object of deletions) {
+    const directory = { ...object, key: parentKey(object.key) };
+    if (object.key.endsWith('/') || formatUri(directory) === covered) continue;
+    if (exclusive && covers(directory)) covered = formatUri(directory);
+    else if (!exclusive || !covers(object)) return false;
+  }
+  return true;
+}
+
+/**
  * The number for a new ticket, given the tickets of all jobs that may conflict. It is 0 only if there are no
  * such jobs.
  */
@@ -216,13 +239,15 @@ export interface Waiter extends QueueName {
 }
 
 /**
- * A competing job without a ticket is still choosing its number. That number may turn out lower, so wait for
- * it.
+ * Whether a job waits for a rival. A rival without a ticket is still choosing its number, which may turn out
+ * lower. A rival with a higher number comes later, unless it is decided: an ended job deletes its ticket, and
+ * one of its stalled calls may then store another.
  */
-export function mustWaitFor(own: Waiter, rival: TicketHolder): boolean {
-  if (rival.ticket === undefined) return true;
-  const mayHaveReadIt = own.ticket.hasRead?.overlaps(rival.ticket.scope) === true;
-  return (mayHaveReadIt || conflicts(own.ticket, rival.ticket)) && compareTickets(rival, own) < 0;
+export function waitsFor(own: Waiter, rival: TicketHolder): 'yes' | 'no' | 'if it is decided' {
+  if (rival.ticket === undefined) return 'yes';
+  const isEarlier = compareTickets(rival, own) < 0;
+  if (conflicts(own.ticket, rival.ticket)) return isEarlier ? 'yes' : 'if it is decided';
+  return isEarlier && own.ticket.hasRead?.overlaps(rival.ticket.scope) === true ? 'yes' : 'no';
 }
 
 /** The order in which jobs commit. Jobs without a ticket sort last. */

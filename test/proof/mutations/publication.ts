@@ -278,8 +278,16 @@ export const publicationMutations: readonly Mutation[] = [
   {
     name: 'inline files are signed after the outcome is read',
     edits: [
-      edit('app/turn/fence.ts', 'await this.#signSome(how, wanted)', 'wanted'),
-      edit('app/turn/fence.ts', 'const next =', 'await this.#signSome(how, group);\n    const next ='),
+      edit(
+        'app/turn/fence.ts',
+        'await signSome(wanted, concurrency, (each) => this.#signAll(how, each))',
+        'wanted',
+      ),
+      edit(
+        'app/turn/fence.ts',
+        'const next =',
+        'for (const each of group) await this.#signAll(how, each);\n    const next =',
+      ),
     ],
     tryFirst: ['inline, abortJob right after the decision'],
   },

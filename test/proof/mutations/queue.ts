@@ -46,8 +46,8 @@ export const queueMutations: readonly Mutation[] = [
     edits: [
       edit(
         order,
-        'if (rival.ticket === undefined) return true;',
-        'if (rival.ticket === undefined) return false;',
+        "if (rival.ticket === undefined) return 'yes';",
+        "if (rival.ticket === undefined) return 'no';",
       ),
     ],
     tryFirst: ['queue, two overwrites'],
@@ -132,7 +132,7 @@ export const queueMutations: readonly Mutation[] = [
   },
   {
     name: 'marker: it is left to an undecided sibling',
-    edits: [edit(siblings, 'isDecided(attempt)))) return false;', 'isDecided(attempt)))) return true;')],
+    edits: [edit(siblings, 'isDecided()))) return false;', 'isDecided()))) return true;')],
     tryFirst: ['queue, an append next to a refused job'],
   },
   {

@@ -160,7 +160,11 @@ export const rerunMutations: readonly Mutation[] = [
     edit('app/reruns/check-rerun.ts', 'root, directory, read', 'root, destination, read'),
   ),
   mutation('a reading append has no rivals', abort, edit(order, '&& hasRead === undefined', '')),
-  mutation('a reader does not wait for appends', abort, edit(order, 'mayHaveReadIt ||', '')),
+  mutation(
+    'a reader does not wait for appends',
+    abort,
+    edit(order, 'return isEarlier &&', 'return false &&'),
+  ),
   mutation('the commit does not read the notes', abort, edit(decide, 'run, named.read)', 'run, undefined)')),
   mutation(
     'the time of the call does not count',

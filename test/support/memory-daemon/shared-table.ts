@@ -79,6 +79,18 @@ export class ReadyJob {
 
   /** Starts the commit and holds its first matching request. The returned function lets the commit finish. */
   async commitUntil(isHeld: Matcher): Promise<() => Promise<unknown>> {
+    const { reached, release } = this.hold(isHeld);
+    const done = this.job.commit();
+    done.catch(() => undefined);
+    await reached();
+    return () => {
+      release();
+      return done;
+    };
+  }
+
+  /** Holds the daemon's next matching request. */
+  hold(isHeld: Matcher): { reached: () => Promise<unknown>; release: () => void } {
     let release = (): void => undefined;
     const until = new Promise<void>((resolve) => (release = resolve));
     let isReached = false;
@@ -87,13 +99,7 @@ export class ReadyJob {
       isReached = isHeld(call);
       return isReached ? { hold: 'before', until } : undefined;
     });
-    const done = this.job.commit();
-    done.catch(() => undefined);
-    await this.daemon.faults.reached(() => isReached);
-    return () => {
-      release();
-      return done;
-    };
+    return { reached: () => this.daemon.faults.reached(() => isReached), release };
   }
 
   /** Starts the commit, and kills the daemon and the driver just before the first matching request. */
@@ -114,9 +120,16 @@ export class ReadyJob {
   }
 
   /** Returns once the commit waits for another job. A commit that wrongly goes ahead returns too, so that its test fails. */
-  async commitUntilWaiting(isTooFar: Matcher = () => false): Promise<{ readonly done: Promise<unknown> }> {
+  commitUntilWaiting(isTooFar?: Matcher): Promise<{ readonly done: Promise<unknown> }> {
+    return this.untilWaiting(this.job.commit(), isTooFar);
+  }
+
+  async untilWaiting(
+    commit: Promise<unknown>,
+    isTooFar: Matcher = () => false,
+  ): Promise<{ readonly done: Promise<unknown> }> {
     let hasEnded = false;
-    const done = this.job.commit().finally(() => (hasEnded = true));
+    const done = commit.finally(() => (hasEnded = true));
     done.catch(() => undefined);
     const { logs, faults } = this.daemon;
     const isWaiting = (): boolean => logs.some(({ fields }) => 'waits_for' in fields);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { JobToken } from '../../../src/core/ids.js';
 import { callerId, quietCaller } from '../../../src/core/queue/caller.js';
 import { intentKey, parseQueueKey, ticketKey } from '../../../src/core/queue/layout.js';
-import { conflicts, intentFor, mayConflict } from '../../../src/core/queue/rules.js';
+import { conflicts, intentFor, mayConflict, mayReplace, protects } from '../../../src/core/queue/rules.js';
 import { Scope, type ScopeDirectory } from '../../../src/core/queue/scope.js';
 
 const uriOf = (key: string) => ({ scheme: 's3', bucket: 'lake', key });
@@ -98,4 +98,24 @@ it.each(['keyHash', 'volumeKeyHash'])('two appends conflict only if they have th
     [append, append],
   ] as const;
   expect(pairs.map(([a, b]) => conflicts(a, b))).toEqual([true, false, false]);
+});
+
+it.each([
+  [true, ['t/deep/a/b', 't/flat/a', 't/flat/b'], true],
+  [true, ['t/deep', 't/other/'], true],
+  [true, ['t/flat/a', 't/flat/below/a'], false],
+  [true, ['t/deeper/a'], false],
+  [false, ['t/deep/a'], false],
+  [false, [], true],
+])('a ticket (exclusive: %s) protects the deletions %j: %s', (isExclusive, keys, expected) => {
+  const scope = new Scope([directory('t/deep', false), directory('t/flat', true)]);
+  expect(protects({ number: 0, isExclusive, scope }, keys.map(uriOf))).toBe(expected);
+});
+
+it('only an outcome that is not published can become a rollback', () => {
+  const rollback = { outcome: 'rollback', cause: 'other', reason: '', at: '' } as const;
+  const published = { outcome: 'published', at: '' } as const;
+  const done = { outcome: 'done', at: '' } as const;
+  expect([published, done, rollback].map((old) => mayReplace(old, rollback))).toEqual([false, false, true]);
+  expect(mayReplace(published, done)).toBe(true);
 });
