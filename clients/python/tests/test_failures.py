@@ -39,7 +39,7 @@ def test_every_rpc_is_retried_after_a_transient_error(
         *("CommitTask", "AbortTask", "FindOmittedTasks", "CommitJob", "AbortJob"),
     }
     assert lake.read(destination) == {"file": LARGE}
-    assert lake.daemon.open_uploads(destination) == []
+    assert lake.daemon.uploads_left(destination) == []
 
 
 def test_a_job_survives_a_daemon_restart(lake: Lake, destination: str) -> None:

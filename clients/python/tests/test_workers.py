@@ -72,8 +72,20 @@ def test_a_warning_of_the_private_daemon_reaches_the_logger(tmp_path: Path) -> N
 
 
 DISTURBED = """
-import os, shutil, signal, sys, psutil, commitbridge
+import os, shutil, signal, sys, threading, time, psutil, commitbridge
 from concurrent.futures import ProcessPoolExecutor
+
+def kill_and_await_popen():
+    pipes, pipe = threading.Semaphore(0), os.pipe
+    def slow_pipe():
+        ends = pipe()
+        if threading.current_thread() is not threading.main_thread():
+            pipes.release()
+            time.sleep(0.3)
+        return ends
+    os.pipe = slow_pipe
+    daemon.kill()
+    assert all(pipes.acquire(timeout=60) for _ in ("stdin", "stdout", "stderr", "errors of exec"))
 
 def write(task):
     with task.attempt() as attempt, attempt.open(task.name) as file:
@@ -100,10 +112,11 @@ print(daemon.is_running())
             True,
         ),
         ("daemon.kill()", False),
+        ("kill_and_await_popen()", False),
         ("os.unlink(socket)", False),
         pytest.param("shutil.rmtree(os.path.dirname(socket))", False, marks=pytest.mark.full),
     ],
-    ids=["signals", "killed", "socket removed", "directory removed"],
+    ids=["signals", "killed", "fork in a restart", "socket removed", "directory removed"],
 )
 def test_a_running_job_keeps_its_private_daemon(
     tmp_path: Path, disturbance: str, survives: bool

@@ -39,4 +39,4 @@ def test_a_killed_worker_leaves_no_duplicate_rows_or_open_uploads(
         (task, file, writers.ROWS) for task in range(TASKS) for file in range(writers.FILES)
     ]
     assert lake.read(given_up.destination) == {}
-    assert lake.daemon.open_uploads(destination) == []
+    assert lake.daemon.uploads_left(destination) == []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import _thread
 import importlib.util
 import json
 import os
@@ -21,12 +22,37 @@ from commitbridge._gevent import subprocess_module
 
 _BUNDLE = Path(__file__).with_name("bundle")
 _START_TIMEOUT_SECONDS = 60.0
+_MAX_FORK_WAIT_SECONDS = 30.0
 _SMALL_YOUNG_GENERATION = "--max-semi-space-size=4"
 """This saves 30 MiB. At the rate of calls of one program, it costs no measurable CPU time."""
 _SETTINGS = {"drain": {"notice": "0s", "grace": "30s"}, "log": {"level": "warn", "format": "json"}}
 
 Notify = Callable[[Any], None]
 """Receives each notice that comes before an answer."""
+
+_starting = _thread.RLock()
+"""A fork during `Popen` would inherit a pipe that `Popen` reads to its end.
+
+The lock is reentrant, because gevent's `Popen` runs the hooks of a fork itself.
+"""
+
+
+def _after_fork_in_parent() -> None:
+    with suppress(RuntimeError):  # The wait before the fork has timed out.
+        _starting.release()
+
+
+def _after_fork_in_child() -> None:
+    global _starting
+    _starting = _thread.RLock()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=lambda: _starting.acquire(timeout=_MAX_FORK_WAIT_SECONDS),
+        after_in_parent=_after_fork_in_parent,
+        after_in_child=_after_fork_in_child,
+    )
 
 
 class NoReplyError(DaemonUnreachableError):
@@ -50,14 +76,15 @@ class DaemonProcess:
         command = [node, _SMALL_YOUNG_GENERATION, script, "internal-python"]
         self._directory: Path | None = None
         self._subprocess = subprocess_module()
-        self._process: subprocess.Popen[bytes] = self._subprocess.Popen(
-            command,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            env=environment,
-            start_new_session=is_detached,
-        )
+        with _starting:
+            self._process: subprocess.Popen[bytes] = self._subprocess.Popen(
+                command,
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                env=environment,
+                start_new_session=is_detached,
+            )
         self._requests = cast(IO[bytes], self._process.stdin)
         self._replies = cast(IO[bytes], self._process.stdout)
         self.log = DaemonLog(cast(IO[bytes], self._process.stderr))
