@@ -79,7 +79,7 @@ it('a call that wakes after gc has purged its job does not delete the file of a 
   await Promise.allSettled([resumed]);
   expect(table.names()).toEqual(['a', 'b']);
   expect(job.fact('outcome.json')).toBeUndefined();
-  await expectError(resumed, 'RECORD_UNREADABLE', /no longer exists/);
+  await expectError(resumed, 'JOB_NOT_FOUND', /gc has deleted its state/);
 });
 
 it('a call that wakes after gc has purged its job does not trust an outcome that another such call writes', async () => {
@@ -181,4 +181,25 @@ it('a job waits for a removal that the committing daemon has not cached', async 
   expect(table.names()).not.toContain('d2/b');
   await Promise.all([resume(), done]);
   expect(table.names()).toEqual(['d1/b', 'd2/b']);
+});
+
+it('a late retry does not decide a job again that gc purges while the retry reads it', async () => {
+  const overwrite = await table.job(['b'], replace, { on: await start() });
+  await overwrite.job.commit();
+  await (await appendSameBytes()).job.commit();
+  await overwrite.daemon.idle();
+  skippedMs += 8 * day;
+  const late = await retryOf(overwrite);
+  let release = (): void => undefined;
+  const until = new Promise<void>((resolve) => (release = resolve));
+  const { faults } = late.daemon;
+  faults.watch(({ key }) => (key.endsWith('/job.json') ? undefined : { hold: 'before', until }));
+  const resumed = late.job.commit();
+  await faults.reached(({ key }) => key.endsWith('/decision.json'));
+  await collectGarbage(overwrite.daemon.app.context, { olderThanMs: day, ttlMs: 7 * day, dryRun: false });
+
+  release();
+  await Promise.allSettled([resumed]);
+  expect(table.names()).toEqual(['a', 'b']);
+  await expectError(resumed, 'JOB_NOT_FOUND', /gc has deleted its state/);
 });

@@ -18,7 +18,7 @@
  * 5. The next job waits (waiting.ts). It is decided only after `blockingRules` has released every conflicting
  *    job that is earlier or decided. A job that is done is released once the requests of step 2 have expired.
  *
- * Jobs with different staging roots share no queue. Also outside the argument are:
+ * A listing counts as a snapshot. Jobs with different staging roots share no queue. Also not covered are:
  *
  * - A rollback. It deletes only its own job's files, and the rollback itself waits (late-requests.ts).
  * - A table's first manifests and the removal of an old success marker, which rely on their conditions.
@@ -26,8 +26,6 @@
  * - A disk, which checks the expiry in the daemon's own process, and a store that cannot presign.
  * - An operator's eviction, and a stalled call that stores a new ticket for other tasks or fewer removals.
  */
-import type { CommitDecision } from '../../core/records/decision.js';
-import type { Plan } from '../../core/records/plan.js';
 import type { Unfinished } from '../../core/job/job-state.js';
 import { CommitProgress } from '../../core/job/progress.js';
 import { anyRepair, quietCaller } from '../../core/queue/caller.js';
@@ -49,19 +47,19 @@ import {
   sendingCalls,
   type Departure,
 } from '../../core/queue/rules.js';
+import type { CommitDecision } from '../../core/records/decision.js';
+import type { Plan } from '../../core/records/plan.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
 import type { CallOptions } from '../../ports/object-store.js';
-import type { Job } from '../records/job.js';
+import { stateIsDeleted, type Job } from '../records/job.js';
+import { allDone } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import { newCaller, type Attendance } from './callers.js';
-import type { TurnContext } from './context.js';
+import type { CleanUp, TurnContext } from './context.js';
 import { Lease, PublishedOutcome, Fence } from './fence.js';
 import { listEntries, findOwn, type Patience } from './list-queue.js';
 import { surroundingsOf, Renewal, renewing } from './liveness.js';
 import { shutDown } from './polling.js';
-
-/** Deletes a job's records, in one batch with the given entries of the queue. */
-type CleanUp = (entries: readonly string[]) => void;
 
 /** One call's turn to commit a job: its entries in the commit queue, their lease, and its fence. */
 export class Turn {
@@ -102,6 +100,7 @@ export class Turn {
     this.#lease = new Lease(ctx.clock, {
       // A call that has returned must not create its intents again.
       writeIntents: async () => this.#stage !== 'returned' && this.#putIntents({ isUrgent: true }),
+      setUpMs: Date.parse(job.record.createdAt),
       hasJob: async () => (await job.readJob())?.hmacKey === job.record.hmacKey,
     });
     this.fence = new Fence(ctx, this.#lease);
@@ -161,7 +160,6 @@ export class Turn {
     return this.ctx.clock.monotonicMs() + this.#clockOffsetMs;
   }
 
-  /** The most recent listing. */
   neighbours(): Promise<Neighbours> {
     return this.#neighbours ?? this.listAgain();
   }
@@ -183,7 +181,10 @@ export class Turn {
   /** Stores the job's ticket and returns it, or returns the ticket that an earlier call has stored. */
   async storeTicket(ticket: Ticket): Promise<Ticket> {
     this.#stage = 'queued';
-    return (await this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket)).value;
+    const storing = this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket);
+    const [{ value }, isUndecided] = await allDone(storing, this.#lease.isUndecided());
+    if (!isUndecided) throw stateIsDeleted(this.job);
+    return value;
   }
 
   decideToCommit(plan: Plan, decision: CommitDecision): ReturnType<Job['createDecision']> {

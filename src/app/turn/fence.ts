@@ -1,14 +1,9 @@
 import { groupsOf } from '../../core/collections/groups-of.js';
-import { leaseMs, signatureSeconds, youngCallMs, type Requests } from '../../core/queue/rules.js';
+import { heldMs, signatureSeconds, safeFromGcMs, type Requests } from '../../core/queue/rules.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import { ageMs, instantOf, type Clock, type Instant } from '../../ports/clock.js';
-import {
-  isStoreError,
-  type CallOptions,
-  type ObjectStore,
-  type PutResult,
-  type StoreError,
-} from '../../ports/object-store.js';
+import { isStoreError, type ObjectStore, type StoreError } from '../../ports/object-store.js';
+import type { CallOptions, PutResult } from '../../ports/store-requests.js';
 import {
   maxExpiries,
   mayHaveExpired,
@@ -20,15 +15,12 @@ import {
 } from '../../ports/signed-writes.js';
 import type { Context } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
+import { stateIsDeleted } from '../records/job.js';
 import type { Stored } from '../records/record-store.js';
 import { signSome, type GroupLimit } from '../support/group-limit.js';
 import { mapLimit } from '../support/map-limit.js';
 
-/** Stores round dates down to whole seconds, so a call gives up its lease before others see it expire. */
-const heldMs = leaseMs - 2_000;
-
 export type FencedWrite = Write & { readonly store: FencedStore };
-
 const sender = Symbol('sender');
 /** A write that is signed already. Only this file can send it. */
 export type Signed = Readonly<Record<typeof sender, Send>>;
@@ -62,17 +54,19 @@ interface Pending<T> {
   writes: Signed[];
 }
 
-/** The call that holds a lease. */
 interface Holder {
   readonly writeIntents: () => Promise<unknown>;
+  readonly setUpMs: number;
   readonly hasJob: () => Promise<boolean>;
 }
 
-/** Tracks a call's age, and when the call last wrote its intents. */
+/** Tracks when a call last wrote its intents, and whether gc may have purged the call's job. */
 export class Lease {
   /** Set before the call deletes an intent or calls itself quiet. */
   isReleased = false;
   readonly #began: Instant;
+  /** A time at which the job had not ended. */
+  #running: Instant;
   #renewed: Instant = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
 
@@ -81,11 +75,19 @@ export class Lease {
     private readonly holder: Holder,
   ) {
     this.#began = instantOf(clock);
+    this.#running = { ...this.#began, wallMs: Math.min(this.#began.wallMs, holder.setUpMs) };
   }
 
-  /** The job of a call that has stalled for long may have ended, although no record says so any more. */
+  /** A job may have ended long ago, although no record says so any more. */
   async isPurged(): Promise<boolean> {
-    return ageMs(this.clock, this.#began) > youngCallMs && !(await this.holder.hasJob());
+    return ageMs(this.clock, this.#running) > safeFromGcMs && !(await this.holder.hasJob());
+  }
+
+  /** Like {@link isPurged}, for a call that has found the job undecided. Later checks need no request. */
+  async isUndecided(): Promise<boolean> {
+    if (await this.isPurged()) return false;
+    this.#running = this.#began;
+    return true;
   }
 
   /** The lease counts from the start of the write, because the store may use any later time as its date. */
@@ -265,7 +267,7 @@ export class PublishedOutcome {
       if (stored.status !== 'created') return undefined;
       if (await this.lease.isPurged()) {
         await this.deciding.records.deleteUnchanged(this.deciding.layout.outcome, stored.etag);
-        return undefined;
+        throw stateIsDeleted(this.deciding);
       }
       this.isReached = true;
       return stored;

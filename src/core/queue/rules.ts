@@ -20,12 +20,14 @@ const marginSeconds = 15;
 export const MAX_REQUEST_MS = (signatureSeconds + marginSeconds) * 1_000;
 /** A call sends a signed request only if it last wrote its intent no more than this before the signing. */
 export const leaseMs = 10_000;
+/** Stores round dates down to whole seconds, so a call gives up its lease before others see it expire. */
+export const heldMs = leaseMs - 2_000;
 /** gc keeps the state of an ended job for at least this long, and then deletes it in {@link purgeOrder}. */
 export const minRetentionMs = 3_600_000;
 /** If a call finds job.json after it has read the outcome, then gc had not deleted that outcome. */
 export const purgeOrder = ['job', 'outcome', 'decision'] as const;
-/** A call that is older than this must find its job.json after each check. */
-export const youngCallMs = minRetentionMs / 4;
+/** A job that was running this recently cannot have been purged. The margin is for clocks that differ. */
+export const safeFromGcMs = minRetentionMs / 4;
 
 /** Why a call leaves the commit queue. */
 export type Departure =

@@ -73,8 +73,8 @@ export const queueMutations: readonly Mutation[] = [
     edits: [
       edit(
         queue,
-        'return (await this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket)).value;',
-        'await this.job.records.put(this.#ticketKey, encodeTicket(ticket));\n    return ticket;',
+        'createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket);',
+        'put(this.#ticketKey, encodeTicket(ticket)).then(() => ({ value: ticket }));',
       ),
     ],
     tryFirst: ['queue, one job on two daemons', 'queue, two overwrites'],

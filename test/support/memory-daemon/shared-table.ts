@@ -89,7 +89,7 @@ export class ReadyJob {
     };
   }
 
-  /** Holds the daemon's next matching request. */
+  /** Holds the daemon's next matching request. It replaces the daemon's earlier faults. */
   hold(isHeld: Matcher): { reached: () => Promise<unknown>; release: () => void } {
     let release = (): void => undefined;
     const until = new Promise<void>((resolve) => (release = resolve));

@@ -146,7 +146,11 @@ it.each([
       return { status, value: { outcome } };
     };
     const job = { createOutcome: answer('put', 'published'), readOutcome: answer('get', 'done') };
-    const lease = new Lease(ctx.clock, { writeIntents: async () => undefined, hasJob: async () => true });
+    const lease = new Lease(ctx.clock, {
+      setUpMs: Infinity,
+      writeIntents: async () => undefined,
+      hasJob: async () => true,
+    });
     const published = new PublishedOutcome(job as unknown as JobAttempt, lease, false);
     const checks = Promise.all([published.holds(), published.holds()]);
     await published.firstWaiter;
