@@ -30,6 +30,9 @@ export function withoutOthersWork(fromStock: string[]): string[] {
   return fromStock.filter((fact) => !/^bridged: file .*\/_temporary\/0\/part$/.test(fact));
 }
 
+/** Stock Spark can take that file for the output of one of its tasks, and then fails to move it. */
+export const failsOnOthersWork = /FileNotFoundException: .*\/_temporary\/0\/part\b/;
+
 /** Hive 4 records no size when it loads an existing dynamic partition. Commitbridge has Hive record it. */
 export function withoutExtraSizes(fromStock: string[]): string[] {
   const unsized = fromStock.flatMap(

@@ -2,6 +2,7 @@ import type { StatementResult } from '../../../support/spark/index.js';
 import { consistentReadsKey } from '../bindings.js';
 import {
   beyondStock,
+  failsOnOthersWork,
   keepsDefaultDirectory,
   updatesSerde,
   withoutExtraSizes,
@@ -159,6 +160,8 @@ class Trial {
     if (theirs.error !== undefined) {
       if (beyondStock.test(theirs.error))
         return this.departs(step, 'succeeds on another filesystem, where stock fails');
+      if (failsOnOthersWork.test(theirs.error))
+        return this.departs(step, 'succeeds next to another job’s work, where stock fails');
       if (
         replacesCachedTable(this.program.statements, step.index) &&
         theirs.error.includes('NoSuchTableException')

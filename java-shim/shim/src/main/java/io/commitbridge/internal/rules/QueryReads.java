@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class QueryReads {
   private final boolean keepsNewFiles;
   /** The scans that the commit has named. */
   private final List<ListedScan> named = new ArrayList<>();
+  private final Set<String> warnings = new HashSet<>();
   private boolean mayHaveOnlyCopy;
 
   QueryReads(SparkSession session, QueryExecution query, Path destination, Configuration conf,
@@ -177,9 +179,9 @@ final class QueryReads {
     }
     int unread = missesOwn ? own.addTo(reads, present) : 0;
     if (unread > 0) {
-      LOG.warn("The overwrite of {} deletes {} files that this application has written and the"
-          + " query has not read. To include such rows, first refresh the table, add their"
-          + " partitions, or read the path again", destination, unread);
+      warnOnce("deletes " + unread + " files that this application has written and the query has"
+          + " not read. To include such rows, first refresh the table, add their partitions, or"
+          + " read the path again");
     }
     if (needsDates) {
       reads.withFiles().forEach(it -> markRewritten(reads.filesIn(it), present.filesIn(it)));
@@ -197,12 +199,18 @@ final class QueryReads {
         continue;
       }
       if (!keepsNewFiles && now.values().stream().allMatch(file -> own.writerOf(file) != null)) {
-        LOG.warn("The overwrite of {} has read files in {} that are gone, and may restore their"
-            + " rows", destination, place);
+        warnOnce("has read files in " + place + " that are gone, and may restore their rows");
         reads.filesIn(place).keySet().retainAll(now.keySet());
       } else {
         mayHaveOnlyCopy = true;
       }
+    }
+  }
+
+  /** A query may scan the same files several times. */
+  private void warnOnce(String warning) {
+    if (warnings.add(warning)) {
+      LOG.warn("The overwrite of {} {}", destination, warning);
     }
   }
 
