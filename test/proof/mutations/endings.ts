@@ -180,6 +180,7 @@ export const endingMutations: readonly Mutation[] = [
         'Promise.all([found.readJob(),',
         'Promise.all([found.record as typeof found.record | undefined,',
       ),
+      edit('app/turn/call-turn.ts', '(await job.readJob())?.hmacKey', 'job.record.hmacKey'),
     ],
     tryFirst: ['replays after gc'],
   },
