@@ -24,6 +24,7 @@ export const tellingFaults: Readonly<Record<string, readonly FaultName[]>> = {
   'jobs commit while its driver is active': ['late put decision, then gc'],
   'manifest, two appends': ['slow complete data'],
   'queue, a third overwrite comes late': ['slow put ticket'],
+  'queue, a tie and a slow decision': ['slow put ticket'],
   'queue, an overwrite after inline PUTs': ['late put data'],
   'queue, two appends': ['after put intent, then gc'],
   'queue, two overwrites': ['slow put ticket', 'slow put intent', 'after put intent, then gc'],

@@ -66,7 +66,7 @@ export const queueMutations: readonly Mutation[] = [
         'request.repair(await (hasWaited ? turn.listAgain() : turn.neighbours()))',
       ),
     ],
-    tryFirst: ['queue, a third overwrite comes late'],
+    tryFirst: ['queue, a tie and a slow decision'],
   },
   {
     name: 'queue: a second daemon uses a ticket of its own',

@@ -54,6 +54,20 @@ export const queueScenarios: readonly Scenario[] = [
       ]),
   }),
   sharedTable({
+    name: 'queue, a tie and a slow decision',
+    about: 'a third overwrite draws the same number as the second, which then stays undecided for long',
+    completeMs: 3_000,
+    jobs: ['x', 'z', 'b'].map((token) => job(token, 'replace', { files: [token] })),
+    commit({ world }, x, z, b) {
+      slowPuts(world, (key) => key.endsWith('/z/0/decision.json'));
+      return Promise.all([
+        x.commit(),
+        world.pass(2_800).then(() => z.commit()),
+        world.pass(5_000).then(() => b.commit()),
+      ]);
+    },
+  }),
+  sharedTable({
     name: 'queue, two jobs in mode fail',
     about: 'one job is refused, and the marker of the other job stays',
     jobs: [job('a', 'fail'), job('b', 'fail')],
