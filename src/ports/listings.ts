@@ -37,6 +37,10 @@ export interface ObjectPage {
 
 export interface ListedObject {
   readonly key: string;
+  /**
+   * A success marker is listed with an empty ETag if it has none, even without `etagsOptional`. One job's
+   * DELETE of that key often races with another job's PUT, and the result must not block the table.
+   */
   readonly etag: string;
   readonly sizeBytes: number;
   readonly lastModifiedMs: number;

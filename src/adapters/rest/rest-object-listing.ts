@@ -1,3 +1,4 @@
+import { isSuccessMarker } from '../../core/records/success-marker.js';
 import {
   StoreError,
   type ListedObject,
@@ -133,7 +134,7 @@ function listedObject(
   const key = keyOf(answer, entry, 'Key');
   const etag = strongEtag(optionalText(entry, etagElement));
   const isDirectory = key.endsWith('/');
-  if (etag === undefined && !isDirectory && etagsOptional !== true) {
+  if (etag === undefined && !isDirectory && etagsOptional !== true && !isSuccessMarker(key)) {
     // The error is transient, because s3proxy lists the temporary file of an in-flight PUT without an ETag.
     throw new StoreError(
       'unavailable',
