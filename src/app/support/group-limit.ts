@@ -1,7 +1,5 @@
 import type { Clock } from '../../ports/clock.js';
 import { signatureSeconds } from '../../core/queue/rules.js';
-import { isSigningQuota, maxQuotaWaits } from '../../ports/signed-writes.js';
-import { mapLimit } from './map-limit.js';
 
 /** Requests per check of the fence. A group must be small enough to send before its signatures expire. */
 export const groupSize = 128;
@@ -32,25 +30,4 @@ export class GroupLimit {
       return true;
     };
   }
-}
-
-/** Signs a group. If the quota runs out, returns the items signed so far, which would expire in a wait. */
-export async function signSome<T>(
-  group: readonly T[],
-  concurrency: number,
-  sign: (item: T) => Promise<void>,
-): Promise<readonly T[]> {
-  const signed: T[] = [];
-  for (let waits = 1; signed.length === 0; waits++) {
-    try {
-      await mapLimit(group, concurrency, async (item) => {
-        await sign(item);
-        signed.push(item);
-      });
-      return group;
-    } catch (error) {
-      if (!isSigningQuota(error) || waits === maxQuotaWaits) throw error;
-    }
-  }
-  return signed;
 }

@@ -9,14 +9,16 @@
  *    first signs it (fence.ts). It then takes effect within the request bound (core/queue/rules.ts).
  * 2. A request is checked (publication/delete-replaced.ts). After the signing, the call renews its lease if
  *    necessary. It then requires the job's outcome to be `published`, which can only become `done`. A call
- *    that stalls before this check sends nothing. One that stalls later has signed before the job ended.
+ *    that stalls before this check sends nothing. One that stalls later has signed before the job ended. The
+ *    check also fails if gc has purged the job, because a stalled call could then write that outcome anew.
  * 3. The call's intent survives. Only {@link Turn.beginPublishing} creates the check, after it has written an
  *    intent that is exclusive if the job deletes. The call deletes its intent only as `departureRules` allows
  *    (rules.ts). Other calls and gc delete it only once it blocks no job (waiting.ts).
  * 4. The next job conflicts. Its ticket covers the directories of its files (decision/wait-in-queue.ts), and
  *    {@link Turn.decideToCommit} accepts only deletions that the job's own ticket protects (rules.ts).
- * 5. The next job waits (waiting.ts). It is decided only after `blockingRules` has released every conflicting
- *    job that is earlier or decided. A job that is done is released once the requests of step 2 have expired.
+ * 5. The next job waits (waiting.ts). Its files appear only after its decision, and it is decided only after
+ *    `blockingRules` has released every conflicting job that is earlier or decided. A job that is done is
+ *    released once the requests of step 2 have expired.
  *
  * A listing counts as a snapshot. Jobs with different staging roots share no queue. Also not covered are:
  *
@@ -29,24 +31,10 @@
 import type { Unfinished } from '../../core/job/job-state.js';
 import { CommitProgress } from '../../core/job/progress.js';
 import { anyRepair, quietCaller } from '../../core/queue/caller.js';
-import {
-  closingKey,
-  everywhere,
-  intentKey,
-  ticketKey,
-  type QueueName,
-  type Intent,
-} from '../../core/queue/layout.js';
+import { closingKey, everywhere, intentKey, ticketKey } from '../../core/queue/layout.js';
+import type { Intent, QueueName } from '../../core/queue/layout.js';
 import type { Queue, Neighbours } from '../../core/queue/listing.js';
-import {
-  isExclusive,
-  intentFor,
-  departureRules,
-  blockingRules,
-  protects,
-  sendingCalls,
-  type Departure,
-} from '../../core/queue/rules.js';
+import * as rules from '../../core/queue/rules.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import type { Plan } from '../../core/records/plan.js';
 import { decodeTicket, encodeTicket, queueEntryBody, type Ticket } from '../../core/records/ticket.js';
@@ -55,11 +43,14 @@ import { stateIsDeleted, type Job } from '../records/job.js';
 import { allDone } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import { newCaller, type Attendance } from './callers.js';
-import type { CleanUp, TurnContext } from './context.js';
-import { Lease, PublishedOutcome, Fence } from './fence.js';
+import type { TurnContext } from './context.js';
+import { Lease, PublishedOutcome, PurgeCheck, Fence } from './fence.js';
 import { listEntries, findOwn, type Patience } from './list-queue.js';
-import { surroundingsOf, Renewal, renewing } from './liveness.js';
+import { surroundingsOf, Renewal } from './liveness.js';
 import { shutDown } from './polling.js';
+
+/** Deletes a job's records, in one batch with the given entries of the queue. */
+type CleanUp = (entries: readonly string[]) => void;
 
 /** One call's turn to commit a job: its entries in the commit queue, their lease, and its fence. */
 export class Turn {
@@ -71,12 +62,14 @@ export class Turn {
   isDecided = false;
   /** Set by `waitForTurn`, once no earlier conflicting job can change the destination. */
   grantedTicket: Ticket | undefined;
+  /** Random for each call and part of its intents' keys, so no other call shares those intents. */
   readonly #caller: string;
   #intent: Intent;
   readonly #ticketKey: string;
   /** This call's intents, by object key. */
   readonly #intents = new Map<string, Intent>();
   readonly #lease: Lease;
+  readonly #purge: PurgeCheck;
   readonly #renewal: Renewal;
   #announced: Promise<unknown>;
   #neighbours: Promise<Neighbours> | undefined;
@@ -97,21 +90,20 @@ export class Turn {
     readonly attendance?: Attendance,
   ) {
     this.progress = attendance?.progress ?? new CommitProgress();
-    this.#lease = new Lease(ctx.clock, {
-      // A call that has returned must not create its intents again.
-      writeIntents: async () => this.#stage !== 'returned' && this.#putIntents({ isUrgent: true }),
-      setUpMs: Date.parse(job.record.createdAt),
-      hasJob: async () => (await job.readJob())?.hmacKey === job.record.hmacKey,
-    });
-    this.fence = new Fence(ctx, this.#lease);
+    // A call that has returned must not create its intents again.
+    const renewNow = async (): Promise<unknown> =>
+      this.#stage !== 'returned' && this.#putIntents({ isUrgent: true });
+    this.#lease = new Lease(ctx.clock, renewNow);
+    this.#purge = new PurgeCheck(ctx.clock, job);
+    this.fence = new Fence(ctx, this.#lease, this.#purge);
     this.name = { token: job.token, jobAttempt: job.decidedBy.number };
     this.#ticketKey = ticketKey(job.root.staging.key, this.name);
     this.#caller = newCaller(ctx, isRepair, attendance);
-    this.#intent = intentFor(job.destination, isExclusive(job.record));
+    this.#intent = rules.intentFor(job.destination, rules.isExclusive(job.record));
     this.#announced = this.#announce(this.#intent, isRepair ? anyRepair : this.#caller);
-    this.#renewal = new Renewal(ctx, async () => {
+    this.#renewal = new Renewal(ctx, async (call) => {
       if (this.isDecided || attendance?.hasCaller() !== false)
-        await this.#lease.renew(() => this.#putIntents(renewing));
+        await this.#lease.renew(() => this.#putIntents(call));
     });
   }
 
@@ -182,13 +174,14 @@ export class Turn {
   async storeTicket(ticket: Ticket): Promise<Ticket> {
     this.#stage = 'queued';
     const storing = this.job.records.createOnce(this.#ticketKey, ticket, encodeTicket, decodeTicket);
-    const [{ value }, isUndecided] = await allDone(storing, this.#lease.isUndecided());
-    if (!isUndecided) throw stateIsDeleted(this.job);
+    const [{ value }, isPurged] = await allDone(storing, this.#purge.isPurged());
+    if (isPurged) throw stateIsDeleted(this.job);
+    this.#purge.noteRunning();
     return value;
   }
 
   decideToCommit(plan: Plan, decision: CommitDecision): ReturnType<Job['createDecision']> {
-    if (this.grantedTicket === undefined || !protects(this.grantedTicket, plan.deletions))
+    if (this.grantedTicket === undefined || !rules.protects(this.grantedTicket, plan.deletions))
       throw new Error('a commit was about to be decided before its turn, or to delete outside its ticket');
     return this.job.createDecision(decision);
   }
@@ -203,12 +196,13 @@ export class Turn {
       this.#announced = Promise.all([this.#announced, this.#announce(this.#intent)]);
     this.#stage = 'publishing';
     await this.#announced;
-    // A call that resumes a job may outlive the call that has announced the job's other locations.
+    // Only `allowOtherLocations` lets a job change files outside its destination. A call that resumes such a
+    // job may outlive the call that has announced those locations.
     if (!decidedHere && this.job.record.options.allowOtherLocations) {
       const { intents } = (await this.listAgain()).own;
       if (intents.some(({ area }) => area === everywhere)) await this.widen();
     }
-    return new PublishedOutcome(this.job.decidedBy, this.#lease, state === 'published');
+    return new PublishedOutcome(this.job.decidedBy, this.#lease, this.#purge, state === 'published');
   }
 
   /** Announces that this call has signed the job's success marker and may send it. */
@@ -225,24 +219,24 @@ export class Turn {
   }
 
   /** A call's only way out of the queue. A call that has stopped leaves once more when it returns. */
-  async leave(departure: Departure, cleanUp?: CleanUp): Promise<void> {
+  async leave(departure: rules.Departure, cleanUp?: CleanUp): Promise<void> {
     const { ctx, fence, job } = this;
-    const remove = (keys: readonly string[]): Promise<unknown> => job.records.deleteAll(keys, 1);
     this.#lease.isReleased = true;
-    const remains = departureRules[departure][fence.requests];
+    const remains = rules.departureRules[departure][fence.requests];
     const isBatched = cleanUp !== undefined && remains === 'nothing' && this.#isAlone && ctx.options.cleanup;
     cleanUp?.(isBatched ? [...this.#ownKeys, this.#ticketKey] : []);
     if (isBatched || remains === 'its intent') return;
     if (remains === 'a quiet intent') return this.#markQuiet();
+    // A shutdown rejects the sleep, so the intent then stays.
     if (remains === 'nothing, after the write expires')
       await ctx.clock.sleep(fence.landsWithinMs('write'), ctx.background.closing);
-    const withTicket = remains !== 'the other entries' && this.#isAlone;
-    await remove(withTicket ? [...this.#ownKeys, this.#ticketKey] : this.#ownKeys);
-    if (withTicket || remains === 'the other entries') return;
+    if (remains === 'the other entries') return this.#delete(this.#ownKeys);
+    if (this.#isAlone) return this.#delete([...this.#ownKeys, this.#ticketKey]);
+    await this.#delete(this.#ownKeys);
     // Keep the ticket while another call's request may land, so that other partitions' commits need not wait.
-    const left = await listEntries(this.job.root, this.name);
-    if (left === undefined || sendingCalls(surroundingsOf(ctx, this.job.root), left).length > 0) return;
-    await remove([...left.calls.flatMap((call) => (call.isRepair ? [] : call.keys)), this.#ticketKey]);
+    const left = await listEntries(job.root, this.name);
+    if (left === undefined || rules.sendingCalls(surroundingsOf(ctx, job.root), left).length > 0) return;
+    await this.#delete([...left.calls.flatMap((call) => (call.isRepair ? [] : call.keys)), this.#ticketKey]);
   }
 
   #return(cleanUp?: CleanUp): Promise<void> {
@@ -257,7 +251,7 @@ export class Turn {
     if (this.isRepair) return this.leave('repair', cleanUp);
     if (stage === 'unqueued' || stage === 'done') return this.leave(stage, cleanUp);
     const { state } = await this.job.decidedBy.readState();
-    return this.leave(blockingRules[state].unleased === 'never' ? 'undone' : 'stopped');
+    return this.leave(rules.blockingRules[state].unleased === 'never' ? 'undone' : 'stopped');
   }
 
   /** Adds a second entry, because a listing could miss an entry that is replaced under another name. */
@@ -286,6 +280,10 @@ export class Turn {
 
   #put(key: string, call?: CallOptions): Promise<unknown> {
     return this.job.records.put(key, queueEntryBody, {}, call);
+  }
+
+  async #delete(keys: readonly string[]): Promise<void> {
+    await this.job.records.deleteAll(keys, 1);
   }
 
   async #list(call?: Patience): Promise<Neighbours> {

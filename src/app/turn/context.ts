@@ -12,6 +12,3 @@ export interface TurnContext extends RecordsContext {
   /** Reports what the current call waits for, or that its wait has ended. */
   readonly onWait?: (wait: Wait | undefined) => void;
 }
-
-/** Deletes a job's records, in one batch with the given entries of the queue. */
-export type CleanUp = (entries: readonly string[]) => void;

@@ -2,23 +2,16 @@ import { groupsOf } from '../../core/collections/groups-of.js';
 import { heldMs, signatureSeconds, safeFromGcMs, type Requests } from '../../core/queue/rules.js';
 import type { Outcome } from '../../core/records/outcome.js';
 import { ageMs, instantOf, type Clock, type Instant } from '../../ports/clock.js';
-import { isStoreError, type ObjectStore, type StoreError } from '../../ports/object-store.js';
+import { isStoreError, type ObjectStore } from '../../ports/object-store.js';
 import type { CallOptions, PutResult } from '../../ports/store-requests.js';
-import {
-  maxExpiries,
-  mayHaveExpired,
-  signWrite,
-  unfenced,
-  type Send,
-  type FencedStore,
-  type Write,
-} from '../../ports/signed-writes.js';
+import { signWrite, unfenced, type Send, type FencedStore, type Write } from '../../ports/signed-writes.js';
 import type { Context } from '../context.js';
 import type { JobAttempt } from '../records/job-attempt.js';
-import { stateIsDeleted } from '../records/job.js';
+import { stateIsDeleted, type Job } from '../records/job.js';
 import type { Stored } from '../records/record-store.js';
-import { signSome, type GroupLimit } from '../support/group-limit.js';
+import type { GroupLimit } from '../support/group-limit.js';
 import { mapLimit } from '../support/map-limit.js';
+import { Retries, signSome, type Recovery, type RetryPolicy } from './retries.js';
 
 export type FencedWrite = Write & { readonly store: FencedStore };
 const sender = Symbol('sender');
@@ -26,21 +19,17 @@ const sender = Symbol('sender');
 export type Signed = Readonly<Record<typeof sender, Send>>;
 
 type Kind = 'write' | 'complete';
-type Recovery = 'retry' | 'done';
 type Seen = Stored<Outcome> | undefined;
 
-export interface Fenced<T> {
+export interface Fenced<T> extends RetryPolicy<T> {
   /** What to send for an item, in order. It is asked again for each retry. */
   readonly writes: (item: T) => readonly (FencedWrite | Signed)[] | Promise<readonly FencedWrite[]>;
   /** Whether the writes are still allowed. One check covers all items of a round, up to `limit`. */
   readonly check: () => Promise<boolean>;
   /** A last test of one item, after the check. Rounds count from 1. */
   readonly isNeeded?: (item: T, round: number) => boolean | Promise<boolean>;
-  /** Handles a failed write, which is otherwise thrown. `tries` omits those that may have expired. */
-  readonly recover?: (error: StoreError, tries: number, item: T) => Recovery | Promise<Recovery>;
   /** Runs after each round, and may wait. Returns false to give up the items that are left. */
   readonly continues?: (left: readonly T[], round: number) => Promise<boolean>;
-  readonly maxExpiries?: number;
   readonly limit?: GroupLimit;
   readonly concurrency?: number;
   readonly throttle?: { paced<U>(items: Iterable<U>): AsyncIterable<U> };
@@ -48,47 +37,21 @@ export interface Fenced<T> {
 
 interface Pending<T> {
   readonly item: T;
-  expiries: number;
-  /** How many of the expiries made the groups smaller. They do not count towards `maxExpiries`. */
-  delays: number;
+  readonly retries: Retries<T>;
   writes: Signed[];
 }
 
-interface Holder {
-  readonly writeIntents: () => Promise<unknown>;
-  readonly setUpMs: number;
-  readonly hasJob: () => Promise<boolean>;
-}
-
-/** Tracks when a call last wrote its intents, and whether gc may have purged the call's job. */
+/** Tracks when a call last wrote its intents. */
 export class Lease {
   /** Set before the call deletes an intent or calls itself quiet. */
   isReleased = false;
-  readonly #began: Instant;
-  /** A time at which the job had not ended. */
-  #running: Instant;
   #renewed: Instant = { monotonicMs: -Infinity, wallMs: -Infinity };
   #renewing: Promise<void> | undefined;
 
   constructor(
     private readonly clock: Clock,
-    private readonly holder: Holder,
-  ) {
-    this.#began = instantOf(clock);
-    this.#running = { ...this.#began, wallMs: Math.min(this.#began.wallMs, holder.setUpMs) };
-  }
-
-  /** A job may have ended long ago, although no record says so any more. */
-  async isPurged(): Promise<boolean> {
-    return ageMs(this.clock, this.#running) > safeFromGcMs && !(await this.holder.hasJob());
-  }
-
-  /** Like {@link isPurged}, for a call that has found the job undecided. Later checks need no request. */
-  async isUndecided(): Promise<boolean> {
-    if (await this.isPurged()) return false;
-    this.#running = this.#began;
-    return true;
-  }
+    private readonly writeUrgently: () => Promise<unknown>,
+  ) {}
 
   /** The lease counts from the start of the write, because the store may use any later time as its date. */
   async renew(writeIntents: () => Promise<unknown>): Promise<void> {
@@ -101,9 +64,34 @@ export class Lease {
   async hold(): Promise<void> {
     // A renewal that is in flight may have begun too long before the signing. The next one begins after it.
     for (let tries = 0; tries < 2 && ageMs(this.clock, this.#renewed) > heldMs; tries++)
-      await (this.#renewing ??= this.renew(this.holder.writeIntents).finally(
-        () => (this.#renewing = undefined),
-      ));
+      await (this.#renewing ??= this.renew(this.writeUrgently).finally(() => (this.#renewing = undefined)));
+  }
+}
+
+/** A stalled call may outlast its job's records. The job then looks unfinished, although it has ended. */
+export class PurgeCheck {
+  readonly #began: Instant;
+  /** A time at which the job had not ended. */
+  #running: Instant;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly job: Pick<Job, 'record' | 'readJob'>,
+  ) {
+    this.#began = instantOf(clock);
+    const setUpMs = Date.parse(job.record.createdAt);
+    this.#running = { ...this.#began, wallMs: Math.min(this.#began.wallMs, setUpMs) };
+  }
+
+  async isPurged(): Promise<boolean> {
+    if (ageMs(this.clock, this.#running) <= safeFromGcMs) return false;
+    // A later job with the same token has another random key.
+    return (await this.job.readJob())?.hmacKey !== this.job.record.hmacKey;
+  }
+
+  /** The call has found the job undecided, and then not purged. Its next checks need no request. */
+  noteRunning(): void {
+    this.#running = this.#began;
   }
 }
 
@@ -114,10 +102,11 @@ export class Fence {
   /** When a request of each kind last went unanswered. */
   readonly #unansweredMs = { write: -Infinity, complete: -Infinity };
 
-  /** @param lease is omitted by a rollback outside the commit queue, which announces its DELETEs instead. */
+  /** A rollback outside the commit queue passes only `ctx`, because it announces its DELETEs instead. */
   constructor(
     private readonly ctx: Pick<Context, 'clock' | 'options'>,
     private readonly lease?: Lease,
+    private readonly purge?: PurgeCheck,
   ) {}
 
   /** True from the signing of a write until its last answer. */
@@ -149,7 +138,7 @@ export class Fence {
 
   async #sendRounds<T>(items: readonly T[], how: Fenced<T>): Promise<boolean> {
     const { concurrency = 1, limit, throttle } = how;
-    let left = items.map((item): Pending<T> => ({ item, expiries: 0, delays: 0, writes: [] }));
+    let left = items.map((item): Pending<T> => ({ item, retries: new Retries(how, item), writes: [] }));
     for (let round = 1; left.length > 0; round++) {
       const size = limit?.size ?? left.length;
       const groups = [...groupsOf(left, size)];
@@ -158,7 +147,8 @@ export class Fence {
         const shrinks = limit?.watch(size);
         const group = await signSome(wanted, concurrency, (each) => this.#signAll(how, each));
         if (group.length < wanted.length) groups.push(wanted.filter((each) => !group.includes(each)));
-        if (!(await how.check()) || (await this.lease?.isPurged()) === true) return false;
+        if (!(await how.check()) || (await this.purge?.isPurged()) === true) return false;
+        // Even if one request fails, mapLimit waits for the others. So none outlives `isSending`.
         const next = await mapLimit(throttle?.paced(group) ?? group, concurrency, (each) =>
           this.#send(how, each, round, shrinks),
         );
@@ -209,12 +199,7 @@ export class Fence {
       for (const write of each.writes) await this.#track('write', write[sender]);
       return 'done';
     } catch (error) {
-      if (mayHaveExpired(error)) {
-        if (shrinks?.() === true) each.delays++;
-        if (each.expiries++ < (how.maxExpiries ?? maxExpiries) + each.delays) return 'retry';
-      }
-      if (how.recover === undefined || !isStoreError(error)) throw error;
-      return how.recover(error, round - each.expiries, each.item);
+      return each.retries.after(error, round, shrinks);
     }
   }
 
@@ -257,6 +242,7 @@ export class PublishedOutcome {
   constructor(
     private readonly deciding: JobAttempt,
     private readonly lease: Lease,
+    private readonly purge: PurgeCheck,
     public isReached: boolean,
   ) {}
 
@@ -265,7 +251,7 @@ export class PublishedOutcome {
     this.#mayBeSent = true;
     const writing = this.deciding.createOutcome({ outcome: 'published', at }).then(async (stored) => {
       if (stored.status !== 'created') return undefined;
-      if (await this.lease.isPurged()) {
+      if (await this.purge.isPurged()) {
         await this.deciding.records.deleteUnchanged(this.deciding.layout.outcome, stored.etag);
         throw stateIsDeleted(this.deciding);
       }

@@ -106,7 +106,7 @@ export class Renewal {
 
   constructor(
     private readonly ctx: Pick<Context, 'clock' | 'options'>,
-    private readonly renew: () => Promise<unknown>,
+    private readonly renew: (call: CallOptions) => Promise<unknown>,
   ) {
     this.#cancel = this.#schedule();
   }
@@ -120,7 +120,8 @@ export class Renewal {
   /** A write does not wait for the previous one, which may hang until its timeout after a store outage. */
   #schedule(): () => void {
     return this.ctx.clock.after(renewalIntervalMs(this.ctx.options.recovery), () => {
-      const write: Promise<unknown> = this.renew()
+      // A renewal that hangs must time out, so that its connection is free for the next one.
+      const write: Promise<unknown> = this.renew({ isUrgent: true, withinMs: leaseMs })
         .catch(() => undefined)
         .finally(() => this.#inFlight.delete(write));
       this.#inFlight.add(write);
@@ -143,6 +144,3 @@ export function surroundingsOf(ctx: TurnContext, root: Root): Surroundings {
     hasLateCompletes: ctx.roots.all.some(({ store }) => store.capabilities.lateCompletes),
   };
 }
-
-/** A renewal that hangs must time out, so that its connection is free for the next one. */
-export const renewing: CallOptions = { isUrgent: true, withinMs: leaseMs };

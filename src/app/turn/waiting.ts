@@ -157,7 +157,8 @@ export class Blockers {
     this.#tickets = tickets;
     const areas = withReads(own.intents, this.own.ticket.hasRead);
     for (const rival of ahead) {
-      // A namesake writes the same path in another bucket.
+      // A namesake writes the same path in another bucket. A job that has announced one of these areas is
+      // never a namesake.
       if (rival.ticket === undefined && (await isNamesake(root, areas, rival))) continue;
       const remainingMs = (await blocksUntilMs(ctx, root, rival, nowMs)) - nowMs;
       if (remainingMs === Infinity) return { ...rival, wait: waitFor(ctx, rival, nowMs) };

@@ -180,7 +180,7 @@ export const endingMutations: readonly Mutation[] = [
         'Promise.all([found.readJob(),',
         'Promise.all([found.record as typeof found.record | undefined,',
       ),
-      edit('app/turn/call-turn.ts', '(await job.readJob())?.hmacKey', 'job.record.hmacKey'),
+      edit('app/turn/fence.ts', '(await this.job.readJob())?.hmacKey', 'this.job.record.hmacKey'),
     ],
     tryFirst: ['replays after gc'],
   },

@@ -1,5 +1,5 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { Fence, Lease, PublishedOutcome, type Fenced } from '../../../src/app/turn/fence.js';
+import { Fence, Lease, PublishedOutcome, type Fenced, type PurgeCheck } from '../../../src/app/turn/fence.js';
 import { GroupLimit } from '../../../src/app/support/group-limit.js';
 import type { Context } from '../../../src/app/context.js';
 import type { Commit } from '../../../src/app/publication/commit.js';
@@ -146,12 +146,9 @@ it.each([
       return { status, value: { outcome } };
     };
     const job = { createOutcome: answer('put', 'published'), readOutcome: answer('get', 'done') };
-    const lease = new Lease(ctx.clock, {
-      setUpMs: Infinity,
-      writeIntents: async () => undefined,
-      hasJob: async () => true,
-    });
-    const published = new PublishedOutcome(job as unknown as JobAttempt, lease, false);
+    const lease = new Lease(ctx.clock, async () => undefined);
+    const purge = { isPurged: async () => false } as PurgeCheck;
+    const published = new PublishedOutcome(job as unknown as JobAttempt, lease, purge, false);
     const checks = Promise.all([published.holds(), published.holds()]);
     await published.firstWaiter;
     expect(requests).toEqual([]);
