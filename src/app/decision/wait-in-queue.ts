@@ -21,7 +21,8 @@ import type { Winners } from './find-winners.js';
 import type { OutputKeys } from './output-keys.js';
 
 /**
- * Waits for the job's turn, and then reads the destination. Dead jobs are repaired meanwhile.
+ * Waits for the job's turn, and then reads the destination. Dead jobs are repaired meanwhile. The caller then
+ * decides. No call makes a file visible before it has stored or read the decision to commit.
  *
  * @param job as the plan will see it. The turn's copy may lack the latest removals.
  * @returns `undefined` if another call decided the job meanwhile.

@@ -105,7 +105,10 @@ function isDirectory({ key }: Deletion): boolean {
   return key.endsWith('/');
 }
 
-/** All files first, then the directories from the deepest level up, so that each is empty by then. */
+/**
+ * All files first, then the directories from the deepest level up, so that each is empty by then. Every key
+ * of those later phases ends with a slash, so none is a file.
+ */
 async function* phasesOf(commit: Commit): AsyncGenerator<Iterable<Deletion>> {
   function* files(): Generator<Deletion> {
     for (const deletion of commit.plan.deletions) if (!isDirectory(deletion)) yield deletion;

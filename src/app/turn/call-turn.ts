@@ -5,28 +5,30 @@
  * ETag does not protect the newer files, because equal bytes have equal ETags. Each call that commits a job
  * writes an intent into the commit queue, and keeps its lease by rewriting it. A ticket orders the job.
  *
- * 1. A request expires. The engine's stores have no callable write, so a write goes through the fence, which
- *    first signs it (fence.ts). It then takes effect within the request bound (core/queue/rules.ts).
- * 2. A request is checked (publication/delete-replaced.ts). After the signing, the call renews its lease if
- *    necessary. It then requires the job's outcome to be `published`, which can only become `done`. A call
- *    that stalls before this check sends nothing. One that stalls later has signed before the job ended. The
- *    check also fails if gc has purged the job, because a stalled call could then write that outcome anew.
+ * 1. A request expires. Only the fence can send the DELETE of a replaced file, and it first signs that
+ *    request (fence.ts). The request then takes effect within the request bound (core/queue/rules.ts).
+ * 2. A request is checked (fence.ts, for publication/delete-replaced.ts). After the signing, the call renews
+ *    its lease if necessary. It then requires the job's outcome to be `published`, which can only become
+ *    `done`. So every request that is sent was signed before the job ended. The check also fails if gc has
+ *    purged the job, because a stalled call could then write that outcome anew.
  * 3. The call's intent survives. Only {@link Turn.beginPublishing} creates the check, after it has written an
  *    intent that is exclusive if the job deletes. The call deletes its intent only as `departureRules` allows
- *    (rules.ts). Other calls and gc delete it only once it blocks no job (waiting.ts).
+ *    (rules.ts). Others delete it only if it is quiet ({@link Turn.leave}) or blocks no job (waiting.ts).
  * 4. The next job conflicts. Its ticket covers the directories of its files (decision/wait-in-queue.ts), and
  *    {@link Turn.decideToCommit} accepts only deletions that the job's own ticket protects (rules.ts).
- * 5. The next job waits (waiting.ts). Its files appear only after its decision, and it is decided only after
- *    `blockingRules` has released every conflicting job that is earlier or decided. A job that is done is
- *    released once the requests of step 2 have expired.
+ * 5. The next job waits (waiting.ts). Its files stay invisible until {@link Turn.decideToCommit}. By
+ *    then `blockingRules` has released every conflicting job that is earlier or decided. A job that is done
+ *    is released once no request of step 2 can take effect.
  *
- * A listing counts as a snapshot. Jobs with different staging roots share no queue. Also not covered are:
+ * rules.ts begins with what is assumed of the store. Jobs with different staging roots share no queue. These
+ * cases are not covered either:
  *
  * - A rollback. It deletes only its own job's files, and the rollback itself waits (late-requests.ts).
  * - A table's first manifests and the removal of an old success marker, which rely on their conditions.
- * - Real directories, which a store deletes only if they are empty, and a file that a directory replaces.
+ * - Directories, which hold no data and are deleted only if empty, and a file that a directory replaces.
  * - A disk, which checks the expiry in the daemon's own process, and a store that cannot presign.
- * - An operator's eviction, and a stalled call that stores a new ticket for other tasks or fewer removals.
+ * - An operator's eviction, and a call that stalls until gc has purged its job and a new job has its token.
+ * - A stalled call that stores a new ticket for its ended job, if that does not protect a DELETE in flight.
  */
 import type { Unfinished } from '../../core/job/job-state.js';
 import { CommitProgress } from '../../core/job/progress.js';
@@ -49,7 +51,7 @@ import { listEntries, findOwn, type Patience } from './list-queue.js';
 import { surroundingsOf, Renewal } from './liveness.js';
 import { shutDown } from './polling.js';
 
-/** Deletes a job's records, in one batch with the given entries of the queue. */
+/** Deletes a job's task records and the given queue entries. Only gc deletes job.json and the outcome. */
 type CleanUp = (entries: readonly string[]) => void;
 
 /** One call's turn to commit a job: its entries in the commit queue, their lease, and its fence. */
@@ -107,7 +109,7 @@ export class Turn {
     });
   }
 
-  /** Runs a call for a job. `work` begins while the announcement is still in flight. */
+  /** Runs a call. `work` begins while the announcement is in flight, and reads the job's state itself. */
   static async during<T>(
     ctx: TurnContext,
     job: Job,
@@ -156,7 +158,7 @@ export class Turn {
     return this.#neighbours ?? this.listAgain();
   }
 
-  /** Every call lists after its announcement, so of two concurrent calls at least one sees the other. */
+  /** Begins a listing after now and after the announcement. So of two calls, at least one sees the other. */
   listAgain(call?: Patience): Promise<Neighbours> {
     this.#neighbours = this.#list(call);
     this.#neighbours.catch(() => undefined);
@@ -211,7 +213,7 @@ export class Turn {
     await this.#put(this.#closingKey);
   }
 
-  /** Begins to leave at once, because the next job may be waiting. */
+  /** Call this once the outcome `done` is stored. It leaves at once, because the next job may be waiting. */
   markJobDone(cleanUp?: CleanUp): void {
     if (this.fence.isSending) throw new Error('a call was about to leave the queue while it sends writes');
     if (this.#stage !== 'returned') this.#stage = 'done';

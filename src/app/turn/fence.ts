@@ -95,7 +95,11 @@ export class PurgeCheck {
   }
 }
 
-/** Signs, checks and sends the requests with which one call changes a destination. */
+/**
+ * Signs, checks and sends the requests with which one call changes a destination. A `FencedStore` has no
+ * method that writes. The linter allows `unfenced` elsewhere only for records, probes and the exceptions that
+ * call-turn.ts lists.
+ */
 export class Fence {
   #senders = 0;
   #inFlight = 0;
@@ -246,7 +250,7 @@ export class PublishedOutcome {
     public isReached: boolean,
   ) {}
 
-  /** The outcome is write-once, so another call or a rollback may win. Waiters get the result or error. */
+  /** Only one PUT creates the outcome, so another call or a rollback may win. Waiters get the result. */
   async write(at: string): Promise<void> {
     this.#mayBeSent = true;
     const writing = this.deciding.createOutcome({ outcome: 'published', at }).then(async (stored) => {

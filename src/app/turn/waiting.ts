@@ -89,6 +89,7 @@ export async function waitForTurn<T>(
       `an earlier CommitJob queued job ${job.token} for a different set of directories than this call would write to. Run the job again, and name the same task attempts in every CommitJob`,
     );
   }
+  // Number 0 means that no rival was in the queue. A rival that arrives later sees this job, and waits.
   if (ticket.number !== 0 && !(await waitForBlockers(ctx, turn, ticket, request))) return undefined;
   turn.grantedTicket = ticket;
   return (ticket.number === 0 ? early : undefined) ?? read();
@@ -157,8 +158,8 @@ export class Blockers {
     this.#tickets = tickets;
     const areas = withReads(own.intents, this.own.ticket.hasRead);
     for (const rival of ahead) {
-      // A namesake writes the same path in another bucket. A job that has announced one of these areas is
-      // never a namesake.
+      // A namesake writes the same path in another bucket. A job is never a namesake if an area that it has
+      // announced overlaps one of these.
       if (rival.ticket === undefined && (await isNamesake(root, areas, rival))) continue;
       const remainingMs = (await blocksUntilMs(ctx, root, rival, nowMs)) - nowMs;
       if (remainingMs === Infinity) return { ...rival, wait: waitFor(ctx, rival, nowMs) };
@@ -204,7 +205,8 @@ async function blocksUntilMs(ctx: TurnContext, root: Root, name: QueueName, nowM
   // A delayed write can create an intent after gc has deleted the job's state.
   if (record === undefined || longest === 'never') return -Infinity;
   if (longest === 'until the job ends') return Infinity;
-  // A write that passed its check was signed before this outcome.
+  // A write that passed its check was signed before this outcome took effect. `outcomeMs` is the store's date
+  // of the outcome, which may be earlier than that (see the assumptions in rules.ts).
   const expiredMs = ((await attempt.outcomeMs()) ?? -Infinity) + ctx.options.requestBoundMs;
   const job = nowMs < expiredMs ? await listEntries(root, name) : undefined;
   return job === undefined ? -Infinity : Math.min(expiredMs, landsUntilMs(ctx, root, job));

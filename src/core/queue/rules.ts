@@ -1,4 +1,10 @@
-// The rules of the commit queue. src/app/turn/call-turn.ts explains why they are safe.
+// The rules of the commit queue. src/app/turn/call-turn.ts explains why they are safe, if the store keeps to
+// these assumptions:
+//
+// - A listing is a snapshot, even if it has several pages.
+// - A write takes effect soon after the store has checked its signature and dated it. The delay of a DELETE,
+//   the delay of its job's outcome `done` and the difference between the clocks add up to `marginSeconds` at
+//   most.
 import type { JobState } from '../job/job-state.js';
 import { sha256Hex } from '../records/canonical-json.js';
 import type { JobRecord } from '../records/job-record.js';
@@ -47,10 +53,13 @@ export type Remains =
   | 'its intent'
   | 'a quiet intent' // A second entry says that no request of the call can still take effect.
   | 'the other entries' // The call deletes its own entries. The ticket and the entries of other calls stay.
-  | 'nothing' // The call also deletes the ticket, unless another call may still have a request in flight.
+  | 'nothing' // The call also deletes the ticket, unless it has seen another call that may still send.
   | 'nothing, after the write expires';
 
-/** What a departing call leaves in the queue. docs/internals/protocol.md shows this table. */
+/**
+ * What a departing call leaves in the queue. docs/internals/protocol.md shows this table. A call departs as
+ * `done` only after its fence has stopped sending, so only a Complete can then be pending.
+ */
 export const departureRules = {
   unqueued: {
     answered: 'the other entries',
@@ -95,7 +104,10 @@ export function sendingCalls<Call extends Caller>(known: Surroundings, job: Entr
   return job.calls.filter((call) => entryKindOf(known, job, call) !== 'quiet');
 }
 
-/** A published job can only become done, so a job that is rolled back has deleted no replaced file. */
+/**
+ * A published job can only become done, so no rollback follows a DELETE that `published` has allowed. The
+ * only method that replaces an outcome enforces this, and writes only if it finds the old outcome unchanged.
+ */
 export function mayReplace({ outcome }: Outcome, next: Outcome): boolean {
   return next.outcome === 'done' || (outcome !== 'published' && outcome !== 'done');
 }
