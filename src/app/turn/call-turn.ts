@@ -10,7 +10,7 @@
  * 2. A request is checked (fence.ts, for publication/delete-replaced.ts). After the signing, the call renews
  *    its lease if necessary. It then requires the job's outcome to be `published`, which can only become
  *    `done`. So every request that is sent was signed before the job ended. The check also fails if gc has
- *    purged the job, because a stalled call could then write that outcome anew.
+ *    purged the job, because a stalled call could then write `published` again.
  * 3. The call's intent survives. Only {@link Turn.beginPublishing} creates the check, after it has written an
  *    intent that is exclusive if the job deletes. The call deletes its intent only as `departureRules` allows
  *    (rules.ts). Others delete it only if it is quiet ({@link Turn.leave}) or blocks no job (waiting.ts).
@@ -158,7 +158,7 @@ export class Turn {
     return this.#neighbours ?? this.listAgain();
   }
 
-  /** Begins a listing after now and after the announcement. So of two calls, at least one sees the other. */
+  /** Begins a new listing once the call is announced. So of two calls, at least one sees the other. */
   listAgain(call?: Patience): Promise<Neighbours> {
     this.#neighbours = this.#list(call);
     this.#neighbours.catch(() => undefined);

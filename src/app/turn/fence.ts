@@ -89,7 +89,7 @@ export class PurgeCheck {
     return (await this.job.readJob())?.hmacKey !== this.job.record.hmacKey;
   }
 
-  /** The call has found the job undecided, and then not purged. Its next checks need no request. */
+  /** The call has found the job undecided and its records present, so its next checks need no request. */
   noteRunning(): void {
     this.#running = this.#began;
   }
