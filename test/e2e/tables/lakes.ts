@@ -17,7 +17,7 @@ export interface Lake {
 
 export const staging = '.commitbridge/jobs';
 
-export async function s3Lake(): Promise<Lake> {
+export async function s3Lake(): Promise<Lake & { readonly serverDirectory: string }> {
   const server = await startVersityGw();
   const reader = new StoreReader(server, 'lake');
   await reader.createBucket();
@@ -25,6 +25,7 @@ export async function s3Lake(): Promise<Lake> {
   const credentials = { accessKeyId: accessKey, secretAccessKey: secretKey };
   return {
     uri: 's3a://lake',
+    serverDirectory: server.dir,
     keys: {
       stores: { main: { type: 's3', endpoint, region, pathStyle: true, credentials } },
       roots: [{ uri: 's3a://lake/', store: 'main' }],

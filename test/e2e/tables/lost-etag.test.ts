@@ -3,34 +3,24 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runJob, type JobOptions } from '../../../src/index.js';
 import { Daemon } from '../../support/daemon/daemon.js';
-import { StoreReader } from '../../support/observer/index.js';
-import { startVersityGw, type S3Server } from '../../support/servers/index.js';
+import { s3Lake } from './lakes.js';
 
-let server: S3Server;
-let reader: StoreReader;
+let lake: Awaited<ReturnType<typeof s3Lake>>;
 let daemon: Daemon;
 
 beforeAll(async () => {
-  server = await startVersityGw();
-  reader = new StoreReader(server, 'lake');
-  await reader.createBucket();
-  const { endpoint, region, accessKey, secretKey } = server;
-  const credentials = { accessKeyId: accessKey, secretAccessKey: secretKey };
-  daemon = await Daemon.serve({
-    stores: { main: { type: 's3', endpoint, region, pathStyle: true, credentials } },
-    roots: [{ uri: 's3a://lake/', store: 'main' }],
-  });
+  lake = await s3Lake();
+  daemon = await Daemon.serve(lake.keys);
 });
 
 afterAll(async () => {
   await daemon.stop();
-  reader.close();
-  await server.stop();
+  await lake.stop();
 });
 
 /** versitygw's DELETE removes the file and then its metadata, which may by then belong to a concurrent PUT. */
 function loseEtag(key: string): Promise<void> {
-  return rm(join(server.dir, 'metadata/lake', key), { recursive: true });
+  return rm(join(lake.serverDirectory, 'metadata/lake', key), { recursive: true });
 }
 
 function write(
@@ -39,14 +29,14 @@ function write(
   options: JobOptions = {},
   beforeCommit?: () => Promise<void>,
 ) {
-  return runJob(`s3a://lake/${directory}`, { daemon: daemon.endpoint, ...options }, async (job) => {
+  return runJob(`${lake.uri}/${directory}`, { daemon: daemon.endpoint, ...options }, async (job) => {
     await job.writeFile(path, path);
     await beforeCommit?.();
   });
 }
 
 async function namesIn(table: string): Promise<string[]> {
-  return (await reader.listObjects(`${table}/`)).map(({ key }) => key.slice(table.length + 1));
+  return (await lake.list(table)).map((key) => key.slice(table.length + 1));
 }
 
 const jobs: [string, JobOptions, string[]][] = [

@@ -91,6 +91,6 @@ export function rewriteHistory(notebook: Notebook, size: { rounds: number; drive
       console.info(`${size.rounds} rounds appended ${nextId} rows, with ${retries} retries`);
       expect(retries).toBeGreaterThan(0);
     },
-    size.rounds * patienceMs,
+    Math.min(size.rounds * patienceMs, 3_600_000),
   );
 }
