@@ -1,12 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll } from 'vitest';
-import { filesIn } from '../support/files-in.js';
+import { filesIn, readIfPresent } from '../support/files-in.js';
 import { Observer, StoreReader } from '../support/observer/index.js';
 import { repoRoot, startVersityGw, type S3Server } from '../support/servers/index.js';
 
@@ -55,14 +55,17 @@ export class Disk implements Lake {
   }
 
   async read(table: string): Promise<Record<string, string>> {
-    return digests(
-      Object.fromEntries(filesIn(table).map((file) => [relative(table, file), readFileSync(file)])),
-    );
+    const files: Record<string, Buffer> = {};
+    for (const file of filesIn(table)) {
+      const data = readIfPresent(file);
+      if (data !== undefined) files[relative(table, file)] = data;
+    }
+    return digests(files);
   }
 
   async openUploads(table: string): Promise<number> {
     const descriptions = filesIn(this.env.XDG_STATE_HOME).filter((file) => file.endsWith('/upload.json'));
-    return descriptions.filter((file) => readFileSync(file, 'utf8').includes(`${table.slice(1)}/`)).length;
+    return descriptions.filter((file) => readIfPresent(file)?.includes(`${table.slice(1)}/`)).length;
   }
 }
 

@@ -1,7 +1,7 @@
-import { mkdtemp, readFile, realpath, rm } from 'node:fs/promises';
+import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { filesIn } from '../../support/files-in.js';
+import { filesIn, readIfPresent } from '../../support/files-in.js';
 import { StoreReader } from '../../support/observer/index.js';
 import { startVersityGw } from '../../support/servers/index.js';
 
@@ -41,14 +41,11 @@ export async function s3Lake(): Promise<Lake & { readonly serverDirectory: strin
 
 export async function diskLake(): Promise<Lake> {
   const top = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-tables-')));
-  const ifThere = (error: NodeJS.ErrnoException): undefined => {
-    if (error.code !== 'ENOENT') throw error;
-  };
   return {
     uri: `file://${top}`,
     keys: { stores: { main: { type: 'file' } }, roots: [{ uri: `file://${top}`, store: 'main' }] },
     list: async (directory) => filesIn(join(top, directory)).map((file) => relative(top, file)),
-    read: (key) => readFile(join(top, key), 'utf8').catch(ifThere),
+    read: async (key) => readIfPresent(join(top, key))?.toString(),
     stop: () => rm(top, { recursive: true, force: true }),
   };
 }
