@@ -17,7 +17,7 @@ const declarations = {
 const namesEarlierVersions = 'docs/tasks/upgrading.md';
 
 /** Matches the text before a version in docs: release file names, image names and Maven coordinates. */
-const mention = String.raw`\bcommitbridge(?:-[a-z]+)*[-:@]|${ownPom}`;
+const mention = String.raw`\bcommitbridge(?:-[a-z][a-z0-9]*)*[-:@]|${ownPom}`;
 
 /**
  * @typedef {object} Place

@@ -26,6 +26,7 @@ beforeEach(() => {
     'README.md': 'commitbridge-hadoop-1.1.0.jar runs on Spark 3.5.8',
     'docs/spark.md':
       '--packages io.commitbridge:commitbridge-hadoop:1.1.0,org.apache.hadoop:hadoop-aws:3.4.2',
+    'docs/tasks/plugin.md': 'io.commitbridge:commitbridge-daemon-linux-amd64:1.1.0',
     'docs/tasks/upgrading.md': 'Replace commitbridge-hadoop-1.1.0.jar.',
     'deploy/helm/commitbridge/Chart.yaml': 'version: 1.1.0\n',
     'deploy/pod.yaml': 'image: commitbridge:1.1.0',
@@ -48,7 +49,7 @@ it('versionsAgree reports outdated Commitbridge version numbers in files, and sp
     'clients/rust/Cargo.toml',
   ];
   others.push('clients/rust/Cargo.lock', 'java-shim/pom.xml');
-  others.push('java-shim/shim/pom.xml', 'README.md', 'docs/spark.md');
+  others.push('java-shim/shim/pom.xml', 'README.md', 'docs/spark.md', 'docs/tasks/plugin.md');
   const refused = others.map((file) => `${file}: 1.1.0`).join('\n');
   expect(() => {
     versionsAgree(root);
