@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,10 +9,10 @@ import { Terminal } from '../../../support/manual/terminal.js';
 import { freePort, repoRoot } from '../../../support/servers/index.js';
 import { localStore } from './sections.js';
 
-it('the guide’s commands start a local store that passes `check`', async () => {
+async function followGuide(port: number): Promise<Terminal> {
   const clone = await mkdtemp(join(tmpdir(), 'commitbridge-guide-'));
   onTestFinished(() => rm(clone, { recursive: true, force: true, maxRetries: 5 }));
-  const address = `127.0.0.1:${await freePort()}`;
+  const address = `127.0.0.1:${port}`;
   const withFreePort = async (file: string): Promise<string> =>
     (await readFile(join(repoRoot, file), 'utf8')).replaceAll('127.0.0.1:9000', address);
   await mkdir(join(clone, 'deploy'));
@@ -24,10 +26,26 @@ it('the guide’s commands start a local store that passes `check`', async () =>
 
   const steps = stepsOf(localStore.exec(await withFreePort('docs/guide.md'))![0]);
   for (const step of steps) if (step.do === 'run') await terminal.run(step.text);
+  return terminal;
+}
+
+it('the guide’s commands start a local store that passes `check`', async () => {
+  const terminal = await followGuide(await freePort());
 
   const report = await terminal.run(`'${process.execPath}' '${repoRoot}/dist/main.js' check s3://my-bucket`);
   // S3Proxy's If-Match is not atomic. `check` notices that in some runs, and the guide says that a warning can wait.
   const expected = /^(ok |skipped .* lifecycle rules|warn .* two simultaneous |$)/;
   expect(report).toMatch(/^ok /);
   expect(report.split('\n').filter((line) => !expected.test(line))).toEqual([]);
+});
+
+it('the guide’s commands stop waiting if another server has the store’s port', async () => {
+  const port = await freePort();
+  const other = createServer().listen(port, '127.0.0.1');
+  onTestFinished(() => void other.close());
+  await once(other, 'listening');
+
+  const terminal = await followGuide(port);
+
+  expect(await terminal.run('cat store.log')).toContain(`Failed to bind to /127.0.0.1:${port}`);
 });
