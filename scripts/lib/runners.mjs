@@ -44,7 +44,9 @@ export async function runJava() {
   const modules = ['shim', 'bundle'].map((name) => join(root, 'java-shim', name));
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
-  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout]), options);
+  // The tests end too soon to repay the CPU time of the optimizing compiler.
+  const jvm = '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout, jvm]), options);
   if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.
   return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);
