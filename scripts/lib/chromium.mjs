@@ -1,6 +1,7 @@
 // Finds or installs Chromium for the status page tests. This module imports no packages.
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { withPackageManager } from './file-lock.mjs';
 import { run, step } from './run.mjs';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
@@ -24,10 +25,12 @@ export async function installChromium() {
     run('apt-get', ['-q', '-o', 'DPkg::Lock::Timeout=600', ...args], {
       env: { DEBIAN_FRONTEND: 'noninteractive' },
     });
-  await step('Installing Chromium for the status page tests (apt-get)', async () => {
-    await apt('update');
-    await apt('install', '-y', '--no-install-recommends', ...packages);
-  });
+  await step('Installing Chromium for the status page tests (apt-get)', () =>
+    withPackageManager('apt', async () => {
+      await apt('update');
+      await apt('install', '-y', '--no-install-recommends', ...packages);
+    }),
+  );
   if (findChromium() === undefined)
     throw new Error(
       'apt-get installed Chromium, but it is still not on the PATH. Add its directory to the PATH.',

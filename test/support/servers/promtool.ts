@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { withPackageManager } from '../../../scripts/lib/file-lock.mjs';
 import { runTool } from './run-tool.js';
 import { unpackDebianPackages } from './system-packages.js';
 
@@ -11,7 +12,8 @@ export async function installPromtool(): Promise<string> {
   const search = (): Promise<string> =>
     runTool('apt-cache', ['search', '--names-only', '^(promtool|prometheus)$'], { purpose });
   // A fresh container has no package lists.
-  const found = (await search()) || (await runTool('apt-get', ['-q', 'update'], { purpose }).then(search));
+  const update = (): Promise<string> => runTool('apt-get', ['-q', 'update'], { purpose });
+  const found = await withPackageManager('apt', async () => (await search()) || update().then(search));
   const name = /^promtool /m.test(found) ? 'promtool' : 'prometheus';
   return join(await unpackDebianPackages('promtool', [name], purpose), 'usr/bin/promtool');
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withPackageManager } from '../../../scripts/lib/file-lock.mjs';
 import { installOnce } from './install-once.js';
 import { cacheDir } from './paths.js';
 import { runTool } from './run-tool.js';
@@ -12,7 +13,7 @@ export async function installCondaPackage(name: string, version: string, purpose
   await installOnce(home, version, async () => {
     await rm(environment, { recursive: true, force: true });
     const create = ['create', '-y', '-q', '-p', environment, '-c', 'conda-forge', `${name}=${version}`];
-    await runTool('micromamba', create, { purpose });
+    await withPackageManager('micromamba', () => runTool('micromamba', create, { purpose }));
   });
   return join(environment, 'bin');
 }
@@ -28,15 +29,17 @@ export function unpackDebianPackages(
   purpose: string,
 ): Promise<string> {
   return installOnce(join(cacheDir, name), packages.join(' '), async (workDir) => {
-    const simulate = ['install', '--simulate', '--no-install-recommends', ...packages];
-    const plan = await runTool('apt-get', simulate, { purpose });
-    // Skip upgrades of installed libraries, which apt lists with the installed version in square brackets.
-    const libraries = plan.match(/(?<=^Inst )lib\S+(?= \()/gm) ?? [];
     const downloads = join(workDir, 'downloads');
     await mkdir(downloads);
-    await runTool('apt-get', ['download', ...new Set([...packages, ...libraries])], {
-      purpose,
-      cwd: downloads,
+    await withPackageManager('apt', async () => {
+      const simulate = ['install', '--simulate', '--no-install-recommends', ...packages];
+      const plan = await runTool('apt-get', simulate, { purpose });
+      // Skip upgrades of installed libraries, which apt lists with the installed version in square brackets.
+      const libraries = plan.match(/(?<=^Inst )lib\S+(?= \()/gm) ?? [];
+      await runTool('apt-get', ['download', ...new Set([...packages, ...libraries])], {
+        purpose,
+        cwd: downloads,
+      });
     });
     for (const file of await readdir(downloads))
       await runTool('dpkg', ['-x', join(downloads, file), workDir], { purpose });
