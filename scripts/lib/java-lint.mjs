@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from './run.mjs';
 import { root } from './setup.mjs';
+import { smallJvm } from './small-jvm.mjs';
 
 /** Directories of generated or fetched files. Hidden directories are skipped too. */
 const skipped = new Set(['node_modules', 'target']);
@@ -42,7 +43,7 @@ export async function requireLintFindsFaults() {
 
 /** @param {string[]} files */
 async function checkstyle(files) {
-  const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', join(root, '.cache/checkstyle/jars/*')];
+  const jvm = [...smallJvm, '-cp', join(root, '.cache/checkstyle/jars/*')];
   const main = ['com.puppycrawl.tools.checkstyle.Main', '-c', 'java-shim/lint/checkstyle.xml'];
   const output = await run('java', [...jvm, ...main, ...files], { cwd: root });
   // The exit code is the number of findings, so the system reports 256 of them as success.

@@ -13,6 +13,7 @@ import { inPrivateNetwork } from './private-network.mjs';
 import { proofProgram } from './proof.mjs';
 import { logFile, passThrough, passThroughKeepingTail } from './run.mjs';
 import { bin, mavenArgs, quietSdk, root } from './setup.mjs';
+import { smallJvm } from './small-jvm.mjs';
 
 /** @typedef {import('./counts.mjs').Counts} Counts */
 
@@ -44,8 +45,7 @@ export async function runJava() {
   const modules = ['shim', 'bundle'].map((name) => join(root, 'java-shim', name));
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
-  // The tests end too soon to repay the CPU time of the optimizing compiler.
-  const jvm = '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+  const jvm = `-DargLine=${smallJvm.join(' ')}`;
   const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout, jvm]), options);
   if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.

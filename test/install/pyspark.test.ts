@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Bucket, Disk } from '../node/lakes.js';
 import { bundleJar } from '../support/java/bundle-jar.js';
-import { repoRoot, runTool } from '../support/servers/index.js';
+import { repoRoot, runTool, smallJvm } from '../support/servers/index.js';
 import { defaultPipSpark, installPipSpark, PipSpark } from '../support/spark/pip-spark.js';
 import { purpose, wheelIn } from './packages.js';
 
@@ -19,7 +19,7 @@ it('PySpark appends and overwrites through the jar and the private daemon of the
   const spark = await PipSpark.create(defaultPipSpark, {
     'spark.master': 'local[2]',
     'spark.ui.enabled': 'false',
-    'spark.driver.extraJavaOptions': '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+    'spark.driver.extraJavaOptions': smallJvm.join(' '),
     'spark.hadoop.fs.s3a.endpoint': endpoint,
     'spark.hadoop.fs.s3a.endpoint.region': region,
     'spark.hadoop.fs.s3a.path.style.access': 'true',

@@ -14,5 +14,5 @@ export { ManagedChild } from './child-process.js';
 export { installOnce } from './install-once.js';
 export { installVenv } from './python-venv.js';
 export { cacheDir, repoRoot } from './paths.js';
-export { smallJvm } from './small-jvm.js';
+export { smallJvm } from '../../../scripts/lib/small-jvm.mjs';
 export { missingTool, runTool } from './run-tool.js';

@@ -4,7 +4,7 @@ import { installMavenJars } from '../java/maven-jars.js';
 import { ManagedChild } from './child-process.js';
 import { repoRoot } from './paths.js';
 import { canWrite, startServer, type S3Server } from './s3-server.js';
-import { smallJvm } from './small-jvm.js';
+import { smallJvm } from '../../../scripts/lib/small-jvm.mjs';
 
 const version = '2.2.0';
 const pom = join(repoRoot, 'test/support/servers/ozone/pom.xml');

@@ -4,7 +4,7 @@ import { ManagedChild } from './child-process.js';
 import { installOnce } from './install-once.js';
 import { cacheDir, repoRoot } from './paths.js';
 import { missingTool, runTool } from './run-tool.js';
-import { smallJvm } from './small-jvm.js';
+import { smallJvm } from '../../../scripts/lib/small-jvm.mjs';
 import { startServer, type S3Server, type S3ServerOptions } from './s3-server.js';
 
 const pom = join(repoRoot, 'test/support/servers/s3proxy/pom.xml');

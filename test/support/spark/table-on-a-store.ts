@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { bundleJar } from '../java/bundle-jar.js';
 import type { Daemon } from '../daemon/daemon.js';
 import { repoRoot } from '../servers/index.js';
-import { smallJvm } from '../servers/small-jvm.js';
+import { smallJvm } from '../../../scripts/lib/small-jvm.mjs';
 import { SparkRun, type SparkStep } from './index.js';
 
 /** Runs `check` with a daemon's configuration, and returns the lines that report a problem or a skipped probe. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { vi } from 'vitest';
 import { bundleJar } from '../../../support/java/bundle-jar.js';
 import { patienceMs } from '../../../support/patience.js';
-import { freePort, listens, runTool } from '../../../support/servers/index.js';
+import { freePort, listens, runTool, smallJvm } from '../../../support/servers/index.js';
 import { PipSpark, type PipSparkVersion } from '../../../support/spark/pip-spark.js';
 
 export interface Application {
@@ -27,7 +27,7 @@ export async function startApplication(version: PipSparkVersion, authority: stri
     'spark.driver.host': '127.0.0.1',
     'spark.sql.extensions': 'io.commitbridge.spark.BridgeSessionCheck',
     'spark.sql.streaming.pollingDelay': '200ms',
-    'spark.driver.extraJavaOptions': `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djavax.net.ssl.trustStore=${truststore}`,
+    'spark.driver.extraJavaOptions': `${smallJvm.join(' ')} -Djavax.net.ssl.trustStore=${truststore}`,
   };
   const spark = await PipSpark.create(version, defaults, [bundleJar]);
   const port = await freePort();

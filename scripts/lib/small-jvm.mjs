@@ -1,5 +1,8 @@
-/** C1 and the serial collector halve the CPU time of a short-lived JVM. Do not use these options in benchmarks. */
-export const smallJvm: readonly string[] = [
+/**
+ * C1 and the serial collector halve the CPU time of a short-lived JVM. Do not use these options in benchmarks.
+ * @type {readonly string[]}
+ */
+export const smallJvm = [
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   // The option above shrinks the code cache to 48 MB, which is little for Spark's generated code.
