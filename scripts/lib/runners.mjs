@@ -46,7 +46,9 @@ export async function runJava() {
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
   const jvm = `-DargLine=${smallJvm.join(' ')}`;
-  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout, jvm]), options);
+  // The tests of retries mostly wait for real timers.
+  const forks = '-DforkCount=2';
+  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout, jvm, forks]), options);
   if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.
   return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);
