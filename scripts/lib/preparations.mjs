@@ -46,7 +46,9 @@ export const preparations = {
   'gcs-connector': fetching(maven, 'gcs-connector'),
   'azure-connector': fetching(maven, 'azure-connector'),
   'oss-clients': fetching([...maven, 'python', 'go'], 'oss-clients'),
-  spark: withJar('spark', 'jobs', 'classes'),
+  'spark-jobs': withJar('spark', 'jobs'),
+  // The class archive takes more CPU time to build than it saves in one short suite.
+  spark: { ...fetching(['java'], 'classes'), after: ['spark-jobs'] },
   matrix: { ...withJar('matrix'), isPerVersion: true },
   hive: { ...withJar('hive'), isPerVersion: true },
   'pip-spark': { ...withJar('pip-spark'), after: ['bundle', 'python'], isPerVersion: true },

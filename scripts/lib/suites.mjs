@@ -45,6 +45,19 @@ const below = (folder, names) => names.split(' ').map((name) => `${folder}/${nam
 const inMatrix = (names) => below('e2e/spark-matrix', names);
 const wholeMatrix = ['e2e/spark-matrix/'];
 
+/** The slow protocol tests, which `npm test` leaves to CI. */
+const inProtocol = (...lines) => below('protocol', lines.join(' '));
+const faultsAndLoad = inProtocol(
+  'store-faults. concurrency. fuzz. many-jobs. large-tables. check-beside-jobs.',
+);
+const oddServers = inProtocol(
+  'server-quirks. odd-stores. changed-stores. missing-rights. protection. protected-objects. damaged-bytes.',
+  'strict-aws. request-shapes. signed-checksums. attributes-on-stores. bad-input-store.',
+);
+const otherTeams = inProtocol(
+  'root-isolation. staging-elsewhere. staging-search. repair-by-another-team. unrecorded-uploads.',
+);
+
 const quickScenarios = [
   'one job',
   'replace destination',
@@ -70,7 +83,7 @@ const guaranteeScenarios = [
  */
 // oxfmt-ignore
 const table = [
-  ['quick', 'e2e/spark-tables',       ['e2e/spark/tables.'],                       spark],
+  ['quick', 'e2e/spark-tables',       ['e2e/spark/tables.'],                       ['daemon', 's3proxy', 'spark-jobs']],
   ['quick', 'mapreduce/local',        ['e2e/mapreduce/local.'],                    hadoop],
   ['quick', 'protocol',               ['protocol/'],                               ['daemon', 's3proxy']],
   ['quick', 'java',                   runJava,                                     ['bundle']],
@@ -93,8 +106,8 @@ const table = [
   ['ci', 'e2e/nginx',                 ['e2e/proxy/'],                              [...s3, 'nginx']],
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
-  ['ci', 'faults-and-load',           below('protocol', 'store-faults. concurrency. fuzz. many-jobs. check-beside-jobs.'), ['daemon']],
-  ['ci', 'odd-servers',               [...below('protocol', 'server-quirks. odd-stores. missing-rights.'), 'unit/cli/check-odd-stores.'], ['daemon', 's3proxy']],
+  ['ci', 'faults-and-load',           faultsAndLoad,                               ['daemon', 's3proxy']],
+  ['ci', 'odd-servers',               [...oddServers, 'unit/cli/check-odd-stores.'], ['daemon', 's3proxy']],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
   ['ci', 's3a/newest',                inMatrix('s3a/'),                            hive],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
@@ -106,7 +119,7 @@ const table = [
   ['ci', 'file/adapter',              ['file/'],                                   ['daemon']],
   ['ci', 'platform',                  ['platform/'],                               [...s3, 'platform-tools']],
   ['ci', 'page',                      ['page/'],                                   ['daemon', 'chromium']],
-  ['ci', 'company',                   ['company/']],
+  ['ci', 'company',                   ['company/', ...otherTeams],                 ['daemon', 's3proxy']],
   ['ci', 'observer',                  ['support/'],                                s3],
 
   ['release', 'spark/oldest',         [...wholeMatrix, ...inMatrix('hadoop-cloud.')], [...matrix, 'hive'], oldest],
