@@ -46,12 +46,22 @@ final class PartPut {
   }
 
   private final Settings settings;
+  private final Opener opener;
   private final Set<HttpURLConnection> active =
       Collections.newSetFromMap(new ConcurrentHashMap<>());
   private volatile boolean stopped;
 
   PartPut(Settings settings) {
+    this(settings, PartPut::open);
+  }
+
+  PartPut(Settings settings, Opener opener) {
     this.settings = settings;
+    this.opener = opener;
+  }
+
+  interface Opener {
+    HttpURLConnection open(SignedPart part, ConnectorProxy proxy) throws IOException;
   }
 
   /** What came of a PUT. */
@@ -119,7 +129,19 @@ final class PartPut {
   void stop() {
     stopped = true;
     for (HttpURLConnection connection : active) {
+      disconnect(connection);
+    }
+  }
+
+  /**
+   * The sender, the write watchdog and {@link #stop} can disconnect at the same time. The JDK checks
+   * its socket for null and then uses it without a lock, so the slower thread can find it gone.
+   */
+  private static void disconnect(HttpURLConnection connection) {
+    try {
       connection.disconnect();
+    } catch (NullPointerException alreadyDisconnected) {
+      return;
     }
   }
 
@@ -130,7 +152,7 @@ final class PartPut {
     // Only a daemon that does not sign checksums asks for this header.
     String md5 = part.getNeedsContentMd5()
         ? Base64.getEncoder().encodeToString(PartChecksums.md5(buffer)) : null;
-    HttpURLConnection connection = open(part, proxy);
+    HttpURLConnection connection = opener.open(part, proxy);
     active.add(connection);
     boolean connected = false;
     try {
@@ -149,7 +171,7 @@ final class PartPut {
         connection.setRequestProperty("Content-MD5", md5);
       }
       try (OutputStream out = new TimedOutput(connection.getOutputStream(),
-          timeoutMs, connection::disconnect)) {
+          timeoutMs, () -> disconnect(connection))) {
         connected = true;
         buffer.writeTo(out);
       }
@@ -161,7 +183,7 @@ final class PartPut {
       }
       return answer;
     } catch (IOException e) {
-      connection.disconnect();
+      disconnect(connection);
       requireNotStopped();
       if (e instanceof CommitbridgeException) {
         // The local buffer failed, not the store.
@@ -170,6 +192,10 @@ final class PartPut {
       String code = connected && e instanceof SocketTimeoutException ? STALLED : "";
       return new Answer(-1, null, code, e.getClass().getSimpleName() + ": "
           + QUERY.matcher(String.valueOf(e.getMessage())).replaceAll(""));
+    } catch (RuntimeException e) {
+      // The JDK throws this if stop() takes the socket away in the middle of a call.
+      requireNotStopped();
+      throw e;
     } finally {
       active.remove(connection);
     }
