@@ -2,7 +2,7 @@ import type { SparkVersion } from '../../test/support/spark/index.js';
 import { installHadoopCloudJar, installJar } from '../../test/support/spark/spark-jars.js';
 
 /** The newest Spark whose spark-hadoop-cloud jar is available from Maven. Spark needs that jar for S3A's committers. */
-export const benchSpark: SparkVersion = { spark: '4.1.2', scala: '2.13', hadoop: '3.4.2' };
+export const benchSpark: SparkVersion = { spark: '4.3.0', scala: '2.13', hadoop: '3.5.0' };
 
 /** Returns the jars that the settings of the other committers need. */
 export async function installPeerJars(): Promise<string[]> {

@@ -3,6 +3,7 @@ import { loadavg } from 'node:os';
 import { defaultHadoop } from '../../test/support/hadoop/index.js';
 import { options } from '../lib/options.js';
 import { median, report, rounded, say } from '../lib/report.js';
+import { isSlow } from '../spark/committers.js';
 import { TeraJobs } from './jobs.js';
 import { jobNames, ours, tableOf, type Contender, type Result, type StoreName } from './table.js';
 
@@ -28,7 +29,7 @@ try {
   say('The jobs first run without latency, to warm up the JIT compiler.');
   for (const store of new Set(contenders.map((contender) => contender.store))) await jobs.writeInput(store);
   // FileOutputCommitter has already written the input.
-  for (const result of results) if (!isSlow(result)) await jobs.run(result.job, result);
+  for (const result of results) if (!isSlow(result.committer)) await jobs.run(result.job, result);
   for (const store of Object.values(jobs.stores)) await store.setLatency(chosen['latency-ms'], chosen.sigma);
   for (let round = 0; round < chosen.rounds; round++) await runRound(round);
   const load_average = rounded(median(loads), 1);
@@ -42,13 +43,8 @@ function contendersOn(store: StoreName, peers: string): Contender[] {
   return peers === '' ? [] : [ours, ...peers.split(',')].map((committer) => ({ store, committer }));
 }
 
-/** FileOutputCommitter's renames take minutes. */
-function isSlow({ committer }: Contender): boolean {
-  return committer.startsWith('foc_');
-}
-
 async function runRound(round: number): Promise<void> {
-  const due = results.filter((result) => !isSlow(result) || round < chosen['slow-rounds']);
+  const due = results.filter(({ committer }) => !isSlow(committer) || round < chosen['slow-rounds']);
   // The order alternates, so that a change of the machine's load favours no committer.
   for (const result of round % 2 === 0 ? due : due.toReversed()) {
     const { job, store, committer } = result;

@@ -1,3 +1,5 @@
+import { availableParallelism } from 'node:os';
+
 export interface Entry {
   readonly title: string;
   readonly benchmark: string;
@@ -10,6 +12,11 @@ export const entries: Readonly<Record<string, Entry>> = {
     title: 'Spark jobs',
     benchmark: 'spark',
     args: '--peers partitioned,magic,foc_v1 --latency-ms 100 --rounds 3',
+  },
+  'spark-slots': {
+    title: 'Spark jobs with four task slots per core',
+    benchmark: 'spark',
+    args: `--peers partitioned,magic --latency-ms 100 --rounds 3 --slots ${4 * availableParallelism()}`,
   },
   mapreduce: { title: 'MapReduce jobs', benchmark: 'mapreduce', args: '' },
   first: { title: 'The first job of a new process', benchmark: 'first', args: '' },

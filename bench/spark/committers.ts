@@ -71,7 +71,11 @@ const committers: Readonly<Record<string, Committer>> = {
     '2',
     'Renames only in commitTask, so partial output of failed tasks can become visible.',
   ),
-  magic: s3a('magic', 'Tracks commits in memory, so it writes no marker or .pending object per file.'),
+  magic: s3a(
+    'magic',
+    'Tracks commits in memory, so it writes no marker or .pending object per file. Does not delete its directories.',
+    { 'fs.s3a.committer.magic.cleanup.enabled': 'false' },
+  ),
   directory: s3a(
     'directory',
     'Stages files and commit records on the local disk, which is free here. A cluster needs HDFS for the records.',
@@ -87,6 +91,11 @@ const committers: Readonly<Record<string, Committer>> = {
 };
 
 export const committerNames: readonly string[] = Object.keys(committers);
+
+/** Whether the committer is a FileOutputCommitter, whose renames take minutes. */
+export function isSlow(name: string): boolean {
+  return name.startsWith('foc_');
+}
 
 /** Returns the committer for a write into an empty directory. */
 export function committerOf(name: string): Committer {

@@ -21,7 +21,7 @@ interface Figures extends Omit<Run, 'wall' | 'timeline'> {
   readonly wall: readonly number[];
 }
 
-export function medianWall(runs: Runs, name: string): number {
+function medianWall(runs: Runs, name: string): number {
   return median(runs.get(name)?.map(({ wall }) => wall) ?? []);
 }
 

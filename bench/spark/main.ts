@@ -4,26 +4,14 @@ import { cpuProfile } from '../lib/cpu-profile.js';
 import { options } from '../lib/options.js';
 import { printJson, report, say } from '../lib/report.js';
 import { Application, type Run, type Table } from './application.js';
-import { committerOf, overwriterOf, s3aSettings, type Committer } from './committers.js';
-import {
-  bestPeer,
-  compare,
-  medianWall,
-  ours,
-  ramDisk,
-  tableOf,
-  type Comparison,
-  type Runs,
-} from './comparison.js';
+import { committerOf, isSlow, overwriterOf, s3aSettings, type Committer } from './committers.js';
+import { bestPeer, compare, ours, ramDisk, tableOf, type Comparison, type Runs } from './comparison.js';
 import { shapeOf, type Shape } from './shapes.js';
 
 interface Contender {
   readonly name: string;
   readonly committer: Committer;
 }
-
-/** A peer whose first run takes this many times as long as the best peer's, and this much longer, runs only once. */
-const hopeless = { factor: 2, seconds: 3 };
 
 const chosen = options({
   shapes: 'table,medium,large,tiny,small',
@@ -92,19 +80,15 @@ function contendersFor(shape: Shape): Contender[] {
 
 async function measure(shape: Shape, contenders: readonly Contender[], latencyMs: number): Promise<Runs> {
   const runs = new Map<string, Run[]>(contenders.map(({ name }) => [name, []]));
-  let remaining = contenders;
   for (let round = 0; round < rounds; round++) {
+    const due = contenders.filter(({ name }) => round === 0 || !isSlow(name));
     // Rotate the order, so that a different committer runs first in each round.
-    const first = round % remaining.length;
-    for (const contender of [...remaining.slice(first), ...remaining.slice(0, first)]) {
+    const first = round % due.length;
+    for (const contender of [...due.slice(first), ...due.slice(0, first)]) {
       const done = await run(shape, contender, latencyMs);
       runs.get(contender.name)?.push(done);
       say(`${shape.title}, ${latencyMs} ms, round ${round + 1}: ${contender.name} ${done.wall.toFixed(1)} s`);
     }
-    if (round > 0) continue;
-    const best = medianWall(runs, bestPeer(runs));
-    const limit = Math.max(best * hopeless.factor, best + hopeless.seconds);
-    remaining = contenders.filter(({ name }) => name === ours || medianWall(runs, name) < limit);
   }
   // No ratio depends on the RAM disk, so it runs once, when the JVM is warmest.
   const committer = committerFor(shape, 'foc_v1');
