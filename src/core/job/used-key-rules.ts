@@ -8,7 +8,8 @@ interface Rule {
 
 /**
  * The second group of rules applies to each directory of the first run that the write's own application has
- * emptied since. The first group applies otherwise. docs/tasks/reruns.md shows both.
+ * emptied since, and only such directories are published again. The first group applies otherwise.
+ * docs/tasks/reruns.md shows both.
  */
 export const usedKeyRules = {
   otherWrite: {

@@ -1,6 +1,7 @@
 package io.commitbridge;
 
 import io.commitbridge.internal.committer.QueryEngine;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.DetachedConf;
 import io.commitbridge.internal.upload.AttemptWriter;
 import io.commitbridge.internal.upload.DestinationRoot;
@@ -160,7 +161,7 @@ public class BridgeFileSystem extends FileSystem {
   public FSDataInputStream open(Path path, int bufferSize) {
     Path outside = outside(path);
     if (outside != null) {
-      return DestinationRoot.undeclared(() -> destination.fileSystem().open(outside, bufferSize));
+      return Undeclared.call(() -> destination.fileSystem().open(outside, bufferSize));
     }
     throw new UnsupportedOperationException(WRITE_ONLY + "read: " + path);
   }
@@ -169,7 +170,7 @@ public class BridgeFileSystem extends FileSystem {
   public FSDataOutputStream append(Path path, int bufferSize, Progressable progress) {
     Path outside = outside(path);
     if (outside != null) {
-      return DestinationRoot.undeclared(
+      return Undeclared.call(
           () -> destination.fileSystem().append(outside, bufferSize, progress));
     }
     throw new UnsupportedOperationException(WRITE_ONLY + "appended to: " + path);
@@ -180,7 +181,7 @@ public class BridgeFileSystem extends FileSystem {
     Path from = outside(source);
     Path to = outside(target);
     if (from != null && to != null) {
-      return DestinationRoot.undeclared(() -> destination.fileSystem().rename(from, to));
+      return Undeclared.call(() -> destination.fileSystem().rename(from, to));
     }
     throw new UnsupportedOperationException(WRITE_ONLY + "renamed: " + source + " to " + target);
   }

@@ -1,11 +1,15 @@
 package io.commitbridge;
 
-import io.commitbridge.internal.committer.CommitterCalls;
+import io.commitbridge.internal.committer.DaemonCommitter;
+import io.commitbridge.internal.committer.JobBinding;
+import io.commitbridge.internal.committer.Route;
+import io.commitbridge.internal.committer.StrayCommitterFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.JobStatus;
+import org.apache.hadoop.mapreduce.OutputCommitter;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
 import org.slf4j.Logger;
@@ -25,8 +29,16 @@ import org.slf4j.LoggerFactory;
 public class BridgeOutputCommitter extends FileOutputCommitter {
   private static final Logger LOG = LoggerFactory.getLogger(BridgeOutputCommitter.class);
 
-  /** Null while the superclass's constructor runs. */
-  private final CommitterCalls calls;
+  private final Path outputPath;
+  /** Exactly one of these two is null. */
+  private final DaemonCommitter daemon;
+  private final FileOutputCommitter hadoop;
+  private final OutputCommitter calls;
+
+  /** Makes the committer that an unbridged destination, or none, goes to. */
+  interface Unbridged<C extends JobContext> {
+    FileOutputCommitter create(Path path, C context) throws IOException;
+  }
 
   /**
    * Makes the committer of a task, or of a driver that has such a context.
@@ -40,10 +52,21 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
   }
 
   /** For committers that go to another one of Hadoop's where the destination isn't bridged. */
-  BridgeOutputCommitter(Path outputPath, TaskAttemptContext context,
-      CommitterCalls.PassThroughFactory<TaskAttemptContext> unbridged) throws IOException {
+  <C extends JobContext> BridgeOutputCommitter(Path path, C context, Unbridged<C> unbridged)
+      throws IOException {
     super(null, context);
-    calls = CommitterCalls.create(outputPath, context, unbridged);
+    Route route = Route.of(path, context.getConfiguration());
+    if (route == Route.DAEMON) {
+      daemon = new DaemonCommitter(path, context, JobBinding.CONFIGURED, false);
+      hadoop = null;
+    } else {
+      daemon = null;
+      hadoop = route == Route.PROTOCOL && context instanceof TaskAttemptContext
+          ? StrayCommitterFactory.diverted(path, (TaskAttemptContext) context)
+          : unbridged.create(path, context);
+    }
+    calls = daemon != null ? daemon : hadoop;
+    outputPath = daemon != null ? daemon.getOutputPath() : path;
   }
 
   /**
@@ -54,22 +77,24 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
    * @throws IOException as above
    */
   public BridgeOutputCommitter(Path outputPath, JobContext context) throws IOException {
-    super(null, context);
-    calls = CommitterCalls.create(outputPath, context, FileOutputCommitter::new);
+    this(outputPath, context, FileOutputCommitter::new);
   }
 
   @Override
   public Path getOutputPath() {
-    return calls == null ? null : calls.getOutputPath();
+    return outputPath;
   }
 
   @Override
   public Path getWorkPath() throws IOException {
-    return calls == null ? null : calls.getWorkPath();
+    return daemon != null ? daemon.getWorkPath() : hadoop.getWorkPath();
   }
 
   @Override
   public void setupJob(JobContext context) throws IOException {
+    if (hadoop != null) {
+      Route.checkUnbridged(outputPath, context.getConfiguration());
+    }
     calls.setupJob(context);
   }
 
@@ -161,20 +186,21 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
 
   @Override
   public Path getTaskAttemptPath(TaskAttemptContext context) {
+    return daemon != null ? pendingPath(context) : hadoop.getTaskAttemptPath(context);
+  }
+
+  private Path pendingPath(TaskAttemptContext context) {
     try {
-      return calls == null ? null : calls.getTaskAttemptPath(context);
+      return daemon.getTaskAttemptPath(context);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  /** For a bridged destination, this is the attempt's path, because committed files do not move. */
   @Override
   public Path getCommittedTaskPath(TaskAttemptContext context) {
-    try {
-      return calls == null ? null : calls.getCommittedTaskPath(context);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return daemon != null ? pendingPath(context) : hadoop.getCommittedTaskPath(context);
   }
 
   @Override
@@ -184,7 +210,7 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
 
   @Override
   public Path getJobAttemptPath(JobContext context) {
-    return calls == null ? null : calls.getJobAttemptPath(context);
+    return daemon != null ? daemon.getJobAttemptPath(context) : hadoop.getJobAttemptPath(context);
   }
 
   /** Only Hadoop's own commit asks for it, which never runs here. */

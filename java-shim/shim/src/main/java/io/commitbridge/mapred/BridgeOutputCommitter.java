@@ -1,9 +1,9 @@
 package io.commitbridge.mapred;
 
-import io.commitbridge.internal.committer.CommitterCalls.Route;
 import io.commitbridge.internal.committer.DaemonCommitter;
 import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.committer.MapredPassThrough;
+import io.commitbridge.internal.committer.Route;
 import java.io.IOException;
 import java.util.Objects;
 import org.apache.hadoop.fs.Path;
@@ -47,12 +47,15 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
     return daemon != null;
   }
 
-  private boolean isBridged(JobContext context) throws IOException {
-    return isBridged(context, FileOutputFormat.getOutputPath(context.getJobConf()));
+  private org.apache.hadoop.mapreduce.OutputCommitter calls(JobContext context) throws IOException {
+    return isBridged(context, FileOutputFormat.getOutputPath(context.getJobConf()))
+        ? daemon : hadoop(context);
   }
 
-  private boolean isBridged(TaskAttemptContext context) throws IOException {
-    return isBridged(context, FileOutputFormat.getOutputPath(context.getJobConf()));
+  private org.apache.hadoop.mapreduce.OutputCommitter calls(TaskAttemptContext context)
+      throws IOException {
+    return isBridged(context, FileOutputFormat.getOutputPath(context.getJobConf()))
+        ? daemon : hadoop(context);
   }
 
   private synchronized FileOutputCommitter hadoop(org.apache.hadoop.mapreduce.JobContext context)
@@ -76,36 +79,24 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
 
   @Override
   public void setupJob(JobContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.setupJob(context);
-    } else {
-      hadoop(context).setupJob(context);
-    }
+    calls(context).setupJob(context);
   }
 
   @Override
   public void commitJob(JobContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.commitJob(context);
-    } else {
-      hadoop(context).commitJob(context);
-    }
+    calls(context).commitJob(context);
   }
 
   /** Does nothing for a bridged destination: commitJob and abortJob leave nothing to clean up. */
   @Override
   @Deprecated
   public void cleanupJob(JobContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.cleanupJob(context);
-    } else {
-      hadoop(context).cleanupJob(context);
-    }
+    calls(context).cleanupJob(context);
   }
 
   @Override
   public void abortJob(JobContext context, int runState) throws IOException {
-    if (isBridged(context)) {
+    if (isBridged(context, FileOutputFormat.getOutputPath(context.getJobConf()))) {
       daemon.abortJob(context, runState == JobStatus.KILLED
           ? org.apache.hadoop.mapreduce.JobStatus.State.KILLED
           : org.apache.hadoop.mapreduce.JobStatus.State.FAILED);
@@ -116,14 +107,12 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
 
   @Override
   public boolean isCommitJobRepeatable(JobContext context) throws IOException {
-    return isBridged(context)
-        ? daemon.isCommitJobRepeatable(context) : hadoop(context).isCommitJobRepeatable(context);
+    return calls(context).isCommitJobRepeatable(context);
   }
 
   @Override
   public boolean isRecoverySupported(JobContext context) throws IOException {
-    return isBridged(context)
-        ? daemon.isRecoverySupported(context) : hadoop(context).isRecoverySupported(context);
+    return calls(context).isRecoverySupported(context);
   }
 
   /** False, which only costs reruns: without a context there's no daemon to ask. */
@@ -135,44 +124,27 @@ public class BridgeOutputCommitter extends FileOutputCommitter {
 
   @Override
   public void setupTask(TaskAttemptContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.setupTask(context);
-    } else {
-      hadoop(context).setupTask(context);
-    }
+    calls(context).setupTask(context);
   }
 
   @Override
   public boolean needsTaskCommit(TaskAttemptContext context) throws IOException {
-    return isBridged(context)
-        ? daemon.needsTaskCommit(context) : hadoop(context).needsTaskCommit(context);
+    return calls(context).needsTaskCommit(context);
   }
 
   @Override
   public void commitTask(TaskAttemptContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.commitTask(context);
-    } else {
-      hadoop(context).commitTask(context);
-    }
+    calls(context).commitTask(context);
   }
 
   @Override
   public void abortTask(TaskAttemptContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.abortTask(context);
-    } else {
-      hadoop(context).abortTask(context);
-    }
+    calls(context).abortTask(context);
   }
 
   @Override
   public void recoverTask(TaskAttemptContext context) throws IOException {
-    if (isBridged(context)) {
-      daemon.recoverTask(context);
-    } else {
-      hadoop(context).recoverTask(context);
-    }
+    calls(context).recoverTask(context);
   }
 
   @Override

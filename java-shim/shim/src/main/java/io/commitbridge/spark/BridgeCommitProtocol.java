@@ -3,11 +3,11 @@ package io.commitbridge.spark;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.KeepNewFiles;
 import io.commitbridge.internal.spark.buckets.AnyBucketFileSystem;
 import io.commitbridge.internal.spark.hive.HiveProtocol;
 import io.commitbridge.internal.spark.hive.HiveStaging;
-import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import io.commitbridge.internal.spark.internals.SparkRule;
 import io.commitbridge.internal.spark.keys.OwnDeletions;
@@ -97,7 +97,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
         protocol = OtherProtocols.create(jobId, path, dynamicPartitionOverwrite, conf);
       }
       if (protocol instanceof BridgeCommitProtocol) {
-        throw ByName.unchecked(new CommitbridgeException(
+        throw Undeclared.raise(new CommitbridgeException(
             CommitbridgeException.CONFIGURATION, ConfKeys.SPARK_OTHER_PROTOCOL + " names "
                 + protocol.getClass().getName() + ", which would delegate the write to " + path
                 + " back to itself. Name one of Spark's protocols, or unset the key"));
@@ -128,8 +128,8 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
         "Two concurrent writes to a new directory both keep their rows, whatever their save mode")) {
       SaveModes.passTo(protocol, write, path, context.getConfiguration());
     }
-    FileCommitProtocol staged = new DaemonProtocol(write, path, false);
-    if (!(protocol instanceof HiveProtocol) && HiveStaging.setUp(staged, path, context)) {
+    FileCommitProtocol staged = isLeftToHive() ? new DaemonProtocol(write, path, false) : null;
+    if (staged != null && HiveStaging.setUp(staged, path, context)) {
       protocol = staged;
     } else {
       protocol.setupJob(context);
@@ -141,7 +141,7 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
     boolean isOurs = protocol(conf) instanceof DaemonProtocol || protocol instanceof HiveProtocol;
     if (!isOurs && (dynamicPartitionOverwrite || !deletions.isEmpty() || isLeftToHive())
         && KeepNewFiles.isSet(conf)) {
-      throw ByName.unchecked(KeepNewFiles.refusal(path, KeepNewFiles.NEEDS_PROTOCOL));
+      throw Undeclared.raise(KeepNewFiles.refusal(path, KeepNewFiles.NEEDS_PROTOCOL));
     }
   }
 

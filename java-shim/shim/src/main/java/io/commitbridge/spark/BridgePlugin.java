@@ -3,12 +3,11 @@ package io.commitbridge.spark;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.application.ApplicationDaemon;
 import io.commitbridge.internal.daemon.HandedFiles;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.Build;
-import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.setup.PluginSettings;
 import io.commitbridge.internal.spark.setup.RddWrites;
 import io.commitbridge.internal.spark.setup.SparkSettings;
-import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -56,11 +55,8 @@ public class BridgePlugin implements SparkPlugin {
         return Collections.emptyMap();
       }
       String host = conf.get("spark.driver.host");
-      try {
-        daemon = ApplicationDaemon.start(hadoop, host, conf.get("spark.driver.bindAddress", host));
-      } catch (IOException e) {
-        throw ByName.unchecked(e);
-      }
+      daemon = Undeclared.call(
+          () -> ApplicationDaemon.start(hadoop, host, conf.get("spark.driver.bindAddress", host)));
       PluginSettings.noted(daemon.settings())
           .forEach((key, value) -> set("spark.hadoop." + key, value));
       HandedFiles.take(daemon.files());

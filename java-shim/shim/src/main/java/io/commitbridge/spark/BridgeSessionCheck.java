@@ -3,9 +3,9 @@ package io.commitbridge.spark;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.GuardedRules;
 import io.commitbridge.internal.spark.StatementRules;
-import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Linkage;
 import io.commitbridge.internal.spark.internals.SparkCommand;
@@ -96,7 +96,7 @@ public class BridgeSessionCheck implements SparkSessionExtensionsProvider {
     if (SparkCommand.FILE_WRITE.is(plan) || SparkCommand.WRITE_TO_STREAM.is(plan)) {
       String problem = problem(session, plan);
       if (problem != null) {
-        throw ByName.unchecked(
+        throw Undeclared.raise(
             new CommitbridgeException(CommitbridgeException.CONFIGURATION, problem));
       }
     }

@@ -1,14 +1,13 @@
 package io.commitbridge.spark;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.committer.Route;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.spark.internals.ByName;
-import io.commitbridge.internal.spark.protocol.OtherProtocols;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.protocol.StreamingBatch;
-import io.commitbridge.internal.spark.protocol.StreamingSink;
-import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
@@ -52,13 +51,10 @@ public class BridgeStreamingCommitProtocol extends ManifestFileCommitProtocol {
   public void setupJob(JobContext context) {
     super.setupJob(context);
     if (Destination.isBridged(path, context.getConfiguration())) {
-      try {
-        batch = StreamingBatch.setUp(context, StreamingSink.queryId(), path, batchId);
-      } catch (IOException e) {
-        throw ByName.unchecked(e);
-      }
+      batch = Undeclared.call(
+          () -> StreamingBatch.setUp(context, StreamingBatch.queryId(), path, batchId));
     } else {
-      OtherProtocols.checkOptions(path, context.getConfiguration());
+      Undeclared.run(() -> Route.checkUnbridged(new Path(path), context.getConfiguration()));
     }
   }
 
@@ -92,12 +88,8 @@ public class BridgeStreamingCommitProtocol extends ManifestFileCommitProtocol {
       commitBySpark(context, form, commits);
       return;
     }
-    try {
-      batch.commitJob(context, commits.iterator(),
-          files -> commitBySpark(context, form, StreamingSink.messages(files)));
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    Undeclared.run(() -> batch.commitJob(context, commits.iterator(),
+        files -> commitBySpark(context, form, StreamingBatch.messages(files))));
   }
 
   /** By a handle: Spark's own protocol has only the form of the Scala that it runs on. */
@@ -107,7 +99,7 @@ public class BridgeStreamingCommitProtocol extends ManifestFileCommitProtocol {
           MethodType.methodType(void.class, JobContext.class, form),
           BridgeStreamingCommitProtocol.class).invoke(this, context, commits);
     } catch (Throwable e) {
-      throw ByName.unchecked(e);
+      throw Undeclared.raise(e);
     }
   }
 
@@ -160,14 +152,8 @@ public class BridgeStreamingCommitProtocol extends ManifestFileCommitProtocol {
 
   @Override
   public TaskCommitMessage commitTask(TaskAttemptContext context) {
-    if (batch == null) {
-      return super.commitTask(context);
-    }
-    try {
-      return batch.commitTask(context);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    return batch == null
+        ? super.commitTask(context) : Undeclared.call(() -> batch.commitTask(context));
   }
 
   @Override

@@ -36,13 +36,14 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.JobStatus;
+import org.apache.hadoop.mapreduce.OutputCommitter;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.TaskAttemptID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The committer's calls as calls of the daemon, which answers all of them. */
-public final class DaemonCommitter implements CommitterCalls {
+public final class DaemonCommitter extends OutputCommitter {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonCommitter.class);
   /** At most: a few tokens and a destination. */
   private static final int JOB_REF_BYTES = 4 * 1024;
@@ -66,12 +67,10 @@ public final class DaemonCommitter implements CommitterCalls {
   private CommitLog commitLog;
   private boolean committed;
   private byte[] pendingset = {};
+  /** The answer that the tasks of Spark's commit protocol share, or null. */
+  private TaskSetups.Answer sharedSetup;
   /** What the last commitTask committed; null after the attempt began anew or was aborted. */
   private WorkPath committedTask;
-
-  public DaemonCommitter(Path path, JobContext context, JobBinding binding) {
-    this(path, context, binding, false);
-  }
 
   /** @param isOldApi whether a task may choose its work directory, as in the mapred API */
   public DaemonCommitter(Path path, JobContext context, JobBinding binding, boolean isOldApi) {
@@ -90,12 +89,10 @@ public final class DaemonCommitter implements CommitterCalls {
         "fs.AbstractFileSystem." + WorkPath.SCHEME + ".impl", WorkPathContext.class.getName());
   }
 
-  @Override
   public Path getOutputPath() {
     return outputPath;
   }
 
-  @Override
   public Path getWorkPath() throws IOException {
     if (created instanceof TaskAttemptContext) {
       return getTaskAttemptPath((TaskAttemptContext) created);
@@ -104,7 +101,6 @@ public final class DaemonCommitter implements CommitterCalls {
         + " no work path: " + destination);
   }
 
-  @Override
   public Path getTaskAttemptPath(TaskAttemptContext context) throws IOException {
     WorkPath work = work(context);
     if (hadoopWorkPaths != null
@@ -124,14 +120,7 @@ public final class DaemonCommitter implements CommitterCalls {
     return setup.token();
   }
 
-  /** The same: files that are committed don't move. */
-  @Override
-  public Path getCommittedTaskPath(TaskAttemptContext context) throws IOException {
-    return getTaskAttemptPath(context);
-  }
-
   /** There is none. The FileSystem refuses to write here, which the destination's wouldn't. */
-  @Override
   public Path getJobAttemptPath(JobContext context) {
     return WorkPath.top(new Settings(context.getConfiguration()), destination);
   }
@@ -352,6 +341,7 @@ public final class DaemonCommitter implements CommitterCalls {
 
   /** Nothing: what it would clean up, commitJob and abortJob do. */
   @Override
+  @Deprecated
   public void cleanupJob(JobContext context) {}
 
   @Override
@@ -359,6 +349,7 @@ public final class DaemonCommitter implements CommitterCalls {
     return client(context).isCommitJobRepeatable(jobOfDriver(context));
   }
 
+  /** Takes the constructor's context if the caller has none. */
   @Override
   public boolean isRecoverySupported(JobContext context) throws IOException {
     JobContext known = context == null ? created : context;
@@ -377,24 +368,12 @@ public final class DaemonCommitter implements CommitterCalls {
   public void setupTask(TaskAttemptContext context) throws IOException {
     WorkPath work = work(context);
     Settings settings = new Settings(context.getConfiguration());
-    begin(work, settings, client(settings, context).setupTask(job(work), attempt(context)), context);
-  }
-
-  /** As setupTask, without a call where another attempt of the job has just made it. */
-  public TaskSetups.Answer setupTaskLikeOthers(TaskAttemptContext context) throws IOException {
-    WorkPath work = work(context);
-    Settings settings = new Settings(context.getConfiguration());
-    JobRef job = job(work);
-    TaskSetups.Answer answer = TaskSetups.recent(settings, job);
-    if (answer == null) {
-      answer = TaskSetups.add(settings, job, client(settings, context).setupTask(job, attempt(context)));
+    sharedSetup = binding.isToldOfCommits() ? TaskSetups.recent(settings, work.job()) : null;
+    SetupTaskResponse response = sharedSetup != null
+        ? sharedSetup.response : client(settings, context).setupTask(work.job(), attempt(context));
+    if (sharedSetup == null && binding.isToldOfCommits()) {
+      sharedSetup = TaskSetups.add(settings, work.job(), response);
     }
-    begin(work, settings, answer.response, context);
-    return answer;
-  }
-
-  private void begin(WorkPath work, Settings settings, SetupTaskResponse response,
-      TaskAttemptContext context) throws IOException {
     committedTask = null;
     if (hadoopWorkPaths != null) {
       hadoopWorkPaths.setupTask(context);
@@ -410,12 +389,6 @@ public final class DaemonCommitter implements CommitterCalls {
    */
   @Override
   public boolean needsTaskCommit(TaskAttemptContext context) throws IOException {
-    return needsTaskCommit(context, false);
-  }
-
-  /** @param hasJustAnswered true if no call is needed to see that the daemon is there */
-  public boolean needsTaskCommit(TaskAttemptContext context, boolean hasJustAnswered)
-      throws IOException {
     WorkPath work = work(context);
     AttemptFiles files = AttemptRegistry.forCommit(work);
     boolean mayDeferRecord = binding.isToldOfCommits() && files != null && files.hasSizableFile();
@@ -423,8 +396,9 @@ public final class DaemonCommitter implements CommitterCalls {
       // The daemon stores the names of these uploads while their last parts are in flight.
       files.awaitOpens(Progress.of(context));
     }
-    boolean needed = (hasJustAnswered && !mayDeferRecord)
-        || client(context).needsTaskCommit(job(work), attempt(context), mayDeferRecord);
+    // The call shows that the daemon is there. So does a setup that it has just answered.
+    boolean needed = (sharedSetup != null && sharedSetup.isRecent() && !mayDeferRecord)
+        || client(context).needsTaskCommit(work.job(), attempt(context), mayDeferRecord);
     written(work, context);
     return needed;
   }
@@ -453,7 +427,7 @@ public final class DaemonCommitter implements CommitterCalls {
     AttemptFiles written = written(work, context);
     List<ClosedFile> files = written == null ? Collections.emptyList() : written.closedFiles();
     CommitTaskResponse response = client(context)
-        .commitTask(job(work), attempt(context), files, binding.isToldOfCommits());
+        .commitTask(work.job(), attempt(context), files, binding.isToldOfCommits());
     if (response.getFiles() != files.size()) {
       throw new CommitbridgeException("INTERNAL", "CommitTask sent " + files.size()
           + " files and the daemon recorded " + response.getFiles() + ": " + work);
@@ -484,7 +458,7 @@ public final class DaemonCommitter implements CommitterCalls {
       scriptFiles.delete();
     }
     try {
-      client(context).abortTask(job(work), attempt(context), files);
+      client(context).abortTask(work.job(), attempt(context), files);
     } catch (CommitbridgeException e) {
       if (!e.getReason().equals("JOB_NOT_FOUND")) {
         throw e;
@@ -496,7 +470,7 @@ public final class DaemonCommitter implements CommitterCalls {
 
   @Override
   public void recoverTask(TaskAttemptContext context) throws IOException {
-    client(context).recoverTask(job(work(context)), attempt(context));
+    client(context).recoverTask(work(context).job(), attempt(context));
   }
 
   private WorkPath work(TaskAttemptContext context) throws IOException {
@@ -505,10 +479,6 @@ public final class DaemonCommitter implements CommitterCalls {
         binding.names(conf, context.getTaskAttemptID().getJobID(), destination);
     return new WorkPath(tokens, Attempts.jobAttempt(conf), attemptId(context).toString(),
         destination);
-  }
-
-  private static JobRef job(WorkPath work) {
-    return Attempts.job(work.tokens, work.jobAttempt, work.destination);
   }
 
   /** The job by the token that this instance set up, or by every name that can be derived. */

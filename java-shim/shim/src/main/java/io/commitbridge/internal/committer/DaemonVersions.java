@@ -6,6 +6,8 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.GetServerInfoResponse;
 import io.commitbridge.proto.v1.JobOptions;
 import io.commitbridge.proto.v1.Protection;
+import io.commitbridge.proto.v1.SetupJobRequest;
+import io.commitbridge.proto.v1.SetupJobResponse;
 import java.io.IOException;
 import java.util.Collections;
 import org.slf4j.Logger;
@@ -66,6 +68,15 @@ final class DaemonVersions {
           + " Upgrade the daemon, or unset those keys");
     }
     return OBJECT_OPTIONS_VERSION;
+  }
+
+  /** Warns if the job asked to delete hidden files and the daemon does not know that option. */
+  static void warnIfHiddenFilesStay(SetupJobRequest request, SetupJobResponse response) {
+    if (request.getOptions().getReplaceHidden() && !response.getReplacesHidden()) {
+      LOG.warn("This overwrite keeps hidden files such as _delta_log, which Spark would delete,"
+          + " because the daemon is older than the jar. Upgrade the daemon: destination={}",
+          request.getJob().getDestination());
+    }
   }
 
   static void requireCommonGround(GetServerInfoResponse info, Settings settings)

@@ -42,16 +42,16 @@ public interface JobBinding {
         throws IOException {
       return JobTokens.required(conf, jobId, destination);
     }
-
-    @Override
-    public void apply(JobOptions.Builder options) {}
   };
 
   /** Refuses a job that this binding can't commit. */
   void check(Path outputPath, Configuration conf) throws IOException;
 
   /** The one name to set the job up under. */
-  String nameForSetup(Configuration conf, JobID jobId, String destination) throws IOException;
+  default String nameForSetup(Configuration conf, JobID jobId, String destination)
+      throws IOException {
+    return names(conf, jobId, destination).get(0);
+  }
 
   /** The names that the job may have been set up under, most specific first. */
   List<String> names(Configuration conf, JobID jobId, String destination) throws IOException;
@@ -72,5 +72,5 @@ public interface JobBinding {
   }
 
   /** Adds to the options that the configuration gives. */
-  void apply(JobOptions.Builder options);
+  default void apply(JobOptions.Builder options) {}
 }

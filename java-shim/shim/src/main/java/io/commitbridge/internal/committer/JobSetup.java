@@ -6,7 +6,6 @@ import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.AccessWarnings;
-import io.commitbridge.internal.engine.HiddenFiles;
 import io.commitbridge.internal.engine.S3aSettings;
 import io.commitbridge.internal.settings.Build;
 import io.commitbridge.internal.settings.IdempotencyKey;
@@ -50,6 +49,8 @@ public final class JobSetup {
   /** Passes SetupJob's kept_directories to the tasks, one URI per line. */
   public static final String KEPT_DIRECTORIES = "commitbridge.internal.kept-directories";
   private static final int MAX_DESCRIPTION = 200;
+  private static final List<String> UNKNOWN_OUTCOMES = Arrays.asList(CommitbridgeException.UNREACHABLE,
+      "STORE_UNAVAILABLE", "DRAINING", "INTERNAL", "UNKNOWN", "CANCELLED");
   private static final Logger LOG = LoggerFactory.getLogger(JobSetup.class);
 
   private final Path outputPath;
@@ -125,16 +126,14 @@ public final class JobSetup {
         ? token : binding.nameForSetup(conf, context.getJobID(), destination);
     String sharedId = SetupRequests.sharedSetupId(conf, context.getJobID());
     SetupJobRequest.Builder request = SetupJobRequest.newBuilder()
-        .setSetupId(sharedId == null ? setupId : sharedId).setWriteName(rerun.writeName())
+        .setSetupId(sharedId == null ? setupId : sharedId)
         .setOptions(options.toBuilder().setPublishManifest(settings.publishManifest)
             .setEmptySuccessMarker(settings.emptySuccessMarker))
         .setDescription(description(context, settings.user))
         .setProtocolVersion(DaemonVersions.protocolVersion(options, info))
         .setMayGroupRecords(binding.isToldOfCommits() && taskRecords(conf).equals("grouped"));
     MapReduceJobs.describe(conf, outputPath, request);
-    if (rerun.deletingStatements() != null) {
-      request.setDeletingStatements(rerun.deletingStatements());
-    }
+    rerun.describe(request);
     try {
       return send(client, request.setJob(job(name, conf)).build(), rerun);
     } catch (CommitbridgeException e) {
@@ -183,7 +182,7 @@ public final class JobSetup {
     String name = request.getJob().getTokens(0);
     try {
       SetupJobResponse response = client.setupJob(request, rerun.read(), rerun::deletions);
-      HiddenFiles.warnIfKept(request, response);
+      DaemonVersions.warnIfHiddenFilesStay(request, response);
       rerun.setUp(response);
       token = name;
       LOG.info("Job set up: token={} destination={}", name, destination);
@@ -193,22 +192,8 @@ public final class JobSetup {
         return send(client, request, rerun);
       }
       // After a refusal the name may be another driver's job, which abortJob must leave alone.
-      token = mayHaveHappened() || isOutcomeUnknown(e) ? name : token;
+      token = mayHaveHappened() || UNKNOWN_OUTCOMES.contains(e.getReason()) ? name : token;
       throw rerun.failed(e);
-    }
-  }
-
-  private static boolean isOutcomeUnknown(CommitbridgeException e) {
-    switch (e.getReason()) {
-      case CommitbridgeException.UNREACHABLE:
-      case "STORE_UNAVAILABLE":
-      case "DRAINING":
-      case "INTERNAL":
-      case "UNKNOWN":
-      case "CANCELLED":
-        return true;
-      default:
-        return false;
     }
   }
 

@@ -27,7 +27,7 @@ public final class MapredPassThrough extends FileOutputCommitter {
   public void setupJob(JobContext context) throws IOException {
     JobConf conf = context.getJobConf();
     Path output = FileOutputFormat.getOutputPath(conf);
-    PassThroughCommitter.checkJob(output, conf);
+    Route.checkUnbridged(output, conf);
     super.setupJob(context);
     if (output != null && MapReduceJobs.skipsRecoveryOfMaps(conf)) {
       recoverMaps(context, output);

@@ -1,6 +1,5 @@
 package io.commitbridge.internal.committer;
 
-import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.settings.Settings;
@@ -32,9 +31,8 @@ final class OtherCommitter {
       return false;
     }
     try {
-      new DaemonClient(new Settings(context.getConfiguration()), Progress.of(context)).setupTask(
-          Attempts.job(work.tokens, work.jobAttempt, work.destination),
-          DaemonCommitter.attempt(context));
+      new DaemonClient(new Settings(context.getConfiguration()), Progress.of(context))
+          .setupTask(work.job(), DaemonCommitter.attempt(context));
       return false;
     } catch (IOException e) {
       String reason = FailedCommit.reason(e);

@@ -3,9 +3,9 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.NamedReads;
 import io.commitbridge.internal.engine.SparkApplication;
-import io.commitbridge.proto.v1.DeletingStatements;
 import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.ReadAge;
+import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.proto.v1.SetupJobResponse;
 import java.io.IOException;
 import java.util.Collection;
@@ -46,10 +46,8 @@ public interface Rerun {
     return Collections.emptyList();
   }
 
-  /** Returns the deleting statements before a job with a key, or null if they are unknown. */
-  default DeletingStatements deletingStatements() {
-    return null;
-  }
+  /** Adds the name of the write, and the deleting statements before it. */
+  default void describe(SetupJobRequest.Builder request) {}
 
   /** Looks for costly evidence about the deletions. Returns true if they may have changed. */
   default boolean examineDeletions() {
@@ -58,11 +56,6 @@ public interface Rerun {
 
   /** Records the answer of SetupJob. */
   default void setUp(SetupJobResponse response) {}
-
-  /** Returns the value for SetupJob's field write_name. */
-  default String writeName() {
-    return "";
-  }
 
   /** Records that the job has used its idempotency key. */
   default void succeeded(boolean addedRows) throws IOException {}

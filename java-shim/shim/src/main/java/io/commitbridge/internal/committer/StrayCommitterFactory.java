@@ -51,9 +51,10 @@ public final class StrayCommitterFactory extends PathOutputCommitterFactory {
   }
 
   /** With algorithm 2, a format that commits its own task would publish its files at once. */
-  static TaskAttemptContext withVersionOne(TaskAttemptContext context) {
-    return new TaskAttemptContextImpl(
-        VersionOne.of(context.getConfiguration()), context.getTaskAttemptID());
+  public static FileOutputCommitter diverted(Path directory, TaskAttemptContext context)
+      throws IOException {
+    return new FileOutputCommitter(directory, new TaskAttemptContextImpl(
+        VersionOne.of(context.getConfiguration()), context.getTaskAttemptID()));
   }
 
   public static long pathsGiven() {
@@ -64,7 +65,7 @@ public final class StrayCommitterFactory extends PathOutputCommitterFactory {
   public PathOutputCommitter createOutputCommitter(Path directory, TaskAttemptContext context)
       throws IOException {
     if (diverts(directory, context.getConfiguration())) {
-      return new FileOutputCommitter(directory, withVersionOne(context));
+      return diverted(directory, context);
     }
     Configuration former = new Configuration(context.getConfiguration());
     former.set(COMMITTER_FACTORY_CLASS, former.get(FORMER_FACTORY, ""));

@@ -7,8 +7,6 @@ import com.google.rpc.RetryInfo;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.grpc.Status;
-import io.grpc.StatusException;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.protobuf.StatusProto;
 import java.io.FileNotFoundException;
@@ -170,18 +168,8 @@ final class Failures {
   }
 
   static Failure of(Throwable thrown, long lastedMs) {
-    Status status;
-    com.google.rpc.Status details;
-    if (thrown instanceof StatusRuntimeException) {
-      status = ((StatusRuntimeException) thrown).getStatus();
-      details = StatusProto.fromThrowable(thrown);
-    } else if (thrown instanceof StatusException) {
-      status = ((StatusException) thrown).getStatus();
-      details = StatusProto.fromThrowable(thrown);
-    } else {
-      status = Status.fromThrowable(thrown);
-      details = null;
-    }
+    Status status = Status.fromThrowable(thrown);
+    com.google.rpc.Status details = StatusProto.fromThrowable(thrown);
     String reason = "";
     long delayMs = 0;
     boolean fromServer = false;
@@ -228,18 +216,12 @@ final class Failures {
     String message = call + " failed: " + failure.text() + " [" + reason + ", daemon at " + endpoint
         + "]" + tried + advice(reason);
     CommitbridgeException exception = new CommitbridgeException(reason, message);
-    IOException hadoops;
-    switch (code) {
-      case PERMISSION_DENIED:
-      case UNAUTHENTICATED:
-        hadoops = new AccessControlException(message);
-        break;
-      default:
-        if (!reason.equals("DESTINATION_EXISTS")) {
-          return exception;
-        }
-        hadoops = new FileAlreadyExistsException(message);
+    boolean isDenied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
+    if (!isDenied && !reason.equals("DESTINATION_EXISTS")) {
+      return exception;
     }
+    IOException hadoops =
+        isDenied ? new AccessControlException(message) : new FileAlreadyExistsException(message);
     hadoops.initCause(exception);
     return hadoops;
   }

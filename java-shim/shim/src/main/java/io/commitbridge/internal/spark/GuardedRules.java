@@ -1,6 +1,7 @@
 package io.commitbridge.internal.spark;
 
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.buckets.WriteRule;
 import io.commitbridge.internal.spark.consistent.ConsistentReads;
 import io.commitbridge.internal.spark.consistent.TableLookups;
@@ -239,11 +240,7 @@ public final class GuardedRules {
       if ((mode == SaveMode.ErrorIfExists || mode == SaveMode.Ignore)
           && applies(SparkRule.EXISTING_PATHS, session,
               "The save modes errorifexists and ignore take a dead job's files for a table")) {
-        try {
-          return ExistingPaths.check(session, write);
-        } catch (IOException e) {
-          throw ByName.unchecked(e);
-        }
+        return Undeclared.call(() -> ExistingPaths.check(session, write));
       }
       if (mode == SaveMode.Overwrite && applies(SparkRule.OTHER_BUCKETS, session,
           "A static overwrite of partitions in another bucket fails with \"Wrong FS\"")) {

@@ -21,9 +21,9 @@ import io.commitbridge.internal.spark.stale.StaleReads;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.internal.spark.statement.RunningWrite;
 import io.commitbridge.internal.spark.tables.ReplacedTable;
-import io.commitbridge.proto.v1.DeletingStatements;
 import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.ReadAge;
+import io.commitbridge.proto.v1.SetupJobRequest;
 import io.commitbridge.proto.v1.SetupJobResponse;
 import java.io.IOException;
 import java.util.Collection;
@@ -131,8 +131,11 @@ final class SessionWrite implements Rerun {
   }
 
   @Override
-  public DeletingStatements deletingStatements() {
-    return deletions == null ? null : deletions.deletingStatements();
+  public void describe(SetupJobRequest.Builder request) {
+    request.setWriteName(key.writeName());
+    if (deletions != null) {
+      request.setDeletingStatements(deletions.deletingStatements());
+    }
   }
 
   @Override
@@ -143,11 +146,6 @@ final class SessionWrite implements Rerun {
   @Override
   public void setUp(SetupJobResponse response) {
     key.setUp(response, running);
-  }
-
-  @Override
-  public String writeName() {
-    return key.writeName();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.commitbridge.internal.spark;
 
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.IdempotencyKey;
-import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.SparkCommand;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import io.commitbridge.internal.spark.internals.SparkRule;
@@ -73,7 +73,7 @@ public final class StatementRules {
       } catch (UnknownSparkException | LinkageError e) {
         GuardedRules.warn(plan, e);
       } catch (IOException e) {
-        throw ByName.unchecked(e);
+        throw Undeclared.raise(e);
       }
       return new Hints().apply(plan);
     }
@@ -114,7 +114,7 @@ public final class StatementRules {
         GuardedRules.warn(plan, e);
         return plan;
       } catch (IOException e) {
-        throw ByName.unchecked(e);
+        throw Undeclared.raise(e);
       }
     }
   }

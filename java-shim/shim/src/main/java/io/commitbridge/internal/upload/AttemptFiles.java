@@ -7,7 +7,6 @@ import io.commitbridge.proto.v1.PendingFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /** The files of one task attempt in this JVM, by {@link WorkPath.Location#key()}. */
@@ -55,22 +54,10 @@ public final class AttemptFiles {
 
   /** The files of a directory, or all at the destination where it is the work path itself. */
   synchronized List<OutputFile> below(String directory) {
-    List<OutputFile> found = new ArrayList<>();
-    if (directory.isEmpty()) {
-      for (OutputFile file : files.values()) {
-        if (!file.key.startsWith("/")) {
-          found.add(file);
-        }
-      }
-      return found;
-    }
-    String prefix = directory + "/";
-    for (Map.Entry<String, OutputFile> entry : files.tailMap(prefix).entrySet()) {
-      if (!entry.getKey().startsWith(prefix)) {
-        break;
-      }
-      found.add(entry.getValue());
-    }
+    // The digit 0 follows the slash in Unicode.
+    List<OutputFile> found = new ArrayList<>(
+        (directory.isEmpty() ? files : files.subMap(directory + "/", directory + "0")).values());
+    found.removeIf(file -> directory.isEmpty() && file.key.startsWith("/"));
     return found;
   }
 

@@ -17,27 +17,22 @@ public final class AttemptRegistry {
   private static final int REMEMBERED = 1_000;
   private static final Map<WorkPath, AttemptFiles> ATTEMPTS = new HashMap<>();
   /** Attempts that ended lately: a straggling writer must not bring one back, nobody would end it. */
-  private static final Map<WorkPath, Boolean> ENDED = new LinkedHashMap<WorkPath, Boolean>() {
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<WorkPath, Boolean> eldest) {
-      return size() > REMEMBERED;
-    }
-  };
-
+  private static final Map<WorkPath, Boolean> ENDED = latest();
   /** What attempts that were set up may send inline; one that isn't here any more uploads all. */
-  private static final Map<WorkPath, AttemptSetup> SETUPS =
-      new LinkedHashMap<WorkPath, AttemptSetup>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<WorkPath, AttemptSetup> eldest) {
-          return size() > REMEMBERED;
-        }
-      };
+  private static final Map<WorkPath, AttemptSetup> SETUPS = latest();
 
   private AttemptRegistry() {}
+
+  private static <V> Map<WorkPath, V> latest() {
+    return new LinkedHashMap<WorkPath, V>() {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<WorkPath, V> eldest) {
+        return size() > REMEMBERED;
+      }
+    };
+  }
 
   /** For setupTask: an engine that uses an attempt id again may write again. */
   public static synchronized void begin(WorkPath key, AttemptSetup setup) {

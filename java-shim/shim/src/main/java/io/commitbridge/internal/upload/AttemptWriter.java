@@ -5,7 +5,6 @@ import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.upload.WorkPath.Location;
-import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.FileNotFoundException;
@@ -64,7 +63,7 @@ public final class AttemptWriter {
         settings.uniqueFilenames ? location.uniqueUri() : location.finalUri());
     Progress progress = Progress.of(progressable);
     UploadSession session = new UploadSession(
-        new DaemonClient(settings, progress), job(location), attempt(location), file);
+        new DaemonClient(settings, progress), location.work.job(), attempt(location), file);
     PartUploader uploader = new PartUploader(settings, session);
     file.sentBy(uploader);
     OutputFile before = attempt.put(file);
@@ -165,17 +164,12 @@ public final class AttemptWriter {
     }
     try {
       new DaemonClient(settings, Progress.NONE)
-          .abortFile(job(location), attempt(location), pending);
+          .abortFile(location.work.job(), attempt(location), pending);
     } catch (IOException e) {
       attempt.discard(pending);
       LOG.warn("Could not abort the upload of an overwritten or deleted file. It will be aborted"
           + " later: uri={} error={}", file.uri, e.getMessage());
     }
-  }
-
-  private static JobRef job(Location location) {
-    return Attempts.job(
-        location.work.tokens, location.work.jobAttempt, location.work.destination);
   }
 
   private static TaskAttemptRef attempt(Location location) {

@@ -3,6 +3,7 @@ package io.commitbridge.internal.upload;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Mounts;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.settings.Values;
 import java.io.IOException;
@@ -107,7 +108,7 @@ public final class DestinationFileSystem extends RoutingFileSystem {
   @Override
   FileSystem of(Path path) {
     Path routed = at(path);
-    return isWork(routed) ? DestinationRoot.undeclared(() -> routed.getFileSystem(task)) : fs;
+    return isWork(routed) ? Undeclared.call(() -> routed.getFileSystem(task)) : fs;
   }
 
   /** Also recognizes a work path that has lost its scheme, or has been given the destination's. */

@@ -2,7 +2,6 @@ package io.commitbridge.internal.upload;
 
 import java.io.IOException;
 import java.net.URI;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hadoop.conf.Configuration;
@@ -67,18 +66,5 @@ public final class DestinationRoot {
           + " relative path to commit a file with the job.", file);
     }
     return fileSystem();
-  }
-
-  /**
-   * Runs a call and passes its IOException on without declaring it. FileSystem declares that
-   * exception, but some public methods of BridgeFileSystem do not, and their signatures must stay.
-   */
-  @SuppressWarnings("unchecked")
-  public static <T, E extends Exception> T undeclared(Callable<T> call) throws E {
-    try {
-      return call.call();
-    } catch (Exception e) {
-      throw (E) e;
-    }
   }
 }

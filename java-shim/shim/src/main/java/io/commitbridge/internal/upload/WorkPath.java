@@ -1,6 +1,8 @@
 package io.commitbridge.internal.upload;
 
+import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.settings.Settings;
+import io.commitbridge.proto.v1.JobRef;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -73,6 +75,10 @@ public final class WorkPath {
           + " can write there, not a script that the task starts. Within one JVM, put the jar on the"
           + " class path once (--jars or the engine's jars folder, not both)");
     }
+  }
+
+  public JobRef job() {
+    return Attempts.job(tokens, jobAttempt, destination);
   }
 
   /** The folder of the attempt. */

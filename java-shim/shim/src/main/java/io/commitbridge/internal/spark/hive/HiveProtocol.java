@@ -2,12 +2,12 @@ package io.commitbridge.internal.spark.hive;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.PortableProtocol;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.HiveInsert.Kind;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -56,15 +56,13 @@ public final class HiveProtocol extends PortableProtocol {
       // Hive keeps the hidden files in a table's directory, and so does this conflict mode.
       conf.set(ConfKeys.CONFLICT_MODE, "replace");
     }
-    try {
+    Undeclared.run(() -> {
       if (insert.isOverwrite() && insert.kind() != Kind.DYNAMIC) {
         IdempotencyKey.refuse(insert.directory(), conf, IdempotencyKey.OVERWRITES);
       }
       Destination.requireBridged(insert.directory(), conf);
       commit = new HiveCommit(jobId, conf);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    });
     job.setupJob(context);
     if (insert.kind() == Kind.DYNAMIC) {
       lookup = new PartitionLookup(jobId, commit);
@@ -87,16 +85,14 @@ public final class HiveProtocol extends PortableProtocol {
       attempts.add(new TaskCommitMessage(message._1()));
       Collections.addAll(partitions, (String[]) message._2());
     }
-    try {
+    Undeclared.run(() -> {
       if (commit.prepare(partitions)) {
         job.commitJob(context, ByName.seq(attempts).iterator());
         commit.finish();
       } else {
         job.abortJob(context);
       }
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    });
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.spark.internals;
 
+import io.commitbridge.internal.engine.Undeclared;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -163,19 +164,9 @@ public final class ByName {
     try {
       return call.make();
     } catch (InvocationTargetException e) {
-      throw unchecked(e.getCause());
+      throw Undeclared.raise(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new UnknownSparkException(e);
     }
-  }
-
-  /** Throws the error as it is. Scala declares no exceptions, and Spark handles IOExceptions. */
-  public static RuntimeException unchecked(Throwable error) {
-    return ByName.<RuntimeException>raise(error);
-  }
-
-  @SuppressWarnings("unchecked")
-  private static <E extends Throwable> RuntimeException raise(Throwable error) throws E {
-    throw (E) error;
   }
 }

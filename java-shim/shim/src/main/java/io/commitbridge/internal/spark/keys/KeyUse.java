@@ -60,9 +60,12 @@ public final class KeyUse {
   }
 
   /**
-   * Fails if the key would make the daemon skip a write that is no rerun.
+   * Refuses a key that would make the daemon skip a write that is no rerun. The first write after
+   * the application's own deletion, such as a TRUNCATE, is not refused, because the table would
+   * stay empty. It goes on without its key, and with a warning.
    *
-   * @return what the write reports about earlier deletions, or null if it has no key
+   * @return what the write reports about earlier deletions, or null if it has no key. If {@link
+   *     ConfKeys#SPARK_OWN_DELETIONS} is false, the report has no deletion that could free the key.
    */
   public DeletionReport check() throws CommitbridgeException {
     if (used != null && used.contains(use)) {

@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.options;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
@@ -85,7 +86,7 @@ public final class StatementOptions {
       }
       return node;
     } catch (CommitbridgeException e) {
-      throw ByName.unchecked(e);
+      throw Undeclared.raise(e);
     }
   }
 
@@ -105,7 +106,7 @@ public final class StatementOptions {
           plan.setTagValue(PENDING, new Options(options));
         }
       } catch (CommitbridgeException | ParseException e) {
-        throw ByName.unchecked(e);
+        throw Undeclared.raise(e);
       }
     }
     return plan;

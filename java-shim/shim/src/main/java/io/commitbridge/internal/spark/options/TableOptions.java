@@ -13,8 +13,6 @@ import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationComm
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
-import scala.Tuple2;
-import scala.collection.Iterator;
 
 /**
  * Options that a table was created with. Spark stores them with the table and puts them into the
@@ -40,7 +38,9 @@ public final class TableOptions {
         return;
       }
       for (CatalogTable table : tablesWritten(session.get())) {
-        List<String> ignored = ignore(conf, keysOf(table), key -> valueIn(session.get(), key));
+        List<String> stored = new ArrayList<>();
+        table.storage().properties().keysIterator().foreach(stored::add);
+        List<String> ignored = ignore(conf, stored, key -> valueIn(session.get(), key));
         if (!ignored.isEmpty()) {
           LOG.info("Ignoring Commitbridge options stored with the table: table={} options={}",
               table.qualifiedName(), String.join(",", ignored));
@@ -92,15 +92,6 @@ public final class TableOptions {
       }
     }
     return tables;
-  }
-
-  private static List<String> keysOf(CatalogTable table) {
-    List<String> keys = new ArrayList<>();
-    Iterator<Tuple2<String, String>> properties = table.storage().properties().iterator();
-    while (properties.hasNext()) {
-      keys.add(properties.next()._1());
-    }
-    return keys;
   }
 
   /** As Spark makes a write's configuration: Hadoop's, and over it all that the session has. */

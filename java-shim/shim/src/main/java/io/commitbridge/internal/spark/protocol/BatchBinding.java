@@ -36,18 +36,8 @@ final class BatchBinding implements RunningWrite.Binding {
   }
 
   @Override
-  public String nameForSetup(Configuration conf, JobID jobId, String destination) {
-    return id;
-  }
-
-  @Override
   public List<String> names(Configuration conf, JobID jobId, String destination) {
     return Collections.singletonList(id);
-  }
-
-  @Override
-  public boolean isToldOfCommits() {
-    return true;
   }
 
   @Override

@@ -1,20 +1,21 @@
 package io.commitbridge.internal.spark.protocol;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.committer.DaemonCommitter;
+import io.commitbridge.internal.committer.JobBinding;
 import io.commitbridge.internal.committer.JobCommands;
-import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.committer.JobSetup;
 import io.commitbridge.internal.engine.PropertySources;
-import io.commitbridge.internal.spark.internals.ByName;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.internals.PortableProtocol;
 import io.commitbridge.internal.spark.statement.RunningWrite;
+import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.JobID;
+import org.apache.hadoop.mapreduce.JobStatus;
 import org.apache.hadoop.mapreduce.MRJobConfig;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.TaskAttemptID;
@@ -30,7 +32,6 @@ import org.apache.hadoop.mapreduce.TaskID;
 import org.apache.hadoop.mapreduce.TaskType;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.apache.spark.internal.io.FileNameSpec;
-import org.apache.spark.mapred.SparkHadoopMapRedUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -56,10 +57,8 @@ public final class DaemonProtocol extends PortableProtocol {
   /** What the commit replaces; collected on the driver, before setupJob. */
   private final transient List<Path> replaced = new ArrayList<>();
   private final transient RunningWrite write;
-  private transient ProtocolCalls calls;
-  private transient KeptDirectories kept;
-  /** This task attempt's files in partitions, and whether each is at a custom location. */
-  private final Map<String, Boolean> partitionFiles = new HashMap<>();
+  private transient DaemonCommitter driver;
+  private transient ProtocolTask task;
 
   /** Nothing is sent. */
   public DaemonProtocol(RunningWrite write, String path, boolean dynamicPartitionOverwrite) {
@@ -88,7 +87,7 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public boolean deleteWithJob(FileSystem fs, Path target, boolean recursive) {
     if (token != null) {
-      throw ByName.unchecked(new CommitbridgeException("INVALID_FIELD",
+      throw Undeclared.raise(new CommitbridgeException("INVALID_FIELD",
           "deleteWithJob must be called before setupJob: " + target));
     }
     replaced.add(target);
@@ -97,17 +96,15 @@ public final class DaemonProtocol extends PortableProtocol {
 
   @Override
   public void setupJob(JobContext context) {
-    try {
-      setUp(context);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    Undeclared.run(() -> setUp(context));
   }
 
   void setUp(JobContext context) throws IOException {
     IgnoredCommitters.warn(context.getConfiguration());
     setIds(context.getConfiguration());
-    token = driver(context).setupJob(context);
+    driver(context).setupJob(context);
+    StrayFiles.setupJob(context.getConfiguration());
+    token = driver.token();
     PropertySources.dropThoseOfDefaults(context.getConfiguration());
   }
 
@@ -135,11 +132,7 @@ public final class DaemonProtocol extends PortableProtocol {
     while (commits.hasNext()) {
       attempts.add(commits.next().obj());
     }
-    try {
-      publish(context, attempts);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    Undeclared.run(() -> publish(context, attempts));
   }
 
   /** @param messages what {@link #commitTask} has put into its messages */
@@ -151,15 +144,40 @@ public final class DaemonProtocol extends PortableProtocol {
       driver(context).noteNoRows();
     }
     driver(context).noteReplaced(replacements.complete(dynamicPartitionOverwrite, replaced));
-    driver(context).commitJob(
-        context, attempts.stream().map(RowReports::detach).collect(Collectors.toList()));
+    StrayFiles.endJob(context.getConfiguration());
+    commitAttempts(context, attempts);
     replacements.reportTo(write.listener);
+  }
+
+  /** Publishes exactly the attempts that Spark counts. */
+  private void commitAttempts(JobContext context, List<byte[]> attempts) throws IOException {
+    List<byte[]> pendingsets = new ArrayList<>();
+    List<TaskAttemptRef> winners = new ArrayList<>();
+    String withoutPendingset = null;
+    for (byte[] attempt : attempts) {
+      TaskMessage message = TaskMessage.parse(RowReports.detach(attempt));
+      winners.add(message.attempt);
+      if (message.pendingset.length > 0) {
+        pendingsets.add(message.pendingset);
+      } else {
+        withoutPendingset = message.attempt.getAttemptId();
+      }
+    }
+    if (pendingsets.isEmpty() && !JobSetup.isWithDriver(context.getConfiguration())) {
+      driver.commitJob(context, winners);
+    } else if (withoutPendingset == null) {
+      driver.commitJobWithPendingsets(context, pendingsets, winners);
+    } else {
+      throw new CommitbridgeException("INTERNAL",
+          "CommitTask returned no pendingset for " + withoutPendingset);
+    }
   }
 
   @Override
   public void abortJob(JobContext context) {
     try {
-      driver(context).abortJob(context);
+      StrayFiles.endJob(context.getConfiguration());
+      driver(context).abortJob(context, JobStatus.State.FAILED);
     } catch (IOException e) {
       // As Spark's own: what made the job fail is what people must see.
       LOG.warn("The job could not be aborted, so its uploads stay open. {}: error={}",
@@ -169,14 +187,8 @@ public final class DaemonProtocol extends PortableProtocol {
 
   @Override
   public void setupTask(TaskAttemptContext context) {
-    partitionFiles.clear();
-    kept = null;
-    calls = new ProtocolCalls(path, context, ProtocolBinding.ofTask(jobId, token));
-    try {
-      calls.setupTask(context);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    task = null;
+    Undeclared.run(() -> task(context).setUp(context));
   }
 
   @Override
@@ -187,19 +199,7 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public String newTaskTempFile(
       TaskAttemptContext context, Option<String> dir, FileNameSpec spec) {
-    try {
-      String name = names.of(context, spec);
-      if (isKept(context, dir.isEmpty() ? new Path(path) : new Path(path, dir.get()))) {
-        return kept.discardedFile(name);
-      }
-      if (dir.isDefined()) {
-        requireUnused(new Path(path, dir.get()), name, false);
-      }
-      return reachable(
-          context, task(context).newFile(context, dir.isEmpty() ? null : dir.get(), name));
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    return Undeclared.call(() -> task(context).newFile(context, dir, names.of(context, spec)));
   }
 
   @Override
@@ -211,67 +211,23 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public String newTaskTempFileAbsPath(
       TaskAttemptContext context, String absoluteDir, FileNameSpec spec) {
-    try {
-      String name = names.of(context, spec);
-      if (isKept(context, new Path(absoluteDir))) {
-        return kept.discardedFile(name);
-      }
-      requireUnused(new Path(absoluteDir), name, true);
-      return reachable(context, task(context).newFileAt(context, absoluteDir, name));
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
+    return Undeclared.call(
+        () -> task(context).newFileAt(context, new Path(absoluteDir), names.of(context, spec)));
   }
 
-  private boolean isKept(TaskAttemptContext context, Path directory) {
-    kept = kept == null ? new KeptDirectories(context.getConfiguration()) : kept;
-    return kept.contains(Destination.qualify(directory, context.getConfiguration()));
-  }
-
-  /**
-   * Refuses a file that the task writes for two partitions with one directory. The daemon cannot
-   * detect every such case: if both locations are custom, the second file overwrites the first.
-   */
-  private void requireUnused(Path directory, String name, boolean isCustom)
-      throws CommitbridgeException {
-    Boolean wasCustom = partitionFiles.put(directory + "/" + name, isCustom);
-    if (wasCustom != null && (wasCustom || isCustom)) {
-      throw new CommitbridgeException("DUPLICATE_KEY", "The write to " + path + " was not committed:"
-          + " two of its partitions have the directory " + directory + ". Give one of them another"
-          + " directory with ALTER TABLE PARTITION SET LOCATION");
-    }
-  }
-
-  /**
-   * Puts the file's FileSystem into Hadoop's cache. Writers of Hive's formats look for it with a
-   * configuration that was copied before the committer named its class there.
-   */
-  private static String reachable(TaskAttemptContext context, String file) throws IOException {
-    new Path(file).getFileSystem(context.getConfiguration());
-    return file;
-  }
-
-  /** Commits the attempt if the driver's OutputCommitCoordinator lets it, as Spark's own does. */
   @Override
   public TaskCommitMessage commitTask(TaskAttemptContext context) {
-    ProtocolCalls task = task(context);
-    TaskAttemptID id = context.getTaskAttemptID();
-    try {
-      task.collectStrayFiles(context, !isBatchOfStream);
-    } catch (IOException e) {
-      throw ByName.unchecked(e);
-    }
-    SparkHadoopMapRedUtil.commitTask(
-        task.asOutputCommitter(), context, id.getJobID().getId(), id.getTaskID().getId());
-    byte[] message = RowReports.attach(task.attempt(context));
+    byte[] attempt = Undeclared.call(() -> task(context).commit(context, !isBatchOfStream));
+    // A stream's batch has no idempotency key, and it counts as a refill even without rows.
+    byte[] message = isBatchOfStream ? attempt : RowReports.attach(attempt);
     return new TaskCommitMessage(dynamicPartitionOverwrite
-        ? Replacements.attach(message, partitionFiles.keySet()) : message);
+        ? Replacements.attach(message, task.partitionFiles()) : message);
   }
 
   @Override
   public void abortTask(TaskAttemptContext context) {
     try {
-      task(context).abortTask(context);
+      task(context).abort(context);
     } catch (IOException e) {
       // As Spark's own: what made the task fail is what people must see. The job's end aborts it.
       LOG.warn("The task attempt could not be aborted. The daemon aborts its uploads when the job"
@@ -279,18 +235,19 @@ public final class DaemonProtocol extends PortableProtocol {
     }
   }
 
-  private ProtocolCalls driver(JobContext context) {
-    if (calls == null) {
-      calls = new ProtocolCalls(path, context, isBatchOfStream ? new BatchBinding(jobId, write)
-          : ProtocolBinding.ofDriver(write, dynamicPartitionOverwrite, replaced));
+  private DaemonCommitter driver(JobContext context) {
+    if (driver == null) {
+      JobBinding binding = isBatchOfStream ? new BatchBinding(jobId, write)
+          : ProtocolBinding.ofDriver(write, dynamicPartitionOverwrite, replaced);
+      driver = new DaemonCommitter(new Path(path), context, binding, false);
     }
-    return calls;
+    return driver;
   }
 
-  private ProtocolCalls task(TaskAttemptContext context) {
-    if (calls == null) {
-      calls = new ProtocolCalls(path, context, ProtocolBinding.ofTask(jobId, token));
+  private ProtocolTask task(TaskAttemptContext context) {
+    if (task == null) {
+      task = new ProtocolTask(path, context, ProtocolBinding.ofTask(jobId, token));
     }
-    return calls;
+    return task;
   }
 }

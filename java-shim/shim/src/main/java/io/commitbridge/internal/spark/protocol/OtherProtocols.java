@@ -1,10 +1,8 @@
 package io.commitbridge.internal.spark.protocol;
 
-import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
-import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.settings.ObjectOptions;
-import io.commitbridge.internal.spark.internals.ByName;
+import io.commitbridge.internal.committer.Route;
+import io.commitbridge.internal.engine.Undeclared;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -34,7 +32,7 @@ public final class OtherProtocols {
    */
   public static FileCommitProtocol create(
       String jobId, String path, boolean dynamicPartitionOverwrite, Configuration conf) {
-    checkOptions(path, conf);
+    Undeclared.run(() -> Route.checkUnbridged(new Path(path), conf));
     String named = conf.getTrimmed(ConfKeys.SPARK_OTHER_PROTOCOL, "");
     String name = !named.isEmpty() ? named
         : bypassesCommitter(new Path(path), conf) ? HADOOP_CLOUDS : SPARKS;
@@ -46,16 +44,6 @@ public final class OtherProtocols {
       throw new IllegalArgumentException("Cannot create the commit protocol " + name + " for the"
           + " destination " + path + ". Put that class on the class path, or set "
           + ConfKeys.SPARK_OTHER_PROTOCOL + " to another one", e);
-    }
-  }
-
-  /** Refuses or reports the options that only a write through the daemon can apply. */
-  public static void checkOptions(String path, Configuration conf) {
-    try {
-      ObjectOptions.checkUnbridged(path, conf);
-      Destination.warnIfMounted(new Path(path), conf);
-    } catch (CommitbridgeException e) {
-      throw ByName.unchecked(e);
     }
   }
 

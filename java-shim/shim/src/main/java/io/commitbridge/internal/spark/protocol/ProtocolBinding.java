@@ -68,12 +68,6 @@ final class ProtocolBinding implements RunningWrite.Binding {
   }
 
   @Override
-  public String nameForSetup(Configuration conf, JobID jobId, String destination)
-      throws IOException {
-    return names(conf, jobId, destination).get(0);
-  }
-
-  @Override
   public List<String> names(Configuration conf, JobID jobId, String destination)
       throws IOException {
     if (token != null) {
@@ -86,11 +80,6 @@ final class ProtocolBinding implements RunningWrite.Binding {
     }
     names.add(JobTokens.clean(id));
     return names;
-  }
-
-  @Override
-  public boolean isToldOfCommits() {
-    return true;
   }
 
   @Override

@@ -1,13 +1,18 @@
 package io.commitbridge.internal.spark.protocol;
 
+import com.google.common.primitives.Longs;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.settings.Settings;
+import io.commitbridge.internal.spark.internals.ByName;
+import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.statement.RunningStatement;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +26,13 @@ import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.spark.internal.io.FileCommitProtocol.TaskCommitMessage;
 import org.apache.spark.internal.io.FileNameSpec;
+import org.apache.spark.sql.SparkSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
+import scala.Tuple3;
 import scala.collection.Iterator;
+import scala.collection.immutable.Seq;
 
 /**
  * One run of a batch of a streaming query: a job whose files the sink's log names once they are
@@ -99,6 +107,13 @@ public final class StreamingBatch implements Serializable {
     }
   }
 
+  /** The id that this thread's query keeps as long as its checkpoint; a new one if there is no query. */
+  public static String queryId() {
+    Option<SparkSession> session = SparkSession.getActiveSession();
+    String id = session.isEmpty() ? null : RunningStatement.streamId(session.get());
+    return id == null ? UUID.randomUUID().toString() : id;
+  }
+
   /** Derives a UUID. Java's own method for that needs MD5. */
   private static String id(String text) {
     long high = Long.parseUnsignedLong(Settings.shortHash("high\n" + text), 16);
@@ -114,11 +129,14 @@ public final class StreamingBatch implements Serializable {
   public void commitJob(JobContext context, Iterator<TaskCommitMessage> commits,
       Consumer<List<FileStatus>> log) throws IOException {
     List<byte[]> attempts = new ArrayList<>();
-    List<CommittedFiles.File> files = new ArrayList<>();
+    Map<String, Long> files = new LinkedHashMap<>();
     while (commits.hasNext()) {
-      CommittedFiles task = CommittedFiles.parse((byte[]) commits.next().obj());
-      attempts.add(task.attempt);
-      files.addAll(task.files);
+      Tuple3<?, ?, ?> message = (Tuple3<?, ?, ?>) commits.next().obj();
+      attempts.add((byte[]) message._1());
+      String[] paths = (String[]) message._2();
+      for (int i = 0; i < paths.length; i++) {
+        files.put(paths[i], ((long[]) message._3())[i]);
+      }
     }
     protocol.publish(context, attempts);
     // A query that is stopped in the midst of it has its batch whole, or its next start writes it again.
@@ -126,16 +144,21 @@ public final class StreamingBatch implements Serializable {
   }
 
   /** As the destination's FileSystem would give them, without asking the store. */
-  private List<FileStatus> statuses(List<CommittedFiles.File> files, Configuration conf)
-      throws IOException {
+  private List<FileStatus> statuses(Map<String, Long> files, Configuration conf) throws IOException {
     Path directory = new Path(path);
     long blockSize = directory.getFileSystem(conf).getDefaultBlockSize(directory);
     long now = System.currentTimeMillis();
     List<FileStatus> statuses = new ArrayList<>(files.size());
-    for (CommittedFiles.File file : files) {
-      statuses.add(new FileStatus(file.length, false, 1, blockSize, now, new Path(file.path)));
-    }
+    files.forEach((file, length) ->
+        statuses.add(new FileStatus(length, false, 1, blockSize, now, new Path(file))));
     return statuses;
+  }
+
+  /** The commit messages of Spark's own protocol, which puts what they hold into the log. */
+  public static Seq<TaskCommitMessage> messages(List<FileStatus> files) {
+    List<Object> entries = new ArrayList<>();
+    files.forEach(file -> entries.add(SparkMethod.NEW_SINK_ENTRY.callStatic(file)));
+    return ByName.seq(Collections.singletonList(new TaskCommitMessage(ByName.seq(entries))));
   }
 
   public void abortJob(JobContext context) {
@@ -157,13 +180,12 @@ public final class StreamingBatch implements Serializable {
 
   /** The message also says which files were committed, for the log. */
   public TaskCommitMessage commitTask(TaskAttemptContext context) throws IOException {
-    List<CommittedFiles.File> files = new ArrayList<>();
+    Map<String, Long> files = new LinkedHashMap<>();
     for (Map.Entry<Path, Path> file : written.entrySet()) {
       FileSystem fs = file.getKey().getFileSystem(context.getConfiguration());
       // A format may make none where it has no rows.
       if (fs.exists(file.getKey())) {
-        files.add(new CommittedFiles.File(
-            file.getValue().toString(), fs.getFileStatus(file.getKey()).getLen()));
+        files.put(file.getValue().toString(), fs.getFileStatus(file.getKey()).getLen());
       } else if (fs.exists(file.getKey().getParent()) && fs.listStatus(
           file.getKey().getParent(), other -> !written.containsKey(other)).length > 0) {
         throw new IOException("The task was not committed, because its format wrote another file"
@@ -171,8 +193,9 @@ public final class StreamingBatch implements Serializable {
             + " Change the format to write to the path that Spark gives it");
       }
     }
-    byte[] attempt = (byte[]) protocol.commitTask(context).obj();
-    return new TaskCommitMessage(new CommittedFiles(attempt, files).toBytes());
+    // Every serializer of Spark's takes tuples of these arrays, even Kryo with required registration.
+    return new TaskCommitMessage(new Tuple3<>(protocol.commitTask(context).obj(),
+        files.keySet().toArray(new String[0]), Longs.toArray(files.values())));
   }
 
   public void abortTask(TaskAttemptContext context) {

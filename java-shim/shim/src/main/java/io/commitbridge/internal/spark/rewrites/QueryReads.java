@@ -37,7 +37,10 @@ import org.apache.spark.sql.internal.SessionState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Names the files that the query of an overwrite has read. See docs/decisions/0098. */
+/**
+ * Names the files that the query of an overwrite has read, also in subqueries and cached inputs. A
+ * write names none if it has no query, or if the check is off. See docs/decisions/0098.
+ */
 final class QueryReads {
   private static final Logger LOG = LoggerFactory.getLogger(QueryReads.class);
   /** The most files whose dates are worth a listing, which then takes one request. */
@@ -123,7 +126,8 @@ final class QueryReads {
    */
   List<ReadDirectory> of(Collection<Path> directories) throws IOException {
     Places replaced = new Places(directories);
-    // A job that keeps new files has asked for the comparison, whatever it does with its scans.
+    // A scan that only gives a filter its value, as in WHERE day >= (SELECT max(day) FROM t), is no
+    // read. But a job that keeps new files has asked for the comparison of every scan.
     if (!keepsNewFiles
         && new InputRelations(query.analyzed(), destination, replaced).onlyFiltersByReplaced()) {
       return Collections.emptyList();

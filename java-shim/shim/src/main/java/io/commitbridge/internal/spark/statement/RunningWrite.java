@@ -27,6 +27,11 @@ public final class RunningWrite {
   /** The binding of a commit protocol, which takes the write through the committer. */
   public interface Binding extends JobBinding {
     RunningWrite write();
+
+    @Override
+    default boolean isToldOfCommits() {
+      return true;
+    }
   }
 
   public RunningWrite(String id) {

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.spark.tables;
 
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.KeepNewFiles;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
@@ -197,7 +198,7 @@ public final class ReplacedTable {
 
   private void leaveToSpark(String reason) {
     if (KeepNewFiles.isSet(conf)) {
-      throw ByName.unchecked(KeepNewFiles.refusal(name.unquotedString(),
+      throw Undeclared.raise(KeepNewFiles.refusal(name.unquotedString(),
           "saveAsTable would drop the table first: " + reason + ". Use insertInto"));
     }
     LOG.warn("saveAsTable drops the table {} before it writes, because {}. If the write fails, the"
