@@ -20,6 +20,7 @@ export const entries: Readonly<Record<string, Entry>> = {
   },
   mapreduce: { title: 'MapReduce jobs', benchmark: 'mapreduce', args: '' },
   first: { title: 'The first job of a new process', benchmark: 'first', args: '' },
+  polars: { title: 'A Polars sink', benchmark: 'polars', args: '--writers Polars,Commitbridge,delta-rs' },
   'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },
   commit: {
     title: 'Commit of 10,000 files',

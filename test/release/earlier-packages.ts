@@ -1,18 +1,21 @@
-// Builds the packages of version 0.1.0 from its last commit.
+// Builds the packages of an earlier version from its last commit.
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { buildRelease, releaseWithoutReadChecks as commit } from '../support/daemon/releases.js';
+import { buildRelease } from '../support/daemon/releases.js';
 import { cacheDir, installOnce, runTool } from '../support/servers/index.js';
 
-const purpose = 'the packages of 0.1.0';
-const pom = `<project>
+const pomOf = (version: string): string => `<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.commitbridge</groupId>
   <artifactId>commitbridge-hadoop</artifactId>
-  <version>0.1.0</version>
+  <version>${version}</version>
 </project>`;
 
-export async function earlierPackages(): Promise<Record<'tarball' | 'wheel' | 'maven', string>> {
+export async function earlierPackages(
+  version: string,
+  commit: string,
+): Promise<Record<'tarball' | 'wheel' | 'maven', string>> {
+  const purpose = `the packages of ${version}`;
   const built = dirname(dirname(await buildRelease(commit)));
   const home = await installOnce(join(cacheDir, `packages-${commit}`), commit, async (output) => {
     const cwd = join(output, 'source');
@@ -32,15 +35,15 @@ export async function earlierPackages(): Promise<Record<'tarball' | 'wheel' | 'm
     });
     const artifact = join(
       output,
-      'maven/io/commitbridge/commitbridge-hadoop/0.1.0/commitbridge-hadoop-0.1.0',
+      `maven/io/commitbridge/commitbridge-hadoop/${version}/commitbridge-hadoop-${version}`,
     );
     await mkdir(dirname(artifact), { recursive: true });
-    await cp(join(cwd, 'java-shim/bundle/target/commitbridge-hadoop-0.1.0.jar'), `${artifact}.jar`);
-    await writeFile(`${artifact}.pom`, pom);
+    await cp(join(cwd, `java-shim/bundle/target/commitbridge-hadoop-${version}.jar`), `${artifact}.jar`);
+    await writeFile(`${artifact}.pom`, pomOf(version));
   });
   return {
-    tarball: join(home, 'commitbridge-0.1.0.tgz'),
-    wheel: join(home, 'commitbridge-0.1.0-py3-none-any.whl'),
+    tarball: join(home, `commitbridge-${version}.tgz`),
+    wheel: join(home, `commitbridge-${version}-py3-none-any.whl`),
     maven: join(home, 'maven'),
   };
 }
