@@ -5,7 +5,7 @@ import { Daemon } from '../../test/support/daemon/daemon.js';
 import type { SparkRun } from '../../test/support/spark/index.js';
 import { cpuSeconds } from '../lib/process-usage.js';
 import { Sink } from '../lib/sink.js';
-import type { Committer } from './committers.js';
+import { magicCleanup, type Committer } from './committers.js';
 import type { Job } from './job.js';
 import { runStep, startSpark, withCommitter } from './session.js';
 import { timelineOf } from './timeline.js';
@@ -65,7 +65,7 @@ export class Application {
     const result = await runStep(this.spark, withCommitter(step, committer, this.daemon.endpoint));
     const cpu = this.cpu() - cpuBefore;
     if (committer.ours) await this.cleanedUp(result.commit_s ?? 0);
-    await this.requireFiles(table, job.files);
+    await this.requireFiles(table, job.files, committer);
     const { setup_s: setup = NaN, tasks_s: tasks = NaN, commit_s: commit = NaN, wall_s: wall = NaN } = result;
     const trace = await this.sink.trace();
     return { setup, tasks, commit, wall, cpu, requests: trace.length, timeline: timelineOf(result, trace) };
@@ -101,10 +101,17 @@ export class Application {
     throw new Error('Timed out waiting for the daemon to delete the records of a finished job.');
   }
 
-  private async requireFiles({ directory, isOnRamDisk }: Table, files: number): Promise<void> {
-    const keys = isOnRamDisk
+  private async requireFiles(
+    { directory, isOnRamDisk }: Table,
+    files: number,
+    committer: Committer,
+  ): Promise<void> {
+    const all = isOnRamDisk
       ? await readdir(join(this.ramDisk, directory), { recursive: true })
       : (await this.sink.objects(bucket, `${directory}/`)).map(({ key }) => key);
+    const keys = all.filter(
+      (key) => !(committer.settings[magicCleanup] === 'false' && key.includes('/__magic')),
+    );
     const parts = keys.filter((key) => key.endsWith('.parquet'));
     if (parts.length !== files || keys.some((key) => /__magic|_temporary\/./.test(key)))
       throw new Error(

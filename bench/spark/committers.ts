@@ -27,6 +27,9 @@ export const s3aSettings: Readonly<Record<string, string>> = {
   'fs.file.impl': 'com.globalmentor.apache.hadoop.fs.BareLocalFileSystem',
 };
 
+/** If this is false, the magic committer leaves its own directory in the table, for a lifecycle rule to delete. */
+export const magicCleanup = 'fs.s3a.committer.magic.cleanup.enabled';
+
 const parquetCommitter = 'spark.sql.parquet.output.committer.class';
 const hadoopFactory = 'mapreduce.outputcommitter.factory.scheme.s3a';
 
@@ -74,7 +77,7 @@ const committers: Readonly<Record<string, Committer>> = {
   magic: s3a(
     'magic',
     'Tracks commits in memory, so it writes no marker or .pending object per file. Does not delete its directories.',
-    { 'fs.s3a.committer.magic.cleanup.enabled': 'false' },
+    { [magicCleanup]: 'false' },
   ),
   directory: s3a(
     'directory',
