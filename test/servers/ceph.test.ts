@@ -14,6 +14,9 @@ serverSuite({
       'complete: at least one of several concurrent Completes succeeds, and the object is correct': {
         sometimes: 'responds with 500 while another Complete of the upload is in progress',
       },
+      'abort: in a race with a Complete, no object appears after the abort has returned': {
+        sometimes: 'responds to the abort while the Complete is still in progress',
+      },
       'abort: in a race with a Complete, a result of aborted means that there is no object': {
         sometimes: 'both requests succeed, and the object exists',
       },
