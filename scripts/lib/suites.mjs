@@ -172,6 +172,7 @@ const table = [
   ['release', 'bad-nodes',            inProtocol('bad-node-table.')],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],
   ['release', 'oss/clients',          ['oss/clients/'],                            ['oss-clients']],
+  ['release', 'servers/swift',        ['servers/swift.'],                          [...spark, 's3-servers', 'two-cores']],
   ['release', 'e2e/memory',           ['e2e/spark/memory.'],                       [...s3, 'spark', 'two-cores']],
   ['release', 'yarn/newest',          ['e2e/mapreduce/yarn'],                      yarn],
   ['release', 'yarn/programs',        ['e2e/mapreduce/programs/yarn.'],            [...yarn, 'hadoop-programs']],
