@@ -15,6 +15,9 @@ afterEach(closeAllDaemons);
 
 const ledgerIntervalMs = 20;
 
+/** A periodic flush can land after the last listing of a job that is ending. Only gc deletes that segment. */
+const withoutPeriodicFlush = { ledgerIntervalMs: 3_600_000 };
+
 async function start(options = {}) {
   const daemon = await startMemoryDaemon({ ledgerIntervalMs, ...options });
   const job = new TestJob(daemon.client, daemon.memory);
@@ -47,49 +50,6 @@ describe('a task attempt whose job has ended', () => {
     },
   );
 
-  it('CommitTask after AbortJob is rejected, and leaves no upload or task record (SPARK-25250)', async () => {
-    const { daemon, job } = await start();
-    const zombie = job.attempt(0);
-    await zombie.write('z', 'z');
-    await job.abort();
-    await expectError(zombie.commit(), 'JOB_ABORTED');
-    expect(job.openUploads()).toEqual([]);
-    await expectError(zombie.commit(), 'JOB_ABORTED');
-    await flushLedger(daemon);
-    await daemon.idle();
-    expect(job.recordsLeft()).toEqual([]);
-    expect(job.visible()).toEqual({});
-  });
-
-  it('CommitTask is rejected if the job was already committed without that attempt (SPARK-40647)', async () => {
-    const { daemon, job } = await start();
-    const zombie = job.attempt(0, 1);
-    await zombie.write('z', 'z');
-    await job.runTask(0, { a: 'a' });
-    await job.commit();
-    await expectError(zombie.commit(), 'JOB_COMMITTED');
-    expect(job.openUploads()).toEqual([]);
-    await flushLedger(daemon);
-    await daemon.idle();
-    expect(job.recordsLeft()).toEqual([]);
-    expect(job.visible()).toEqual({ a: 'a' });
-  });
-
-  it('a zombie task of a superseded job attempt leaves no upload open after the next job attempt has ended', async () => {
-    const { daemon, job } = await start();
-    const zombie = job.attempt(0);
-    await zombie.write('z', 'z');
-    const next = job.nextAttempt();
-    await next.setup();
-    await next.runTask(0, { a: 'a' });
-    await next.commit();
-    await expectError(zombie.commit(), 'JOB_SUPERSEDED');
-    await flushLedger(daemon);
-    await daemon.idle();
-    expect(job.openUploads()).toEqual([]);
-    expect(job.recordsLeft()).toEqual([]);
-  });
-
   it('a task that reruns after an earlier job attempt’s commit has finished leaves no upload open', async () => {
     const { daemon, job } = await start();
     await job.runTask(0, { a: 'a' });
@@ -104,6 +64,57 @@ describe('a task attempt whose job has ended', () => {
     await daemon.idle();
     expect(next.openUploads()).toEqual([]);
     expect(next.visible()).toEqual({ a: 'a' });
+  });
+});
+
+describe.each([
+  { isInLedger: false, where: 'only in the daemon’s memory' },
+  { isInLedger: true, where: 'in the stored ledger' },
+])('a zombie task whose upload is $where when the job ends', ({ isInLedger }) => {
+  it('CommitTask after AbortJob is rejected, and leaves no upload or task record (SPARK-25250)', async () => {
+    const { daemon, job } = await start(withoutPeriodicFlush);
+    const zombie = job.attempt(0);
+    await zombie.write('z', 'z');
+    if (isInLedger) await flushLedger(daemon);
+    await job.abort();
+    await expectError(zombie.commit(), 'JOB_ABORTED');
+    expect(job.openUploads()).toEqual([]);
+    await expectError(zombie.commit(), 'JOB_ABORTED');
+    await flushLedger(daemon);
+    await daemon.idle();
+    expect(job.recordsLeft()).toEqual([]);
+    expect(job.visible()).toEqual({});
+  });
+
+  it('CommitTask is rejected if the job was already committed without that attempt (SPARK-40647)', async () => {
+    const { daemon, job } = await start(withoutPeriodicFlush);
+    const zombie = job.attempt(0, 1);
+    await zombie.write('z', 'z');
+    if (isInLedger) await flushLedger(daemon);
+    await job.runTask(0, { a: 'a' });
+    await job.commit();
+    await expectError(zombie.commit(), 'JOB_COMMITTED');
+    expect(job.openUploads()).toEqual([]);
+    await flushLedger(daemon);
+    await daemon.idle();
+    expect(job.recordsLeft()).toEqual([]);
+    expect(job.visible()).toEqual({ a: 'a' });
+  });
+
+  it('a zombie task of a superseded job attempt leaves no upload open after the next job attempt has ended', async () => {
+    const { daemon, job } = await start(withoutPeriodicFlush);
+    const zombie = job.attempt(0);
+    await zombie.write('z', 'z');
+    if (isInLedger) await flushLedger(daemon);
+    const next = job.nextAttempt();
+    await next.setup();
+    await next.runTask(0, { a: 'a' });
+    await next.commit();
+    await expectError(zombie.commit(), 'JOB_SUPERSEDED');
+    await flushLedger(daemon);
+    await daemon.idle();
+    expect(job.openUploads()).toEqual([]);
+    expect(job.recordsLeft()).toEqual([]);
   });
 });
 
@@ -203,7 +214,7 @@ describe('uploads of a client that vanished', () => {
   });
 
   it('a fully uploaded file of a killed task attempt never becomes visible (HIVE-27899)', async () => {
-    const { daemon, job } = await start();
+    const { daemon, job } = await start(withoutPeriodicFlush);
     const killed = job.attempt(0);
     await killed.write('part-0', 'half');
     await job.runTask(0, { 'part-0': 'whole' }, 1);
