@@ -10,6 +10,7 @@ import {
   staging,
   type TestJob,
 } from '../support/memory-daemon/index.js';
+import { gate } from './gates.js';
 
 let scene: GcScene;
 beforeEach(async () => {
@@ -214,6 +215,36 @@ describe('gc of an ended job', () => {
 
     expect((await scene.gc()).jobs).toMatchObject([{ late: { ledgerSegments: 1, uploads: 1 } }]);
     expect(second.openUploads()).toEqual([]);
+    expect(job.recordsLeft()).toEqual([]);
+    expect(job.visible()).toEqual({ a: 'a' });
+  });
+
+  it('gc deletes a ledger segment that was written between the commit’s last listing and its end', async () => {
+    const job = scene.newJob();
+    await job.setup();
+    const zombie = job.attempt(0, 1);
+    await zombie.write('z', 'z');
+    await job.runTask(0, { a: 'a' });
+    const [reached, resumed] = [gate(), gate()];
+    let outcomes = 0;
+    scene.daemon.faults.watch(({ op, key }) => {
+      const writesOutcome = ['put', 'sendPut'].includes(op) && key.endsWith('/outcome.json');
+      // The first outcome is `published`, and the second is `done`.
+      if (!writesOutcome || ++outcomes !== 2) return undefined;
+      reached.open();
+      return { hold: 'before', until: resumed.opened };
+    });
+    const commit = job.commit();
+    await reached.opened;
+    await scene.daemon.app.context.ledger.close();
+    resumed.open();
+    await commit;
+    await expectError(zombie.commit(), 'JOB_COMMITTED');
+    await scene.daemon.idle();
+    await scene.daemon.close();
+    expect(job.openUploads()).toEqual([]);
+
+    expect((await scene.gc()).jobs).toMatchObject([{ late: { records: 0, ledgerSegments: 1 } }]);
     expect(job.recordsLeft()).toEqual([]);
     expect(job.visible()).toEqual({ a: 'a' });
   });
