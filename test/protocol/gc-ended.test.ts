@@ -225,17 +225,16 @@ describe('gc of an ended job', () => {
     const zombie = job.attempt(0, 1);
     await zombie.write('z', 'z');
     await job.runTask(0, { a: 'a' });
-    const [reached, resumed] = [gate(), gate()];
+    const resumed = gate();
     let outcomes = 0;
     scene.daemon.faults.watch(({ op, key }) => {
       const writesOutcome = ['put', 'sendPut'].includes(op) && key.endsWith('/outcome.json');
       // The first outcome is `published`, and the second is `done`.
       if (!writesOutcome || ++outcomes !== 2) return undefined;
-      reached.open();
       return { hold: 'before', until: resumed.opened };
     });
     const commit = job.commit();
-    await reached.opened;
+    await scene.daemon.faults.reached(() => outcomes === 2);
     await scene.daemon.app.context.ledger.close();
     resumed.open();
     await commit;
