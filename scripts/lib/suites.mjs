@@ -48,17 +48,26 @@ const inMatrix = (names) => below('e2e/spark-matrix', names);
 const wholeMatrix = ['e2e/spark-matrix/'];
 
 /** The slow protocol tests, which `npm test` leaves to CI. */
-const inProtocol = (...lines) => below('protocol', lines.join(' '));
-const faultsAndLoad = inProtocol(
-  'store-faults. concurrency. fuzz. many-jobs. large-tables. check-beside-jobs. bad-nodes.',
-);
-const oddServers = inProtocol(
-  'server-quirks. odd-stores. changed-stores. missing-rights. protection. protected-objects. damaged-bytes.',
-  'strict-aws. request-shapes. signed-checksums. attributes-on-stores. bad-input-store.',
-);
-const otherTeams = inProtocol(
-  'root-isolation. staging-elsewhere. staging-search. repair-by-another-team. unrecorded-uploads.',
-);
+const inProtocol = (subject, names) => below(`protocol/${subject}`, names);
+const faultsAndLoad = [
+  ...inProtocol('concurrency', 'concurrency.'),
+  ...inProtocol('performance', 'many-jobs. large-tables.'),
+  ...inProtocol('rpc', 'fuzz.'),
+  ...inProtocol('stores', 'store-faults. check-beside-jobs. bad-nodes.'),
+];
+const oddServers = [
+  ...inProtocol('access', 'missing-rights. protection. protected-objects.'),
+  ...inProtocol('stores', 'server-quirks. odd-stores. changed-stores.'),
+  ...inProtocol('stores', 'strict-aws. request-shapes. bad-input-store.'),
+  ...inProtocol('uploads', 'damaged-bytes. signed-checksums. attributes-on-stores.'),
+];
+const otherTeams = [
+  ...inProtocol('access', 'root-isolation.'),
+  ...inProtocol('concurrency', 'staging-search.'),
+  ...inProtocol('repair', 'repair-by-another-team.'),
+  ...inProtocol('stores', 'staging-elsewhere.'),
+  ...inProtocol('uploads', 'unrecorded-uploads.'),
+];
 
 const quickScenarios = [
   'one job',
@@ -169,7 +178,7 @@ const table = [
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'conformance/crashes',  ['gcs', 'azure', 'file'].map((store) => `${store}/crash-points.`), ['daemon', 'azurite']],
-  ['release', 'bad-nodes',            inProtocol('bad-node-table.')],
+  ['release', 'bad-nodes',            inProtocol('stores', 'bad-node-table.')],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],
   ['release', 'oss/clients',          ['oss/clients/'],                            ['oss-clients']],
   ['release', 'servers/swift',        ['servers/swift.'],                          [...spark, 's3-servers', 'two-cores']],

@@ -74,8 +74,8 @@ describe('test/bugs-of-others.md', () => {
     ]);
   });
 
-  it('every test in test/protocol/bugs-of-others.test.ts is cited for a bug report', () => {
-    const text = readFileSync(join(root, 'test/protocol/bugs-of-others.test.ts'), 'utf8');
+  it('every test in test/protocol/jobs/bugs-of-others.test.ts is cited for a bug report', () => {
+    const text = readFileSync(join(root, 'test/protocol/jobs/bugs-of-others.test.ts'), 'utf8');
     const titles = [...text.matchAll(/ it(?:\.each\(.*?\))?\('([^']+)'/g)].map(([, title = '']) => title);
     expect(titles.length).toBeGreaterThan(10);
     expect(titles.filter((title) => !page.includes(title))).toEqual([]);

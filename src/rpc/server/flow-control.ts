@@ -4,7 +4,7 @@ import { onHttp2Server } from './http2-servers.js';
 
 /**
  * Controls how much data a client may send ahead. grpc-js 1.14 has no server options for this, so this file
- * uses its internals. test/protocol/streamed-parts.test.ts fails if an upgrade breaks that.
+ * uses its internals. test/protocol/uploads/streamed-parts.test.ts fails if an upgrade breaks that.
  */
 
 const streamWindowBytes = 512 * 1024;
