@@ -106,6 +106,15 @@ describe('the layout of the manual', () => {
     expect(manual.filter((page) => !index.includes(`](${relative('docs', page)})`))).toEqual([]);
   });
 
+  it('the index of decisions lists each record once, under the title of its page', () => {
+    const folder = 'docs/decisions';
+    const listed = textOf(`${folder}/README.md`).match(/^- .*$/gm) ?? [];
+    const records = pages
+      .filter((page) => page.startsWith(`${folder}/0`))
+      .map((page) => `- [${/^# (.*)/.exec(textOf(page))?.[1]}](${relative(folder, page)})`);
+    expect(listed.toSorted()).toEqual(records.toSorted());
+  });
+
   it('no page for users sends its reader to a decision record', () => {
     const forUsers = pages.filter((page) => /^(README|clients\/|docs\/(guide|tasks|reference))/.test(page));
     expect(forUsers.filter((page) => /decisions\/\d/.test(textOf(page)))).toEqual([]);
