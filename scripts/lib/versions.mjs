@@ -14,7 +14,8 @@ const declarations = {
   'clients/rust/Cargo.lock': '^name = "commitbridge"\\nversion = "',
 };
 
-const namesEarlierVersions = 'docs/tasks/upgrading.md';
+/** The start of the paths of the pages that name earlier versions. */
+const upgradingPages = 'docs/tasks/upgrading';
 
 /** Matches the text before a version in docs, except for the tag in `docker build -t`, which deploy/ fixes. */
 const mention = String.raw`(?<! -t )\bcommitbridge(?:-[a-z][a-z0-9]*)*[-:@]|${ownPom}`;
@@ -38,7 +39,7 @@ function places(root) {
         join(folder, name),
       ),
     )
-    .filter((file) => file.endsWith('.md') && file !== namesEarlierVersions);
+    .filter((file) => file.endsWith('.md') && !file.startsWith(upgradingPages));
   const place = (isDeclaration) => (before, file) => ({
     file,
     pattern: new RegExp(`(?<=${before})${number}`, 'gm'),
