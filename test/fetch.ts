@@ -46,7 +46,12 @@ import {
   installTableFormatJars,
   tableFormatSpark,
 } from './support/spark/index.js';
-import { buildRelease, lastRelease, olderRelease } from './support/daemon/releases.js';
+import {
+  buildRelease,
+  lastRelease,
+  olderRelease,
+  releaseWithoutKeyEvidence,
+} from './support/daemon/releases.js';
 import { bundleJar } from './support/java/bundle-jar.js';
 import { installCheckstyle } from './support/java/checkstyle.js';
 
@@ -124,7 +129,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
     await installTableFormatJars();
   },
   releases: async () => {
-    for (const commit of [lastRelease, olderRelease]) await buildRelease(commit);
+    for (const commit of [lastRelease, releaseWithoutKeyEvidence, olderRelease]) await buildRelease(commit);
   },
 };
 

@@ -5,7 +5,11 @@ import { version } from '../../src/wiring/version.js';
 import { installMs, purpose } from '../install/packages.js';
 import { digests, Disk } from '../node/lakes.js';
 import { Daemon } from '../support/daemon/daemon.js';
-import { lastRelease, releaseWithoutReadChecks } from '../support/daemon/releases.js';
+import {
+  lastRelease,
+  releaseWithoutKeyEvidence,
+  releaseWithoutReadChecks,
+} from '../support/daemon/releases.js';
 import { StoreReader } from '../support/observer/index.js';
 import { repoRoot, runTool, startS3Proxy } from '../support/servers/index.js';
 import { runSpark } from '../support/spark/index.js';
@@ -16,7 +20,8 @@ const disk = new Disk();
 
 describe.each([
   ['0.1.0', releaseWithoutReadChecks],
-  ['0.2.0', lastRelease],
+  ['0.2.0', releaseWithoutKeyEvidence],
+  ['0.3.0', lastRelease],
 ])('over %s', (old, commit) => {
   let earlier: Awaited<ReturnType<typeof earlierPackages>>;
 

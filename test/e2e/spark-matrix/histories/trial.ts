@@ -1,10 +1,14 @@
-import { lastRelease, releaseWithoutReadChecks } from '../../../support/daemon/releases.js';
+import {
+  lastRelease,
+  releaseWithoutKeyEvidence,
+  releaseWithoutReadChecks,
+} from '../../../support/daemon/releases.js';
 import { Build, threads, type Setup } from './build.js';
 import type { History } from './history.js';
 import { judge, shrink, type Verdict } from './judge.js';
 
 /** The releases that have idempotency keys, from the newest to the oldest. */
-const releases = [lastRelease, releaseWithoutReadChecks];
+const releases = [lastRelease, releaseWithoutKeyEvidence, releaseWithoutReadChecks];
 
 export interface Trial extends Setup {
   /** The commit to judge instead of this checkout. */
