@@ -1,8 +1,9 @@
+import { ByDirectory } from '../collections/by-directory.js';
 import { CommitterError } from '../errors.js';
 import type { JobRecord } from '../records/job-record.js';
 import { formatUri, isWithin, joinKey, parseUri, type StoreUri } from '../uri.js';
 import { isElsewhere, maxReceiptDirectories } from './key-use.js';
-import { maxDeletions, placesAbove } from './own-deletions.js';
+import { maxDeletions } from './own-deletions.js';
 
 /**
  * Remembers whether a keyed job has followed a deleting statement. That tells a program which always deletes
@@ -34,12 +35,12 @@ export function directoriesAfterDeletion(
   directories: readonly string[] = [],
 ): string[] | undefined {
   if (deletingStatements === undefined) return undefined;
-  const deleted = new Set(deletingStatements);
   // A statement that applies to a whole table also applies to its partitions in other locations.
-  if (deleted.has(destination)) return [...directories];
+  if (deletingStatements.includes(destination)) return [...directories];
   const table = parseUri(destination, 'destination');
+  const deleted = new ByDirectory(deletingStatements, (uri) => parseUri(uri, 'deletingStatements'));
   return directories.filter((name) => {
     const uri = isElsewhere(name) ? parseUri(name, 'directory') : { ...table, key: joinKey(table.key, name) };
-    return placesAbove(uri).some((place) => deleted.has(place));
+    return deleted.atOrAbove(uri).length > 0;
   });
 }

@@ -1,8 +1,9 @@
+import { ByDirectory } from '../collections/by-directory.js';
 import { CommitterError } from '../errors.js';
 import { sha256Hex } from '../records/canonical-json.js';
 import type { JobOptions } from '../records/job-record.js';
 import type { Receipt } from '../records/receipt.js';
-import { formatUri, parentKey, parseUri, type StoreUri } from '../uri.js';
+import { parseUri, type StoreUri } from '../uri.js';
 import { maxReceiptDirectories } from './key-use.js';
 import { readMarginMs } from './stale-read.js';
 import { actionIn, type Situation } from './used-key-rules.js';
@@ -86,20 +87,34 @@ export function deletionFinder(
   deletions: readonly Deletion[],
   published: Moment,
 ): (directory: StoreUri, firstRunFollowedDeletion: boolean | undefined) => Finding | undefined {
-  const byPlace = new Map<string, Deletion[]>();
-  for (const deletion of deletions.filter(({ atMs }) => atMs > published.monotonicMs)) {
-    const place = formatUri(deletion.directory);
-    byPlace.set(place, [...(byPlace.get(place) ?? []), deletion]);
-  }
-  return (directory, followed) =>
-    placesAbove(directory)
-      .flatMap((place) => byPlace.get(place) ?? [])
-      .map((deletion) => ({ directory, deletion, situation: situationAfter(deletion, published, followed) }))
-      // One deletion with evidence that the rows are gone is enough. Otherwise the latest deletion counts.
-      .sort((a, b) => doubtOf(a) - doubtOf(b) || b.deletion.atMs - a.deletion.atMs)[0];
+  const later = deletions.filter(({ atMs }) => atMs > published.monotonicMs);
+  const byDirectory = new ByDirectory(later, ({ directory }) => directory);
+  // Each deletion is judged once, however many directories are below it.
+  const judged = new Map<readonly Deletion[], Map<boolean | undefined, Judged[]>>();
+  const judge = (group: readonly Deletion[], followed: boolean | undefined): Judged[] => {
+    const known = judged.get(group) ?? new Map<boolean | undefined, Judged[]>();
+    const best =
+      known.get(followed) ??
+      decisive(
+        group.map((deletion) => ({ deletion, situation: situationAfter(deletion, published, followed) })),
+      );
+    judged.set(group, known.set(followed, best));
+    return best;
+  };
+  return (directory, followed) => {
+    const [best] = decisive(byDirectory.atOrAbove(directory).flatMap((group) => judge(group, followed)));
+    return best && { ...best, directory };
+  };
 }
 
-function doubtOf({ situation }: Finding): number {
+type Judged = Omit<Finding, 'directory'>;
+
+/** One deletion with evidence that the rows are gone is enough. Otherwise the latest deletion counts. */
+function decisive(all: Judged[]): Judged[] {
+  return all.sort((a, b) => doubtOf(a) - doubtOf(b) || b.deletion.atMs - a.deletion.atMs).slice(0, 1);
+}
+
+function doubtOf({ situation }: Judged): number {
   return ['publish again', 'publish again and warn', 'refuse'].indexOf(actionIn(situation));
 }
 
@@ -117,12 +132,6 @@ function mayBeUndone({ refill }: Deletion, published: Moment): boolean {
     refill.monotonicMs > published.monotonicMs ||
     refill.storeMs >= published.storeMs - (published.storeMs % 1000)
   );
-}
-
-/** Returns the URIs of a directory and of all its parents. */
-export function placesAbove(directory: StoreUri): string[] {
-  const above = directory.key === '' ? [] : placesAbove({ ...directory, key: parentKey(directory.key) });
-  return [formatUri(directory), ...above];
 }
 
 /** Returns all directories that have rows of a receipt's job, or undefined if the receipt may lack some. */
