@@ -27,6 +27,7 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         partsToSign,
         contentType,
         partBytes: decode.wholeNumber(partBytes),
+        parallelParts: request.parallelParts,
         stream: decode.streaming(request.dataPlanes),
         sendsChecksums,
         firstPartChecksum: checksums[0],
@@ -36,11 +37,12 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
         firstPartChecksum: checksums[index + 1],
       }));
       const { first, more } = await openFiles(ctx, input, others, principal);
-      const encoded = ({ file, streamed, partChecksum, signedParts }: OpenedFile): OpenFileResponse => ({
+      const encoded = ({ file, signedParts, ...route }: OpenedFile): OpenFileResponse => ({
         file: {
           partBytes,
-          streamed,
-          partChecksum: encodeAlgorithm(partChecksum),
+          parallelParts: route.parallelParts,
+          streamed: route.streamed,
+          partChecksum: encodeAlgorithm(route.partChecksum),
           ...encode.pendingFile(file),
         },
         signedParts: signedParts.map(encode.signedPart),
@@ -56,6 +58,7 @@ export function uploadService(ctx: AppContext): UploadServiceHandlers {
           attempt: decode.attemptRef(attempt),
           file: decode.fileRef(file),
           partBytes: decode.wholeNumber(file?.partBytes ?? '0'),
+          parallelParts: file?.parallelParts ?? false,
           streamed: file?.streamed ?? false,
           partChecksum: decodeAlgorithm(file?.partChecksum),
           checksums: checksums.map(decodeChecksum),

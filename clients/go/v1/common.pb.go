@@ -237,7 +237,10 @@ type PendingFile struct {
 	Streamed bool `protobuf:"varint,6,opt,name=streamed,proto3" json:"streamed,omitempty"`
 	// If set, a part gets a URL only if the request has its checksum of this
 	// algorithm. It is set only if OpenFileRequest.sends_checksums was true.
-	PartChecksum  ChecksumAlgorithm `protobuf:"varint,7,opt,name=part_checksum,json=partChecksum,proto3,enum=commitbridge.v1.ChecksumAlgorithm" json:"part_checksum,omitempty"`
+	PartChecksum ChecksumAlgorithm `protobuf:"varint,7,opt,name=part_checksum,json=partChecksum,proto3,enum=commitbridge.v1.ChecksumAlgorithm" json:"part_checksum,omitempty"`
+	// True if the daemon has sized the parts as OpenFileRequest.parallel_parts
+	// describes. SignParts uses it to size parts.
+	ParallelParts bool `protobuf:"varint,8,opt,name=parallel_parts,json=parallelParts,proto3" json:"parallel_parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -319,6 +322,13 @@ func (x *PendingFile) GetPartChecksum() ChecksumAlgorithm {
 		return x.PartChecksum
 	}
 	return ChecksumAlgorithm_CHECKSUM_ALGORITHM_UNSPECIFIED
+}
+
+func (x *PendingFile) GetParallelParts() bool {
+	if x != nil {
+		return x.ParallelParts
+	}
+	return false
 }
 
 // The checksum of a part. The daemon signs it and returns it in
@@ -700,7 +710,7 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\x04task\x18\x01 \x01(\tR\x04task\x12%\n" +
 	"\x0eattempt_number\x18\x02 \x01(\x05R\rattemptNumber\x12\x1d\n" +
 	"\n" +
-	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\x81\x02\n" +
+	"attempt_id\x18\x03 \x01(\tR\tattemptId\"\xa8\x02\n" +
 	"\vPendingFile\x12\x10\n" +
 	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x1b\n" +
 	"\tupload_id\x18\x02 \x01(\tR\buploadId\x12'\n" +
@@ -709,7 +719,8 @@ const file_commitbridge_v1_common_proto_rawDesc = "" +
 	"\n" +
 	"part_bytes\x18\x05 \x01(\x03R\tpartBytes\x12\x1a\n" +
 	"\bstreamed\x18\x06 \x01(\bR\bstreamed\x12G\n" +
-	"\rpart_checksum\x18\a \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\fpartChecksum\"f\n" +
+	"\rpart_checksum\x18\a \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\fpartChecksum\x12%\n" +
+	"\x0eparallel_parts\x18\b \x01(\bR\rparallelParts\"f\n" +
 	"\fPartChecksum\x12@\n" +
 	"\talgorithm\x18\x01 \x01(\x0e2\".commitbridge.v1.ChecksumAlgorithmR\talgorithm\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\"b\n" +

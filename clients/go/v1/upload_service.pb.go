@@ -68,8 +68,14 @@ type OpenFileRequest struct {
 	// SetupTaskResponse.part_checksum. An entry may be empty or missing. It is
 	// ignored if the file needs another algorithm or none.
 	FirstPartChecksums []*PartChecksum `protobuf:"bytes,10,rep,name=first_part_checksums,json=firstPartChecksums,proto3" json:"first_part_checksums,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// OPTIONAL. True if the client uploads several parts of one file at once. The
+	// first four parts then have 8 MiB, and the following ones 16 MiB, so that
+	// more of them fit into the client's memory. Parts grow again after several
+	// GiB. The field has no effect on equal parts, or if the daemon's
+	// upload.partSize was changed. PendingFile.parallel_parts reports the choice.
+	ParallelParts bool `protobuf:"varint,11,opt,name=parallel_parts,json=parallelParts,proto3" json:"parallel_parts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OpenFileRequest) Reset() {
@@ -170,6 +176,13 @@ func (x *OpenFileRequest) GetFirstPartChecksums() []*PartChecksum {
 		return x.FirstPartChecksums
 	}
 	return nil
+}
+
+func (x *OpenFileRequest) GetParallelParts() bool {
+	if x != nil {
+		return x.ParallelParts
+	}
+	return false
 }
 
 // The response of OpenFile.
@@ -811,7 +824,7 @@ var File_commitbridge_v1_upload_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\n" +
-	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xc3\x03\n" +
+	"$commitbridge/v1/upload_service.proto\x12\x0fcommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1ccommitbridge/v1/common.proto\"\xea\x03\n" +
 	"\x0fOpenFileRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x12\x10\n" +
@@ -825,7 +838,8 @@ const file_commitbridge_v1_upload_service_proto_rawDesc = "" +
 	"\tmore_uris\x18\b \x03(\tR\bmoreUris\x12'\n" +
 	"\x0fsends_checksums\x18\t \x01(\bR\x0esendsChecksums\x12O\n" +
 	"\x14first_part_checksums\x18\n" +
-	" \x03(\v2\x1d.commitbridge.v1.PartChecksumR\x12firstPartChecksums\"\xbb\x01\n" +
+	" \x03(\v2\x1d.commitbridge.v1.PartChecksumR\x12firstPartChecksums\x12%\n" +
+	"\x0eparallel_parts\x18\v \x01(\bR\rparallelParts\"\xbb\x01\n" +
 	"\x10OpenFileResponse\x120\n" +
 	"\x04file\x18\x01 \x01(\v2\x1c.commitbridge.v1.PendingFileR\x04file\x12>\n" +
 	"\fsigned_parts\x18\x02 \x03(\v2\x1b.commitbridge.v1.SignedPartR\vsignedParts\x125\n" +

@@ -16,21 +16,21 @@ import { refuseUsedToken } from '../records/refuse-used-token.js';
 import { explainNameClash } from '../support/store-errors.js';
 import type { TaskContext } from './context.js';
 import { chooseRoute, type ClientAbilities, type PartRoute } from './part-route.js';
-import { planParts, signParts, type SignedPart } from './sign-parts.js';
+import { planParts, signParts, type PartWishes, type SignedPart } from './sign-parts.js';
 
-export interface OpenFileInput extends ClientAbilities {
+export interface OpenFileInput extends ClientAbilities, PartWishes {
   readonly job: JobRef;
   readonly attempt: AttemptRef;
   readonly uri: string;
   readonly partsToSign: number;
   readonly contentType: string;
-  /** The part size that the client asks for. By default the daemon chooses. */
-  readonly partBytes?: number;
   readonly firstPartChecksum?: PartChecksum | undefined;
 }
 
 export interface OpenedFile extends PartRoute {
   readonly file: FileRef;
+  /** True if the parts are sized for parallel uploads. */
+  readonly parallelParts: boolean;
   readonly signedParts: readonly SignedPart[];
 }
 
@@ -91,7 +91,7 @@ export async function openFile(
     );
   }
   checkContentType(input.contentType);
-  const plan = planParts(ctx, store, streamed, input.partBytes);
+  const plan = planParts(ctx, store, streamed, input);
   if (ctx.ledger.hasEnded(job)) refuseUsedToken(job.token, await job.readState());
   await requireAttributesAt(ctx, job, [uri]);
   const { partsAtFinalName = false } = store.capabilities;
@@ -126,5 +126,5 @@ export async function openFile(
     input.firstPartChecksum,
   ]);
   const file = { uri: formatUri(uri), uploadId, commitbridgeId, handle };
-  return { file, streamed, partChecksum, signedParts };
+  return { file, streamed, partChecksum, parallelParts: plan.isParallel, signedParts };
 }

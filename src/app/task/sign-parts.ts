@@ -24,12 +24,18 @@ export interface SignedPart {
   readonly needsContentMd5: boolean;
 }
 
-export interface SignPartsInput {
+/** What a client says about the size of a file's parts. It passes the same values in each call. */
+export interface PartWishes {
+  /** The part size that the client asks for. By default the daemon chooses. */
+  readonly partBytes?: number;
+  /** The client uploads several parts of one file at once. */
+  readonly parallelParts?: boolean;
+}
+
+export interface SignPartsInput extends PartWishes {
   readonly job: JobRef;
   readonly attempt: AttemptRef;
   readonly file: FileRef;
-  /** The part size that the client passed to OpenFile. */
-  readonly partBytes?: number;
   /** The value of `streamed` that OpenFile returned. */
   readonly streamed?: boolean;
   /** The value of `partChecksum` that OpenFile returned. */
@@ -58,10 +64,9 @@ export async function signMoreParts(
     );
   }
   const { maxParts, equalParts } = store.capabilities;
-  const partBytes = input.partBytes ?? 0;
-  const plan = planParts(ctx, store, streamed, partBytes);
+  const plan = planParts(ctx, store, streamed, input);
   if (firstPartNumber > maxParts) {
-    const areEqual = partBytes > 0 || equalParts || streamed;
+    const areEqual = (input.partBytes ?? 0) > 0 || equalParts || streamed;
     const remedy = 'request larger parts with part_bytes in OpenFile, or raise the daemon’s upload.partSize';
     throw new CommitterError(
       'INVALID_FIELD',
@@ -81,12 +86,17 @@ export async function signMoreParts(
 }
 
 /** @throws CommitterError INVALID_FIELD */
-export function planParts(ctx: TaskContext, store: FencedStore, streamed: boolean, partBytes = 0): PartPlan {
+export function planParts(
+  ctx: TaskContext,
+  store: FencedStore,
+  streamed: boolean,
+  { partBytes = 0, parallelParts }: PartWishes,
+): PartPlan {
   if (partBytes < 0) {
     throw new CommitterError('INVALID_FIELD', 'part_bytes must be positive, or 0 to let the daemon choose');
   }
   const { firstPartBytes } = ctx.options;
-  if (!streamed) return new PartPlan(store.capabilities, firstPartBytes, partBytes);
+  if (!streamed) return new PartPlan(store.capabilities, firstPartBytes, partBytes, parallelParts);
   // Streamed parts have a fixed size, because the daemon buffers each one in memory.
   const wanted = partBytes === 0 ? firstPartBytes : partBytes;
   return new PartPlan(store.capabilities, firstPartBytes, Math.min(wanted, batchLimits.maxStreamedBytes));

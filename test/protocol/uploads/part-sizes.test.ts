@@ -5,6 +5,9 @@ import {
   startMemoryDaemon,
   TestJob,
 } from '../../support/memory-daemon/index.js';
+import { S3Scene, startDouble } from '../s3-scene.js';
+
+const mebibyte = 1024 * 1024;
 
 afterEach(closeAllDaemons);
 
@@ -34,6 +37,28 @@ it('part sizes are clamped to the store’s limits', async () => {
   expect(await sizesOf(1, limits)).toEqual([20, 20, 20, 20, 20]);
   expect(await sizesOf(1_000, limits)).toEqual([50, 50, 50, 50, 50]);
   await expectError(sizesOf(-1), 'INVALID_FIELD', /part_bytes/);
+});
+
+it.each([
+  [{ parallelParts: true }, true, [8, 8, 8, 8, 16, 16]],
+  [{ parallelParts: false }, false, [8, 16, 32, 64, 64, 64]],
+  [{ parallelParts: true, partBytes: 5 * mebibyte }, false, [5, 5, 5, 5, 5, 5]],
+  [{ parallelParts: true, dataPlanes: ['DATA_PLANE_STREAM' as const] }, false, [8, 8, 8, 8, 8, 8]],
+])('with the default sizes, OpenFile reports whether it follows %o', async (wishes, isParallel, sizes) => {
+  const job = (await new S3Scene(await startDouble(), {}, { upload: { partSize: '8MiB' } }).serve())();
+  await job.setup();
+  const ids = { job: job.ref, attempt: job.attempt(0).ref };
+  const opened = await job.client.openFile({
+    ...ids,
+    uri: `${job.destination}/a`,
+    partsToSign: 2,
+    ...wishes,
+  });
+  const more = await job.client.signParts({ ...ids, file: opened.file, firstPartNumber: 3, count: 4 });
+  expect(opened.file!.parallelParts).toBe(isParallel);
+  expect(
+    [...opened.signedParts, ...more.signedParts].map((part) => Number(part.sizeBytes) / mebibyte),
+  ).toEqual(sizes);
 });
 
 it('SignParts beyond the last allowed part fails with an error that names part_bytes', async () => {

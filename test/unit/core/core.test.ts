@@ -235,6 +235,49 @@ describe('PartPlan', () => {
     expect(reach(plan) / MiB ** 2).toBeGreaterThan(tebibytes);
   });
 
+  it.each([
+    ['S3', S3_CAPABILITIES],
+    ['Cloud Storage', GCS_CAPABILITIES],
+    ['OSS', OSS_CAPABILITIES],
+  ])('parallel parts on %s have 8 MiB and then 16 MiB, and allow as large a file', (_, limits) => {
+    const plan = new PartPlan(limits, 8 * MiB, 0, true);
+    expect(plan.isParallel).toBe(true);
+    expect([1, 2, 3, 4, 5, 350].map((part) => plan.sizeOf(part) / MiB)).toEqual([8, 8, 8, 8, 16, 16]);
+    expect(reach(plan)).toBeGreaterThanOrEqual(Math.min(limits.maxObjectBytes, reach(new PartPlan(limits))));
+  });
+
+  it('parallel parts never shrink, and never reduce the largest file of a store', () => {
+    const limits = fc.record({
+      minPartBytes: fc.integer({ min: 1, max: 16 * MiB }),
+      maxPartBytes: fc.integer({ min: 16, max: 5 * 1024 }).map((size) => size * MiB),
+      maxParts: fc.integer({ min: 1, max: 10_000 }),
+      maxObjectBytes: fc.integer({ min: 1, max: 50 * 1024 }).map((size) => size * 1024 * MiB),
+      equalParts: fc.boolean(),
+    });
+    fc.assert(
+      fc.property(limits, (store) => {
+        const plan = new PartPlan(store, 8 * MiB, 0, true);
+        const sizes = Array.from({ length: store.maxParts }, (_, index) => plan.sizeOf(index + 1));
+        expect(sizes.every((size, index) => size >= (sizes[index - 1] ?? store.minPartBytes))).toBe(true);
+        expect(sizes.at(-1)).toBeLessThanOrEqual(store.maxPartBytes);
+        expect(reach(plan)).toBeGreaterThanOrEqual(
+          Math.min(store.maxObjectBytes, reach(new PartPlan(store))),
+        );
+      }),
+      { numRuns: 50 },
+    );
+  });
+
+  it.each([
+    ['the store requires equal parts', { ...s3, equalParts: true }, 8, 0, [64, 64, 64, 64, 64]],
+    ['the client requested a size', s3, 8, 12, [12, 12, 12, 12, 12]],
+    ['upload.partSize was changed', s3, 16, 0, [16, 32, 64, 128, 128]],
+  ])('a parallel client gets the usual parts if %s', (_, limits, first, asked, sizes) => {
+    const plan = new PartPlan(limits, first * MiB, asked * MiB, true);
+    expect(plan.isParallel).toBe(false);
+    expect([1, 2, 3, 4, 5].map((part) => plan.sizeOf(part) / MiB)).toEqual(sizes);
+  });
+
   it('every part is 64 MiB if the store requires parts of equal size', () => {
     const plan = new PartPlan({ ...s3, equalParts: true }, 8 * MiB);
     expect(new Set([1, 1_000, 5_000, 10_000].map((part) => plan.sizeOf(part)))).toEqual(new Set([64 * MiB]));

@@ -37,7 +37,7 @@ class TaskAttemptRef(_message.Message):
     def __init__(self, task: _Optional[str] = ..., attempt_number: _Optional[int] = ..., attempt_id: _Optional[str] = ...) -> None: ...
 
 class PendingFile(_message.Message):
-    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes", "streamed", "part_checksum")
+    __slots__ = ("uri", "upload_id", "commitbridge_id", "handle", "part_bytes", "streamed", "part_checksum", "parallel_parts")
     URI_FIELD_NUMBER: _ClassVar[int]
     UPLOAD_ID_FIELD_NUMBER: _ClassVar[int]
     COMMITBRIDGE_ID_FIELD_NUMBER: _ClassVar[int]
@@ -45,6 +45,7 @@ class PendingFile(_message.Message):
     PART_BYTES_FIELD_NUMBER: _ClassVar[int]
     STREAMED_FIELD_NUMBER: _ClassVar[int]
     PART_CHECKSUM_FIELD_NUMBER: _ClassVar[int]
+    PARALLEL_PARTS_FIELD_NUMBER: _ClassVar[int]
     uri: str
     upload_id: str
     commitbridge_id: str
@@ -52,7 +53,8 @@ class PendingFile(_message.Message):
     part_bytes: int
     streamed: bool
     part_checksum: ChecksumAlgorithm
-    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ..., streamed: bool = ..., part_checksum: _Optional[_Union[ChecksumAlgorithm, str]] = ...) -> None: ...
+    parallel_parts: bool
+    def __init__(self, uri: _Optional[str] = ..., upload_id: _Optional[str] = ..., commitbridge_id: _Optional[str] = ..., handle: _Optional[bytes] = ..., part_bytes: _Optional[int] = ..., streamed: bool = ..., part_checksum: _Optional[_Union[ChecksumAlgorithm, str]] = ..., parallel_parts: bool = ...) -> None: ...
 
 class PartChecksum(_message.Message):
     __slots__ = ("algorithm", "value")

@@ -16,7 +16,7 @@ from commitbridge.v1 import admin_service_pb2 as commitbridge_dot_v1_dot_admin__
 from commitbridge.v1 import common_pb2 as commitbridge_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$commitbridge/v1/upload_service.proto\x12\x0f\x63ommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1c\x63ommitbridge/v1/common.proto\"\xd1\x02\n\x0fOpenFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12\x0b\n\x03uri\x18\x03 \x01(\t\x12\x15\n\rparts_to_sign\x18\x04 \x01(\x05\x12\x14\n\x0c\x63ontent_type\x18\x05 \x01(\t\x12\x12\n\npart_bytes\x18\x06 \x01(\x03\x12/\n\x0b\x64\x61ta_planes\x18\x07 \x03(\x0e\x32\x1a.commitbridge.v1.DataPlane\x12\x11\n\tmore_uris\x18\x08 \x03(\t\x12\x17\n\x0fsends_checksums\x18\t \x01(\x08\x12;\n\x14\x66irst_part_checksums\x18\n \x03(\x0b\x32\x1d.commitbridge.v1.PartChecksum\"\xa2\x01\n\x10OpenFileResponse\x12*\n\x04\x66ile\x18\x01 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x31\n\x0csigned_parts\x18\x02 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\x12/\n\x04more\x18\x03 \x03(\x0b\x32!.commitbridge.v1.OpenFileResponse\"\xf2\x01\n\x10SignPartsRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x19\n\x11\x66irst_part_number\x18\x04 \x01(\x05\x12\r\n\x05\x63ount\x18\x05 \x01(\x05\x12\x30\n\tchecksums\x18\x06 \x03(\x0b\x32\x1d.commitbridge.v1.PartChecksum\"F\n\x11SignPartsResponse\x12\x31\n\x0csigned_parts\x18\x01 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"c\n\x11UploadPartRequest\x12\x33\n\x06header\x18\x01 \x01(\x0b\x32!.commitbridge.v1.UploadPartHeaderH\x00\x12\x0e\n\x04\x64\x61ta\x18\x02 \x01(\x0cH\x00\x42\t\n\x07message\"\xce\x01\n\x10UploadPartHeader\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x13\n\x0bpart_number\x18\x04 \x01(\x05\x12\x12\n\nsize_bytes\x18\x05 \x01(\x03\x12\r\n\x05\x63rc32\x18\x06 \x01(\x07\"A\n\x12UploadPartResponse\x12+\n\x04part\x18\x01 \x01(\x0b\x32\x1d.commitbridge.v1.UploadedPart\"\x95\x01\n\x10\x43loseFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12)\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1b.commitbridge.v1.ClosedFile\"\x13\n\x11\x43loseFileResponse\"\x96\x01\n\x10\x41\x62ortFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\"\x13\n\x11\x41\x62ortFileResponse2\xb5\x03\n\rUploadService\x12O\n\x08OpenFile\x12 .commitbridge.v1.OpenFileRequest\x1a!.commitbridge.v1.OpenFileResponse\x12R\n\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12W\n\nUploadPart\x12\".commitbridge.v1.UploadPartRequest\x1a#.commitbridge.v1.UploadPartResponse(\x01\x12R\n\tCloseFile\x12!.commitbridge.v1.CloseFileRequest\x1a\".commitbridge.v1.CloseFileResponse\x12R\n\tAbortFile\x12!.commitbridge.v1.AbortFileRequest\x1a\".commitbridge.v1.AbortFileResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$commitbridge/v1/upload_service.proto\x12\x0f\x63ommitbridge.v1\x1a#commitbridge/v1/admin_service.proto\x1a\x1c\x63ommitbridge/v1/common.proto\"\xe9\x02\n\x0fOpenFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12\x0b\n\x03uri\x18\x03 \x01(\t\x12\x15\n\rparts_to_sign\x18\x04 \x01(\x05\x12\x14\n\x0c\x63ontent_type\x18\x05 \x01(\t\x12\x12\n\npart_bytes\x18\x06 \x01(\x03\x12/\n\x0b\x64\x61ta_planes\x18\x07 \x03(\x0e\x32\x1a.commitbridge.v1.DataPlane\x12\x11\n\tmore_uris\x18\x08 \x03(\t\x12\x17\n\x0fsends_checksums\x18\t \x01(\x08\x12;\n\x14\x66irst_part_checksums\x18\n \x03(\x0b\x32\x1d.commitbridge.v1.PartChecksum\x12\x16\n\x0eparallel_parts\x18\x0b \x01(\x08\"\xa2\x01\n\x10OpenFileResponse\x12*\n\x04\x66ile\x18\x01 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x31\n\x0csigned_parts\x18\x02 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\x12/\n\x04more\x18\x03 \x03(\x0b\x32!.commitbridge.v1.OpenFileResponse\"\xf2\x01\n\x10SignPartsRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x19\n\x11\x66irst_part_number\x18\x04 \x01(\x05\x12\r\n\x05\x63ount\x18\x05 \x01(\x05\x12\x30\n\tchecksums\x18\x06 \x03(\x0b\x32\x1d.commitbridge.v1.PartChecksum\"F\n\x11SignPartsResponse\x12\x31\n\x0csigned_parts\x18\x01 \x03(\x0b\x32\x1b.commitbridge.v1.SignedPart\"c\n\x11UploadPartRequest\x12\x33\n\x06header\x18\x01 \x01(\x0b\x32!.commitbridge.v1.UploadPartHeaderH\x00\x12\x0e\n\x04\x64\x61ta\x18\x02 \x01(\x0cH\x00\x42\t\n\x07message\"\xce\x01\n\x10UploadPartHeader\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\x12\x13\n\x0bpart_number\x18\x04 \x01(\x05\x12\x12\n\nsize_bytes\x18\x05 \x01(\x03\x12\r\n\x05\x63rc32\x18\x06 \x01(\x07\"A\n\x12UploadPartResponse\x12+\n\x04part\x18\x01 \x01(\x0b\x32\x1d.commitbridge.v1.UploadedPart\"\x95\x01\n\x10\x43loseFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12)\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1b.commitbridge.v1.ClosedFile\"\x13\n\x11\x43loseFileResponse\"\x96\x01\n\x10\x41\x62ortFileRequest\x12$\n\x03job\x18\x01 \x01(\x0b\x32\x17.commitbridge.v1.JobRef\x12\x30\n\x07\x61ttempt\x18\x02 \x01(\x0b\x32\x1f.commitbridge.v1.TaskAttemptRef\x12*\n\x04\x66ile\x18\x03 \x01(\x0b\x32\x1c.commitbridge.v1.PendingFile\"\x13\n\x11\x41\x62ortFileResponse2\xb5\x03\n\rUploadService\x12O\n\x08OpenFile\x12 .commitbridge.v1.OpenFileRequest\x1a!.commitbridge.v1.OpenFileResponse\x12R\n\tSignParts\x12!.commitbridge.v1.SignPartsRequest\x1a\".commitbridge.v1.SignPartsResponse\x12W\n\nUploadPart\x12\".commitbridge.v1.UploadPartRequest\x1a#.commitbridge.v1.UploadPartResponse(\x01\x12R\n\tCloseFile\x12!.commitbridge.v1.CloseFileRequest\x1a\".commitbridge.v1.CloseFileResponse\x12R\n\tAbortFile\x12!.commitbridge.v1.AbortFileRequest\x1a\".commitbridge.v1.AbortFileResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -25,27 +25,27 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\030io.commitbridge.proto.v1P\001Z.commitbridge.io/commitbridge/v1;commitbridgev1'
   _globals['_OPENFILEREQUEST']._serialized_start=125
-  _globals['_OPENFILEREQUEST']._serialized_end=462
-  _globals['_OPENFILERESPONSE']._serialized_start=465
-  _globals['_OPENFILERESPONSE']._serialized_end=627
-  _globals['_SIGNPARTSREQUEST']._serialized_start=630
-  _globals['_SIGNPARTSREQUEST']._serialized_end=872
-  _globals['_SIGNPARTSRESPONSE']._serialized_start=874
-  _globals['_SIGNPARTSRESPONSE']._serialized_end=944
-  _globals['_UPLOADPARTREQUEST']._serialized_start=946
-  _globals['_UPLOADPARTREQUEST']._serialized_end=1045
-  _globals['_UPLOADPARTHEADER']._serialized_start=1048
-  _globals['_UPLOADPARTHEADER']._serialized_end=1254
-  _globals['_UPLOADPARTRESPONSE']._serialized_start=1256
-  _globals['_UPLOADPARTRESPONSE']._serialized_end=1321
-  _globals['_CLOSEFILEREQUEST']._serialized_start=1324
-  _globals['_CLOSEFILEREQUEST']._serialized_end=1473
-  _globals['_CLOSEFILERESPONSE']._serialized_start=1475
-  _globals['_CLOSEFILERESPONSE']._serialized_end=1494
-  _globals['_ABORTFILEREQUEST']._serialized_start=1497
-  _globals['_ABORTFILEREQUEST']._serialized_end=1647
-  _globals['_ABORTFILERESPONSE']._serialized_start=1649
-  _globals['_ABORTFILERESPONSE']._serialized_end=1668
-  _globals['_UPLOADSERVICE']._serialized_start=1671
-  _globals['_UPLOADSERVICE']._serialized_end=2108
+  _globals['_OPENFILEREQUEST']._serialized_end=486
+  _globals['_OPENFILERESPONSE']._serialized_start=489
+  _globals['_OPENFILERESPONSE']._serialized_end=651
+  _globals['_SIGNPARTSREQUEST']._serialized_start=654
+  _globals['_SIGNPARTSREQUEST']._serialized_end=896
+  _globals['_SIGNPARTSRESPONSE']._serialized_start=898
+  _globals['_SIGNPARTSRESPONSE']._serialized_end=968
+  _globals['_UPLOADPARTREQUEST']._serialized_start=970
+  _globals['_UPLOADPARTREQUEST']._serialized_end=1069
+  _globals['_UPLOADPARTHEADER']._serialized_start=1072
+  _globals['_UPLOADPARTHEADER']._serialized_end=1278
+  _globals['_UPLOADPARTRESPONSE']._serialized_start=1280
+  _globals['_UPLOADPARTRESPONSE']._serialized_end=1345
+  _globals['_CLOSEFILEREQUEST']._serialized_start=1348
+  _globals['_CLOSEFILEREQUEST']._serialized_end=1497
+  _globals['_CLOSEFILERESPONSE']._serialized_start=1499
+  _globals['_CLOSEFILERESPONSE']._serialized_end=1518
+  _globals['_ABORTFILEREQUEST']._serialized_start=1521
+  _globals['_ABORTFILEREQUEST']._serialized_end=1671
+  _globals['_ABORTFILERESPONSE']._serialized_start=1673
+  _globals['_ABORTFILERESPONSE']._serialized_end=1692
+  _globals['_UPLOADSERVICE']._serialized_start=1695
+  _globals['_UPLOADSERVICE']._serialized_end=2132
 # @@protoc_insertion_point(module_scope)

@@ -8,7 +8,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class OpenFileRequest(_message.Message):
-    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes", "more_uris", "sends_checksums", "first_part_checksums")
+    __slots__ = ("job", "attempt", "uri", "parts_to_sign", "content_type", "part_bytes", "data_planes", "more_uris", "sends_checksums", "first_part_checksums", "parallel_parts")
     JOB_FIELD_NUMBER: _ClassVar[int]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     URI_FIELD_NUMBER: _ClassVar[int]
@@ -19,6 +19,7 @@ class OpenFileRequest(_message.Message):
     MORE_URIS_FIELD_NUMBER: _ClassVar[int]
     SENDS_CHECKSUMS_FIELD_NUMBER: _ClassVar[int]
     FIRST_PART_CHECKSUMS_FIELD_NUMBER: _ClassVar[int]
+    PARALLEL_PARTS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     attempt: _common_pb2.TaskAttemptRef
     uri: str
@@ -29,7 +30,8 @@ class OpenFileRequest(_message.Message):
     more_uris: _containers.RepeatedScalarFieldContainer[str]
     sends_checksums: bool
     first_part_checksums: _containers.RepeatedCompositeFieldContainer[_common_pb2.PartChecksum]
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ..., more_uris: _Optional[_Iterable[str]] = ..., sends_checksums: bool = ..., first_part_checksums: _Optional[_Iterable[_Union[_common_pb2.PartChecksum, _Mapping]]] = ...) -> None: ...
+    parallel_parts: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., attempt: _Optional[_Union[_common_pb2.TaskAttemptRef, _Mapping]] = ..., uri: _Optional[str] = ..., parts_to_sign: _Optional[int] = ..., content_type: _Optional[str] = ..., part_bytes: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[_admin_service_pb2.DataPlane, str]]] = ..., more_uris: _Optional[_Iterable[str]] = ..., sends_checksums: bool = ..., first_part_checksums: _Optional[_Iterable[_Union[_common_pb2.PartChecksum, _Mapping]]] = ..., parallel_parts: bool = ...) -> None: ...
 
 class OpenFileResponse(_message.Message):
     __slots__ = ("file", "signed_parts", "more")

@@ -17,6 +17,7 @@ export interface OpenFileRequest {
   'moreUris'?: (string)[];
   'sendsChecksums'?: (boolean);
   'firstPartChecksums'?: (_commitbridge_v1_PartChecksum)[];
+  'parallelParts'?: (boolean);
 }
 
 export interface OpenFileRequest__Output {
@@ -30,4 +31,5 @@ export interface OpenFileRequest__Output {
   'moreUris': (string)[];
   'sendsChecksums': (boolean);
   'firstPartChecksums': (_commitbridge_v1_PartChecksum__Output)[];
+  'parallelParts': (boolean);
 }

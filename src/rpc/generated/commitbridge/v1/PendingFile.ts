@@ -11,6 +11,7 @@ export interface PendingFile {
   'partBytes'?: (number | string | Long);
   'streamed'?: (boolean);
   'partChecksum'?: (_commitbridge_v1_ChecksumAlgorithm);
+  'parallelParts'?: (boolean);
 }
 
 export interface PendingFile__Output {
@@ -21,4 +22,5 @@ export interface PendingFile__Output {
   'partBytes': (string);
   'streamed': (boolean);
   'partChecksum': (_commitbridge_v1_ChecksumAlgorithm__Output);
+  'parallelParts': (boolean);
 }
