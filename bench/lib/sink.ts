@@ -6,11 +6,22 @@ import { ManagedChild, type S3Access } from '../../test/support/servers/index.js
 import { runTool } from '../../test/support/servers/run-tool.js';
 import { buildPrograms } from './programs.js';
 import { median } from './report.js';
+import { noDelay } from './store-profiles.js';
 
 export interface SinkSettings {
   latency_ms: number;
   /** The standard deviation of the latency's logarithm. The latency is log-normal, with `latency_ms` as its median. */
   sigma: number;
+  /** The rates of one upload request, of all together, and of a copy, in 10⁶ bytes per second. 0 means no limit. */
+  request_mb_s: number;
+  link_mb_s: number;
+  copy_mb_s: number;
+  /** A Complete takes effect after a median of `complete_ms`, plus `complete_part_ms` for each of its parts. */
+  complete_ms: number;
+  complete_part_ms: number;
+  /** The share of the parts whose response comes `stall_ms` late. */
+  stall_share: number;
+  stall_ms: number;
   /** The network's round trip. It is added to each request, and twice to each new HTTPS connection. */
   round_trip_ms: number;
   /** How long a lookup takes in a process that has loaded `bench/network/preload.mjs`. */
@@ -163,7 +174,7 @@ export class Sink {
 
   /** Measures the sink's maximum requests per second. This resets its latency and rate limits to 0. */
   async ceiling(concurrency: number): Promise<number> {
-    await this.set({ latency_ms: 0, sigma: 0, writes_per_second: 0, reads_per_second: 0 });
+    await this.set({ ...noDelay, writes_per_second: 0, reads_per_second: 0 });
     const args = ['-endpoint', this.access.endpoint, '-concurrency', String(concurrency)];
     const said = await runTool(this.ceilingProgram, args, { purpose: 'the benchmark' });
     return (JSON.parse(said) as { requests_per_s: number }).requests_per_s;

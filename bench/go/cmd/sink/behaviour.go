@@ -26,6 +26,7 @@ var isWrite = map[string]bool{
 
 // settings are what a benchmark may change while the sink runs.
 type settings struct {
+	speed
 	// LatencyMs is the delay before each response.
 	LatencyMs float64 `json:"latency_ms"`
 	// Sigma is the standard deviation of the latency's logarithm. LatencyMs is then the median.
@@ -83,16 +84,9 @@ func (b *behaviour) end(kind string) {
 	}
 }
 
-// delay waits as long as the store would take.
-func (b *behaviour) delay(since time.Time) {
-	s := b.settings.Load()
-	ms := s.LatencyMs
-	if s.Sigma > 0 {
-		ms *= math.Exp(rand.NormFloat64() * s.Sigma)
-	}
-	if rest := milliseconds(ms+s.RoundTripMs) - time.Since(since); rest > 0 {
-		time.Sleep(rest)
-	}
+// spread returns a random time with this median.
+func (s *settings) spread(medianMs float64) float64 {
+	return medianMs * math.Exp(rand.NormFloat64()*s.Sigma)
 }
 
 // admits reports whether the rate limit of the key's prefix allows another request now.

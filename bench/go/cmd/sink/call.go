@@ -26,13 +26,19 @@ type call struct {
 	key    string
 	query  url.Values
 	// listed is the number of keys and prefixes in the response.
-	listed int
+	listed   int
+	settings *settings
+	upload   pacedBody
+	// worked is the time that the store has spent on this request, apart from its body and its latency.
+	worked time.Duration
 }
 
-func newCall(w http.ResponseWriter, r *http.Request, s *store) *call {
+func newCall(w http.ResponseWriter, r *http.Request, s *store, settings *settings) *call {
 	path := strings.TrimPrefix(r.URL.Path, "/")
 	bucket, key, _ := strings.Cut(path, "/")
-	c := &call{w: w, r: r, store: s, path: path, bucket: bucket, key: key}
+	c := &call{w: w, r: r, store: s, path: path, bucket: bucket, key: key, settings: settings}
+	now := time.Now()
+	c.upload = pacedBody{body: r.Body, speed: &settings.speed, started: now, due: now}
 	if r.URL.RawQuery != "" {
 		c.query = r.URL.Query()
 	}
@@ -82,10 +88,21 @@ func (c *call) kindOf() string {
 	return "other"
 }
 
-// run applies the request immediately and returns a function that sends the response.
+func (c *call) work(duration time.Duration) {
+	c.worked += duration
+	time.Sleep(duration)
+}
+
+// delay waits until the response is due.
+func (c *call) delay() {
+	latency := milliseconds(c.settings.spread(c.settings.LatencyMs) + c.settings.RoundTripMs)
+	time.Sleep(time.Until(c.upload.due.Add(c.worked + latency)))
+}
+
+// run applies the request and returns a function that sends the response.
 func (c *call) run() func() {
 	if c.kind == "complete" || c.kind == "put" || c.kind == "copy" || c.kind == "delete" {
-		changes.note(c.key)
+		defer changes.note(c.key)
 	}
 	switch c.kind {
 	case "initiate":
@@ -148,6 +165,7 @@ func (c *call) part() func() {
 	u.mu.Lock()
 	u.size[number] = n
 	u.mu.Unlock()
+	c.work(c.settings.stallTime())
 	c.w.Header().Set("ETag", etagOf(nil, n))
 	return c.status(http.StatusOK)
 }
@@ -158,7 +176,9 @@ func (c *call) complete() func() {
 	if u == nil {
 		return c.failing(http.StatusNotFound, "NoSuchUpload")
 	}
-	o, code := c.store.complete(u, strings.Count(string(body), "<Part>"), c.r.Header)
+	parts := strings.Count(string(body), "<Part>")
+	c.work(c.settings.completeTime(parts))
+	o, code := c.store.complete(u, parts, c.r.Header)
 	if code != 0 {
 		return c.failing(code, map[int]string{404: "NoSuchUpload", 412: "PreconditionFailed"}[code])
 	}
@@ -189,6 +209,7 @@ func (c *call) copy() func() {
 	if source == nil {
 		return c.failing(http.StatusNotFound, "NoSuchKey")
 	}
+	c.work(transferTime(source.size, c.settings.CopyMBs))
 	o := *source
 	o.key, o.modified = c.path, time.Now()
 	_ = c.store.put(&o, http.Header{})
@@ -309,12 +330,12 @@ func (c *call) meta() map[string]string {
 // body returns the request's payload, with any aws-chunked framing removed.
 func (c *call) body() io.Reader {
 	if !strings.HasPrefix(c.r.Header.Get("X-Amz-Content-Sha256"), "STREAMING-") {
-		return c.r.Body
+		return &c.upload
 	}
-	return &chunks{in: bufio.NewReaderSize(c.r.Body, 64<<10)}
+	return &chunks{in: bufio.NewReaderSize(&c.upload, 64<<10)}
 }
 
-func (c *call) drain() { _, _ = io.Copy(io.Discard, c.r.Body) }
+func (c *call) drain() { _, _ = io.Copy(io.Discard, &c.upload) }
 
 type chunks struct {
 	in   *bufio.Reader

@@ -41,18 +41,18 @@ func main() {
 			return
 		}
 		started := time.Now()
-		call := newCall(w, r, s)
+		call := newCall(w, r, s, b.settings.Load())
 		b.begin(call.kind)
 		defer b.end(call.kind)
 		if !b.admits(call.kind, call.path) {
 			call.drain()
-			b.delay(started)
+			call.delay()
 			call.fail(http.StatusServiceUnavailable, "SlowDown")
 			return
 		}
 		answer := call.run()
 		b.listed.Add(int64(call.listed))
-		b.delay(started)
+		call.delay()
 		if b.settings.Load().Trace {
 			b.trace.add(call, started)
 		}

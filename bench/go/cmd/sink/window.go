@@ -7,7 +7,7 @@ import (
 )
 
 // window is the time from the first to the last write or deletion of a Parquet file. During that time, a reader sees
-// part of a job.
+// part of a job. Readers skip directories such as _temporary, so their files do not count.
 type window struct {
 	// Both are in Unix microseconds, and 0 until a file changes.
 	first, last atomic.Int64
@@ -18,7 +18,7 @@ type window struct {
 var changes window
 
 func (w *window) note(key string) {
-	if strings.HasSuffix(key, ".parquet") {
+	if strings.HasSuffix(key, ".parquet") && !strings.Contains(key, "/_") {
 		now, connections := time.Now().UnixMicro(), network.connections.Load()
 		if w.first.CompareAndSwap(0, now) {
 			w.connectionsAtFirst.Store(connections)
