@@ -45,7 +45,7 @@ it.each([
   [{ parallelParts: true, partBytes: 5 * mebibyte }, false, [5, 5, 5, 5, 5, 5]],
   [{ parallelParts: true, dataPlanes: ['DATA_PLANE_STREAM' as const] }, false, [8, 8, 8, 8, 8, 8]],
 ])('with the default sizes, OpenFile reports whether it follows %o', async (wishes, isParallel, sizes) => {
-  const job = (await new S3Scene(await startDouble(), {}, { upload: { partSize: '8MiB' } }).serve())();
+  const job = (await new S3Scene(await startDouble()).serve())();
   await job.setup();
   const ids = { job: job.ref, attempt: job.attempt(0).ref };
   const opened = await job.client.openFile({
