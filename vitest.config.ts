@@ -21,6 +21,7 @@ function project(name: string, include: string[], exclude: string[] = []) {
       include,
       exclude,
       isolate: !sharing.has(name),
+      setupFiles: sharing.has(name) ? ['test/support/shared-worker.ts'] : [],
       testTimeout: patient,
       hookTimeout: patient,
       expect: { poll: { timeout: pollingMs, interval: 20 } },

@@ -15,6 +15,7 @@ import {
 } from '../../support/memory-daemon/index.js';
 import { smallParts } from '../../support/memory-daemon/memory-daemon.js';
 import { append, replace, SharedTable } from '../../support/memory-daemon/shared-table.js';
+import { gate } from '../gates.js';
 
 const uri = `s3a://${bucket}/t`;
 let memory: MemoryObjectStore;
@@ -158,14 +159,16 @@ describe('ListCommittedFiles', () => {
 
   it('stops if its caller disconnects', async () => {
     await put(...Array.from({ length: 1_001 }, (_, index) => `t/${index}`));
+    const firstPage = gate();
     reader.faults.watch(({ key }) => {
       if (key !== 't/') return undefined;
       reader.client.cancelCalls();
-      const codes = (): unknown[] => reader.logs.map(({ fields }) => fields['code']);
-      return { hold: 'after', until: expect.poll(codes).toContain('CANCELLED') };
+      return { hold: 'after', until: firstPage.opened };
     });
     await expect(listed()).rejects.toThrow(/Cancelled/);
-    await reader.drain();
+    await expect.poll(() => reader.logs.map(({ fields }) => fields['code'])).toContain('CANCELLED');
+    firstPage.open();
+    await reader.faults.quiet();
     expect(reader.faults.calls.filter(({ key }) => key === 't/')).toHaveLength(1);
   });
 
