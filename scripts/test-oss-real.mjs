@@ -22,7 +22,7 @@ const needed = [
 const missing = needed.filter((name) => (process.env[name] ?? '') === '');
 if (missing.length > 0) {
   console.error(
-    `test:oss-real did NOT run, because these variables are not set: ${missing.join(', ')}. See CONTRIBUTING.md#tests-on-a-cloud.`,
+    `test:oss-real did NOT run, because these variables are not set: ${missing.join(', ')}. See test/README.md#tests-on-a-cloud.`,
   );
   process.exitCode = 2;
 } else {

@@ -99,7 +99,7 @@ jobs:
           STORE_URI: ${{ secrets.STORE_URI }}
         run: |
           if [[ -z $STORE_CONFIG || -z $STORE_URI ]]; then
-            echo '::error::No store was tested. Add the secrets STORE_CONFIG and STORE_URI, as CONTRIBUTING.md describes.'
+            echo '::error::No store was tested. Add the secrets STORE_CONFIG and STORE_URI, as test/README.md describes.'
             exit 1
           fi
           printenv STORE_CONFIG > "$RUNNER_TEMP/commitbridge.yaml"

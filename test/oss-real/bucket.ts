@@ -63,6 +63,6 @@ export async function cleanUp({ bucket, prefix, options }: RealBucket): Promise<
 function variable(name: string): string {
   const value = process.env[name];
   if (value === undefined || value === '')
-    throw new Error(`${name} is not set: see CONTRIBUTING.md#tests-on-a-cloud`);
+    throw new Error(`${name} is not set: see test/README.md#tests-on-a-cloud`);
   return value;
 }

@@ -1,4 +1,4 @@
-// npm run histories: judges generated histories. See CONTRIBUTING.md.
+// npm run histories: judges generated histories. See test/README.md#generated-histories.
 import { parseArgs } from 'node:util';
 import { testSeed } from '../../../../scripts/lib/seed.mjs';
 import { buildBundle, buildDaemon } from '../../../../scripts/lib/setup.mjs';
