@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Bucket, serve, start } from '../node/lakes.js';
 import { repoRoot } from '../support/servers/index.js';
 import { installPlatformTools } from './tools.js';
@@ -22,19 +22,32 @@ describe('grpcurl, by reflection', () => {
     for (const method of ['CommitJob', 'UploadPart', 'GetServerInfo'])
       expect(stdout).toContain(`rpc ${method} `);
   });
+});
 
-  it('commits a job with the commands of proto/README.md, twice in a row', async () => {
-    const [, commands] = /## A first commit[^]*?```sh\n([^]*?)```/.exec(
-      readFileSync(join(repoRoot, 'proto/README.md'), 'utf8'),
-    )!;
-    const env = { PATH, DAEMON: daemon.address, TABLE: bucket.newTable() };
-    for (let run = 0; run < 2; run++) {
-      const result = await start('bash', ['-euo', 'pipefail', '-c', commands!], env).result;
-      expect(result).toMatchObject({ code: 0, stderr: '' });
-      expect(await bucket.read(env.TABLE)).toMatchObject({
-        'hello.txt': 'hello',
-        _SUCCESS: expect.any(String) as string,
-      });
-    }
-  });
+/** Runs the commands twice in a row, and returns the log of their daemon. */
+async function commitWith(commands: string): Promise<string> {
+  const daemon = await serve('s3://lake/', bucket.env);
+  onTestFinished(async () => void (await daemon.stop()));
+  const env = { PATH, DAEMON: daemon.address, TABLE: bucket.newTable() };
+  for (let run = 0; run < 2; run++) {
+    const result = await start('bash', ['-euo', 'pipefail', '-c', commands], env).result;
+    expect(result).toMatchObject({ code: 0, stderr: '' });
+    expect(await bucket.read(env.TABLE)).toMatchObject({
+      'hello.txt': 'hello',
+      _SUCCESS: expect.any(String) as string,
+    });
+  }
+  return (await daemon.stop()).stderr;
+}
+
+const textOf = (file: string): string => readFileSync(join(repoRoot, file), 'utf8');
+const noChecksums = 'uploads parts without checksums';
+
+it('the commands of proto/README.md commit a job, without a warning about their client', async () => {
+  const [, commands] = /## A first commit[^]*?```sh\n([^]*?)```/.exec(textOf('proto/README.md'))!;
+  expect(await commitWith(commands!)).not.toContain(noChecksums);
+});
+
+it('the released commands, which upload with curl, still commit a job', async () => {
+  expect(await commitWith(textOf('test/golden/examples/502ea4e/grpcurl.sh'))).toContain(noChecksums);
 });

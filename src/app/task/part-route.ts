@@ -22,7 +22,7 @@ export interface PartRoute {
 }
 
 const uncheckedWarning =
-  'an older client uploads parts without checksums, so the store cannot detect damage in transit; upgrade the client, or set roots[].dataPlane to stream';
+  'a client uploads parts without checksums, so the store cannot detect damage in transit; upgrade an older client, set sends_checksums in a client of your own, or set roots[].dataPlane to stream';
 const unsignedWarning = msg`the store requires checksums, and an older client can send only unsigned ones, which AWS rejects; upgrade the client, or allow DATA_PLANE_STREAM${inHadoop.dataPlane}`;
 const warnedRoots = new WeakSet<Root>();
 
