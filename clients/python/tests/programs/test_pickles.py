@@ -14,15 +14,16 @@ from servers import REPOSITORY
 
 import commitbridge
 
-RELEASE = "26ca31e1"
+RELEASES = {"0.2.0": "26ca31e1", "0.3.0": "75e23d6a"}
 PROGRAM = Path(__file__).parents[1] / "mixed_releases.py"
 
 
+@pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize("upgraded", ["driver", "worker"])
 def test_a_driver_and_a_worker_cooperate_if_only_one_is_upgraded(
-    upgraded: str, lake: Lake, destination: str, tmp_path: Path
+    upgraded: str, release: str, lake: Lake, destination: str, tmp_path: Path
 ) -> None:
-    archive = ["git", "archive", f"{RELEASE}:clients/python/src"]
+    archive = ["git", "archive", f"{RELEASES[release]}:clients/python/src"]
     source = subprocess.check_output(archive, cwd=REPOSITORY)
     subprocess.run(["tar", "xf", "-"], input=source, cwd=tmp_path, check=True)
     current = Path(commitbridge.__file__).parents[1]

@@ -79,3 +79,34 @@ def test_the_released_airflow_task_publishes_only_in_its_first_try(tmp_path: Pat
     for _ in range(2):
         run_task(dag, "monday")
         assert list(files_in(tmp_path / "orders").values()) == [b"id,total\n1,9.90\n"]
+
+
+def test_the_released_overwrite_and_keyed_append_add_one_file_each(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    exec((EXAMPLES / "293e3c4/readme.py").read_text(), {})
+    for example in 2 * ["1b1bfd3/python-overwrite.py", "1b1bfd3/python-key.py"]:
+        exec((EXAMPLES / example).read_text(), {"commitbridge": commitbridge})
+    days = sorted(Path(file).parent.name for file in files_in(tmp_path / "events"))
+    assert days == ["day=1", "day=2", "day=3"]
+
+
+def test_the_released_polars_sink_publishes_only_its_first_run(tmp_path: Path) -> None:
+    program = (EXAMPLES / "26ca31e/python-polars.py").read_text()
+    for number in (1, 2):
+        frame = polars.LazyFrame({"day": [1], "number": [number]})
+        exec(program.replace("s3://lake", str(tmp_path)), {"frame": frame})
+        assert pyarrow.dataset.dataset(tmp_path / "events").to_table()["number"].to_pylist() == [1]
+
+
+def test_the_released_compaction_merges_the_files_of_its_partition(tmp_path: Path) -> None:
+    partition = tmp_path / "events/day=1"
+    partition.mkdir(parents=True)
+    for number in (1, 2):
+        pd.DataFrame({"number": [number]}).to_parquet(partition / f"{number}.parquet")
+    program = (EXAMPLES / "75e23d6/python-compact.py").read_text()
+    for _ in range(2):
+        exec(program.replace("s3://lake", str(tmp_path)), {})
+        (merged,) = partition.iterdir()
+        assert sorted(pd.read_parquet(merged)["number"]) == [1, 2]
