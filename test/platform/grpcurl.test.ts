@@ -27,7 +27,9 @@ describe('grpcurl, by reflection', () => {
 /** Runs the commands twice in a row, and returns the log of their daemon. */
 async function commitWith(commands: string): Promise<string> {
   const daemon = await serve('s3://lake/', bucket.env);
-  onTestFinished(async () => void (await daemon.stop()));
+  onTestFinished(async () => {
+    await daemon.stop();
+  });
   const env = { PATH, DAEMON: daemon.address, TABLE: bucket.newTable() };
   for (let run = 0; run < 2; run++) {
     const result = await start('bash', ['-euo', 'pipefail', '-c', commands], env).result;
