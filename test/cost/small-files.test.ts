@@ -23,9 +23,10 @@ const bucket = 'cost';
 const constantBounds = {
   /**
    * These cover the success marker (a HEAD at setup, a HEAD at commit and a PUT), the LIST for existing keys,
-   * the S3A requests of Spark's driver, and the probe upload before a daemon's first job in a root.
+   * the HEAD for a file with the destination's name at setup and at commit, the S3A requests of Spark's
+   * driver, and the probe upload before a daemon's first job in a root.
    */
-  data: { put: 1, head: 4, list: 3, initiate: 1, part: 1, abort: 1 },
+  data: { put: 1, head: 5, list: 3, initiate: 1, part: 1, abort: 1 },
   /**
    * PUTs: job.json, the plan, the decision, and the outcome twice. GETs: job.json, the decision and the
    * outcome, before and after each write-once record. LISTs: the task records and the ledger. One batch

@@ -8,5 +8,5 @@ export type DecisionContext = PublicationContext & TaskRecordsContext;
 /** What the checks of a job's file names need to know of it. A dry run has no job. */
 export interface Writer {
   readonly destination: StoreUri;
-  readonly record: Pick<JobRecord, 'options' | 'principal' | 'removals' | 'destinationWasNew'>;
+  readonly record: Pick<JobRecord, 'options' | 'principal' | 'removals'>;
 }

@@ -24,10 +24,11 @@ import { passGates, waitInQueue } from './wait-in-queue.js';
 import { finishComparison, withoutKeptDirectories } from './compare-reads.js';
 import { judgeConflicts } from './conflicts.js';
 import type { DecisionContext } from './context.js';
+import { hasNewFileAtDestination, refuseFileAtDestination } from './file-at-destination.js';
 import { findWinners, type Winners } from './find-winners.js';
 import { planDirectories } from './needed-directories.js';
 import { refuseDirectories, refuseObstacles } from './obstacles.js';
-import { chooseTrialUpload, findOverwrites, refuseOverwrites } from './overwrites.js';
+import { chooseTrialUpload, findOverwrites, refuseOverlappingRun, refuseOverwrites } from './overwrites.js';
 import { checkPartitionSpellings } from './partition-spellings.js';
 import { PlanWriter, type Affected } from './plan-writer.js';
 
@@ -202,11 +203,14 @@ async function judge(
   const judged = judgeConflicts(ctx, job, keys, comparison);
   // In mode `fail`, await this check first. It may fail quickly, and the next can cost one request per key.
   if (job.record.options.conflictMode === 'fail') await judged;
-  const [{ blockers, deletedFiles, warnings, ...conflicts }, found, spellings] = await allDone(
+  const [{ blockers, deletedFiles, warnings, ...conflicts }, found, spellings, isHidden] = await allDone(
     judged,
     findOverwrites(ctx, keys),
     checkPartitionSpellings(ctx, job, keys),
+    hasNewFileAtDestination(job),
   );
+  if (isHidden) refuseFileAtDestination(job, conflicts.deletions, found);
+  refuseOverlappingRun(job, found, winners.sets.added);
   refuseOverwrites(job, [...found.keys()].sort());
   if (comparison !== undefined) await finishComparison(ctx, job, keys, comparison, found);
   const deletions = withoutKeptDirectories(conflicts.deletions, comparison?.keptIn ?? []);

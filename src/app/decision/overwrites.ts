@@ -2,6 +2,7 @@ import { inHadoop, settings } from '../../core/text/advice.js';
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError, msg } from '../../core/errors.js';
 import { commitbridgeIdName, uriOf, type PendingFile } from '../../core/records/attempt-record.js';
+import type { Change } from '../../core/records/change-record.js';
 import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { latestStart, startOfObject, startOfUpload } from '../../core/uploads/upload-order.js';
 import { parseUri } from '../../core/uri.js';
@@ -25,6 +26,29 @@ export async function findOverwrites(ctx: DecisionContext, outputs: OutputKeys):
   return overwritten;
 }
 
+/**
+ * Rejects a job whose destination was new if it would overwrite a data file. An empty file may replace an
+ * empty one, because jobs that write through MultipleOutputs each leave an empty `part-r-00000`.
+ */
+export function refuseOverlappingRun(
+  { record, destination }: Job,
+  overwritten: Overwritten,
+  added: Iterable<Change>,
+): void {
+  const isGuarded = record.destinationWasNew === true && overwritten.size > 0;
+  for (const change of isGuarded ? added : []) {
+    if (!('add' in change)) continue;
+    const file = parseUri(change.add, 'uri');
+    const existing = overwritten.get(uriOf(file));
+    if (existing === undefined || !isDataFile(destination.key, file.key)) continue;
+    if (existing.sizeBytes === 0 && change.size === 0) continue;
+    throw new CommitterError(
+      'DESTINATION_EXISTS',
+      `another job has written ${uriOf(file)} since this job found its output directory new. The job was probably submitted twice. This run has published nothing, and the other job's files are unchanged. To replace them, delete the directory and run the job again. If both jobs are meant to write to this directory, give their files different names`,
+    );
+  }
+}
+
 /** Rejects forbidden overwrites, including those outside the conflict scope and those of hidden files. */
 export function refuseOverwrites({ record, destination }: Writer, overwrites: readonly string[]): void {
   const isNamed = (uri: string): boolean => isDataFile(destination.key, parseUri(uri, 'uri').key);
@@ -33,13 +57,6 @@ export function refuseOverwrites({ record, destination }: Writer, overwrites: re
     throw new CommitterError(
       'DESTINATION_EXISTS',
       msg`${named} already exists, and overwriting it would show new rows to readers of the old manifest. With ${settings.publishManifest} every job must use unique file names${inHadoop.uniqueNames}`,
-    );
-  }
-  const taken = record.destinationWasNew === true ? overwrites.find(isNamed) : undefined;
-  if (taken !== undefined) {
-    throw new CommitterError(
-      'DESTINATION_EXISTS',
-      `another job has written ${taken} since this job found its output directory new. The job was probably submitted twice. This run has published nothing, and the other job's files are unchanged. To replace them, delete the directory and run the job again`,
     );
   }
   const [first] = overwrites;

@@ -31,7 +31,6 @@ import { Predecessors } from '../repair/repair-first.js';
 import { applyDeletions, type DeletionAnswer } from '../reruns/apply-deletions.js';
 import { checkRerun } from '../reruns/check-rerun.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
-import { headFile } from '../support/heads.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { recoverSkippedTasks } from '../task/skipped-tasks.js';
 import { chooseRecordMode } from '../task-records/modes.js';
@@ -39,7 +38,7 @@ import { checkConflictPaths, checkReplaceHidden } from './check-conflict-options
 import type { RerunAnswer } from './commit-job.js';
 import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
-import { isNewDestination } from './new-destination.js';
+import { appendsToFile, isNewDestination, wasNoFile } from './new-destination.js';
 import { checkEarly, refuseUnwritable } from './refuse-unwritable.js';
 import { endPredecessors } from './repair-destination.js';
 import { supersedeEarlierAttempts } from './supersede-earlier-attempts.js';
@@ -97,13 +96,14 @@ export async function setupJob(
   const destination = formatUri(address.destination);
   const findMarker = async (): Promise<ObjectHead | undefined> =>
     mayPublishNothing(options) ? undefined : root.store.head(markerOf({ destination }));
-  const [known, isOntoFile, { predecessors, leases }, checks, earlyMarker, isNew] = await allDone(
+  const [known, isOntoFile, { predecessors, leases }, checks, earlyMarker, isNew, isNoFile] = await allDone(
     listAttempts(attempt),
     appendsToFile(root, address.destination, input.options),
     Predecessors.find(ctx, newcomer),
     jobAttempt === 0 ? checkEarly(ctx, root, address.destination, options) : undefined,
     jobAttempt === 0 ? deferFailure(findMarker()) : findMarker,
     isNewDestination(attempt, address.destination, options, input.overlapGuard),
+    wasNoFile(attempt, address.destination, options),
   );
   refuseUnfitStaging(root);
   // Check the destination only on a job's first SetupJob. The commit handles anything that appears later.
@@ -148,6 +148,7 @@ export async function setupJob(
     committedBy,
     writeName,
     destinationWasNew: isNew ? true : undefined,
+    destinationWasNoFile: isNoFile ? true : undefined,
     deletingStatements: key === undefined ? undefined : deletingStatements,
     manifestScheme: input.options.publishManifest && schemeOf(input.job.destination),
     description: input.description,
@@ -224,14 +225,6 @@ export async function previewSetup(
     undefined,
   );
   return rerunAnswerOf({ committedBy });
-}
-
-/**
- * Only an append checks for a file at the destination. At commit, `replace` deletes such a file and `fail`
- * rejects it.
- */
-async function appendsToFile({ store }: Root, uri: StoreUri, { conflictMode }: JobOptions): Promise<boolean> {
-  return conflictMode === 'append' && (await headFile(store, uri)) !== undefined;
 }
 
 function refuseUnfitDestination(root: Root, uri: StoreUri, options: JobOptions, isOntoFile: boolean): void {

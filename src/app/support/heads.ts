@@ -56,7 +56,7 @@ export async function hasListedEtag(
   return isCurrent && sameEtag(listed.etag, etag);
 }
 
-async function findListed(
+export async function findListed(
   store: FencedStore,
   object: ObjectRef,
   call?: CallOptions,

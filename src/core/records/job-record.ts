@@ -96,6 +96,11 @@ export interface JobRecord {
    * `retention`, this has no format number of its own.
    */
   readonly destinationWasNew?: true | undefined;
+  /**
+   * No file had the destination's name at the first SetupJob. It is set only if the conflict mode covers some
+   * partitions or paths, because such a job is not refused for that file. Older daemons ignore it.
+   */
+  readonly destinationWasNoFile?: true | undefined;
   /** The directories of the deleting statements before a job with a key. Older daemons ignore it. */
   readonly deletingStatements?: readonly string[] | undefined;
   /** Set by AddRemovals. A cached record may lack the latest ones. */
@@ -143,6 +148,7 @@ const fields = z.object({
   description: z.string(),
   createdAt: z.string(),
   destinationWasNew: z.literal(true).optional(),
+  destinationWasNoFile: z.literal(true).optional(),
   retention: z.object({ automaticGc: z.boolean(), ttlMs: z.number() }).optional(),
   writerProtection: storeProtection
     .extend({ roots: z.array(storeProtection.extend({ uri: z.string() })).optional() })

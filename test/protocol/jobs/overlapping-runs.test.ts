@@ -92,6 +92,21 @@ describe('a job whose destination was new', () => {
     await expectEnd(daemon, late, { a: 'a', b: 'b', 'nested/a': 'b', _index: 'b' });
   });
 
+  it('commits next to a job with other partitions if both have an empty part file', async () => {
+    const late = await start({ 'day=2/a': 'late', p0: '' });
+    await publish({ 'day=1/a': 'early', p0: '' });
+    await late.commit();
+    await expectEnd(daemon, late, { 'day=1/a': 'early', 'day=2/a': 'late', p0: '' });
+  });
+
+  it.each([
+    ['', 'early'],
+    ['late', ''],
+  ])('is refused if it would write "%s" over "%s"', async (own, other) => {
+    const late = await start({ p0: '', p1: own });
+    await expectRefusal(late, await publish({ p0: '', p1: other }), { p0: '', p1: other });
+  });
+
   it('commits after a run that was aborted, and after one that was never ended', async () => {
     await (await start({ p0: 'aborted' })).abort();
     await start({ p0: 'killed' });

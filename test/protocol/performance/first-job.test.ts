@@ -64,9 +64,9 @@ it('`publish` waits for these rounds before its first upload', async () => {
 });
 
 it.each([
-  { job: 't', days: 0, rounds: 6, requests: 44 },
-  { job: 't', days: 1, rounds: 6, requests: 44 },
-  { job: 'db/t', days: 1, rounds: 6, requests: 45 },
+  { job: 't', days: 0, rounds: 6, requests: 45 },
+  { job: 't', days: 1, rounds: 6, requests: 45 },
+  { job: 'db/t', days: 1, rounds: 6, requests: 46 },
   // This job also tests the right to delete, and deletes the old marker.
   { job: 'old --mode overwrite', days: 1, rounds: 7, requests: 46 },
 ])('`publish` to $job after $days days has $rounds such rounds and $requests requests', async (expected) => {

@@ -309,6 +309,11 @@ const formats: Readonly<Record<string, Format>> = {
     encodeJobRecord,
     decodeJobRecord as never,
   ),
+  'job-no-file-at-destination.json': format(
+    { ...job, destinationWasNoFile: true } as const,
+    encodeJobRecord,
+    decodeJobRecord as never,
+  ),
   'job-retention.json': format(
     { ...job, retention: { automaticGc: false, ttlMs: 604_800_000 } },
     encodeJobRecord,
