@@ -5,6 +5,7 @@ import type { ClosedFileRef } from '../app/task/commit-task.js';
 import type { Partitions } from '../core/destination/partitions.js';
 import type { FileChanges } from '../core/job/file-changes.js';
 import type { JobOptions } from '../core/records/job-record.js';
+import type { PartBody } from '../ports/part-body.js';
 
 /**
  * The protocol's calls, answered by an engine in this process or by a daemon. Each method makes one try and
@@ -106,6 +107,8 @@ export interface Upload {
   readonly partBytes: number;
   /** The parts pass through the memory of a daemon, which other clients share. */
   readonly isThroughDaemon?: boolean;
+  /** `sendPart` takes a lazy body. */
+  readonly takesLazyParts: boolean;
   /** Returns the part's ETag. The part is protected by a checksum on its way to the store. */
-  sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string>;
+  sendPart(partNumber: number, body: PartBody, signal: AbortSignal): Promise<string>;
 }

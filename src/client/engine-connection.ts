@@ -15,13 +15,14 @@ import { abortTask } from '../app/task/abort-task.js';
 import { TaskCommit } from '../app/task/commit-task.js';
 import { openFile } from '../app/task/open-file.js';
 import { setupTask } from '../app/task/setup-task.js';
-import { uploadPart } from '../app/task/upload-part.js';
+import { uploadLazyPart, uploadPart } from '../app/task/upload-part.js';
 import { isDataObject } from '../core/destination/data-objects.js';
 import type { Partitions } from '../core/destination/partitions.js';
 import { isCommitterError } from '../core/errors.js';
 import type { Wording } from '../core/text/message.js';
 import { parseUri } from '../core/uri.js';
 import { isStoreError } from '../ports/object-store.js';
+import { isLazy } from '../ports/part-body.js';
 import type { Connection, FileRequest, TaskRef, Upload } from './connection.js';
 import { emitWarnings, engineFailure, failure, messageOf } from './errors.js';
 import { withoutDaemon } from './wording.js';
@@ -94,12 +95,14 @@ async function openUpload(ctx: AppContext, call: Call, task: TaskRef, request: F
   return {
     file,
     partBytes: signedParts[0]?.sizeBytes ?? request.partBytes,
+    takesLazyParts: ctx.roots.storeOf(parseUri(file.uri, 'uri')).capabilities.lazyParts === true,
     sendPart: (partNumber, body, signal) =>
       call(request.uri, async () => {
+        const part = { file, partNumber, sizeBytes: body.byteLength, signal, ...task };
+        if (isLazy(body)) return (await uploadLazyPart(ctx, part, body, principal)).etag;
         const pieces = [body];
         const read = async (): Promise<Uint8Array | undefined> => pieces.pop();
-        const part = { file, partNumber, sizeBytes: body.length, read, signal, ...task };
-        return (await uploadPart(ctx, part, principal)).etag;
+        return (await uploadPart(ctx, { read, ...part }, principal)).etag;
       }),
   };
 }

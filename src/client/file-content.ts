@@ -1,5 +1,6 @@
 import type { PartRef } from '../app/requests/closed-file-ref.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
+import type { LazyBody } from '../ports/part-body.js';
 import type { FileOptions } from './api.js';
 import type { FileRequest, Upload } from './connection.js';
 import { failure } from './errors.js';
@@ -11,6 +12,13 @@ export interface FileOwner {
   openUpload(request: FileRequest): Promise<Upload>;
   /** Returns false if the attempt has no capacity left for an inline file of this size. */
   reserveInline(bytes: number): boolean;
+}
+
+/** The content of a file that can be read more than once, and in any order. */
+export interface LazySource {
+  range(start: number, bytes: number): LazyBody;
+  onAllInFlight(): void;
+  onStored(bytes: number): void;
 }
 
 const mebibyte = 1024 * 1024;
@@ -49,6 +57,35 @@ export class FileContent {
     if (this.#written > (this.#size ?? Infinity)) throw this.#wrongSize();
     if (this.#written > this.#heldBytes) await this.#open();
     await this.#fill(chunk);
+  }
+
+  /**
+   * Uploads the whole file, whose size must be known, without holding its parts in memory. Returns false and
+   * reads nothing if the file is smaller than a part, or if the upload needs its parts in memory.
+   */
+  async sendLazily(source: LazySource): Promise<boolean> {
+    const { session } = this;
+    const size = this.#size ?? 0;
+    if (size < this.#request.partBytes) return false;
+    const upload = await this.#open();
+    if (!upload.takesLazyParts) return false;
+    while (this.#written < size) {
+      const body = source.range(this.#written, Math.min(upload.partBytes, size - this.#written));
+      const sizeBytes = body.byteLength;
+      this.#written += sizeBytes;
+      await this.#startPart(upload, async (partNumber, admitted) => {
+        const etag = await session.lazyParts.send(sizeBytes, () => {
+          session.signal.throwIfAborted();
+          admitted();
+          return upload.sendPart(partNumber, body, session.signal);
+        });
+        source.onStored(sizeBytes);
+        return { partNumber, etag, sizeBytes };
+      });
+    }
+    source.onAllInFlight();
+    await Promise.all(this.#parts);
+    return true;
   }
 
   /** Resolves when the store has all parts. */
@@ -97,22 +134,32 @@ export class FileContent {
     this.#buffer = larger;
   }
 
-  /** Resolves when the part is in flight, not when it is stored. */
-  async #sendBuffer(upload: Upload): Promise<void> {
+  #sendBuffer(upload: Upload): Promise<void> {
     const { session } = this;
-    const partNumber = this.#parts.length + 1;
-    this.#requireParts(partNumber, upload);
     const sizeBytes = this.#buffered;
     const buffer = this.#takeBuffer();
-    await new Promise<void>((admitted) => {
-      const part = session.buffers.whenAdmitted(sizeBytes, upload, async () => {
+    return this.#startPart(upload, (partNumber, admitted) =>
+      session.buffers.whenAdmitted(sizeBytes, upload, async () => {
         admitted();
         const body = buffer.subarray(0, sizeBytes);
         const etag = await session.call(() => upload.sendPart(partNumber, body, session.signal));
         session.buffers.giveBack(buffer);
         return { partNumber, etag, sizeBytes };
-      });
-      this.#parts.push(session.track(part));
+      }),
+    );
+  }
+
+  /** Resolves when the part is in flight, not when it is stored. */
+  async #startPart(
+    upload: Upload,
+    send: (partNumber: number, admitted: () => void) => Promise<PartRef>,
+  ): Promise<void> {
+    const { session } = this;
+    const partNumber = this.#parts.length + 1;
+    this.#requireParts(partNumber, upload);
+    await new Promise<void>((admitted) => {
+      // If the session has failed, the part may end without a try.
+      this.#parts.push(session.track(send(partNumber, admitted).finally(admitted)));
     });
     session.signal.throwIfAborted();
   }

@@ -1,19 +1,24 @@
-import type { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { isCommitterError } from '../core/errors.js';
 import { parseUri, quote } from '../core/uri.js';
 import type { FileOptions, FileWriter } from './api.js';
 import { failure } from './errors.js';
+import type { OutputFile } from './output-file.js';
 import type { Session } from './session.js';
 
 const fileOptions: readonly string[] = ['contentType', 'size', 'partBytes'] satisfies (keyof FileOptions)[];
 
+/** A {@link FileWriter} as `publish` sees it, with the methods of a file that are not public. */
+export interface OutputFiles extends FileWriter {
+  open(path: string, options?: FileOptions): OutputFile;
+}
+
 /** Implements the public methods for files. `open` gets a checked URI and checked options. */
 export function fileWriter(
   session: Session,
-  open: (uri: string, options: FileOptions) => Writable,
-): FileWriter {
-  const openPath = (path: string, options: FileOptions = {}): Writable => {
+  open: (uri: string, options: FileOptions) => OutputFile,
+): OutputFiles {
+  const openPath = (path: string, options: FileOptions = {}): OutputFile => {
     session.refuseLateOutput(`open ${quote(path)}`);
     session.signal.throwIfAborted();
     checkFileOptions(options);

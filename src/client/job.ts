@@ -4,10 +4,10 @@ import { readerPath } from '../core/destination/file-list.js';
 import { noChanges } from '../core/job/file-changes.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { quote } from '../core/uri.js';
-import type { Job, JobOptions, JobWork, Published, Task } from './api.js';
+import type { Job, JobOptions, Published, Task } from './api.js';
 import type { Committed, Connection } from './connection.js';
 import { emitWarnings, failure, hasReason, messageOf, recommendsCommand } from './errors.js';
-import { fileWriter } from './file-writer.js';
+import { fileWriter, type OutputFiles } from './file-writer.js';
 import { conflictModeOf, setupOf, shortened } from './job-options.js';
 import { JobOutput } from './job-output.js';
 import { watchForOtherWriters } from './other-writers.js';
@@ -32,15 +32,13 @@ export interface JobRequest {
   readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
 }
 
+type Work = (job: OutputFiles & Job) => unknown;
+
 /** A job that was not decided publishes nothing, so its abort is not worth a long wait. */
 const undecidedAbortPatienceMs = 10_000;
 
 /** Sets up a job, runs the work, and commits. After any failure it aborts the job. */
-export async function runJobOn(
-  connection: Connection,
-  request: JobRequest,
-  work: JobWork,
-): Promise<Published> {
+export async function runJobOn(connection: Connection, request: JobRequest, work: Work): Promise<Published> {
   const { destination, options } = request;
   const token = `${request.client}-${randomUUID()}`;
   const session = await Session.begin(connection, token, destination, options.signal);
@@ -143,15 +141,11 @@ export function existingData(destination: string, path: string): Error {
 }
 
 /** Returns the task attempts to publish. */
-async function write(
-  session: Session,
-  { options, access }: JobRequest,
-  work: JobWork,
-): Promise<AttemptRef[]> {
+async function write(session: Session, { options, access }: JobRequest, work: Work): Promise<AttemptRef[]> {
   const { token } = session;
   const { destination } = session.job;
   const output = new JobOutput(session);
-  const job: Job = {
+  const job: OutputFiles & Job = {
     token,
     destination,
     ...fileWriter(session, (uri, fileOptions) => output.open(uri, fileOptions)),

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
 import { failure, messageOf } from './errors.js';
-import type { FileContent } from './file-content.js';
+import type { FileContent, LazySource } from './file-content.js';
 import type { Session } from './session.js';
 
 type Callback = (error?: Error | null) => void;
@@ -25,6 +25,18 @@ export class OutputFile extends Writable {
     this.settled = new Promise((resolve) => (this.#settle = resolve));
     // runJob and runTask report the failure, so a stream without a listener need not crash the process.
     this.on('error', () => undefined);
+  }
+
+  /** See {@link FileContent.sendLazily}. The caller must still end the stream. */
+  async sendLazily(source: LazySource): Promise<boolean> {
+    const { signal } = this.session;
+    signal.throwIfAborted();
+    try {
+      return await this.session.track(this.content.sendLazily(source));
+    } catch {
+      // A part that was cancelled does not know why.
+      throw signal.reason;
+    }
   }
 
   override write(chunk: unknown, encoding?: BufferEncoding | Callback, callback?: Callback): boolean {

@@ -15,6 +15,14 @@ const windowMs = 120_000;
 /** After this time, no try starts a new window. */
 const renewalsMs = 3_600_000;
 
+export function isTransient(error: unknown): boolean {
+  // The engine in this process and the PUT of a part report only a reason.
+  return (
+    error instanceof TransientError ||
+    hasReason(error, 'STORE_UNAVAILABLE', 'DRAINING', 'CONCURRENT_OPERATION')
+  );
+}
+
 /** Repeats a call while its failure is transient, with exponential backoff and jitter. */
 export function retry<T>(call: () => Promise<T>, options: RetryOptions = {}): Promise<T> {
   return repeat(call, options, undefined);
@@ -44,13 +52,8 @@ async function repeat<T>(
     try {
       return await call();
     } catch (error) {
+      if (!isTransient(error)) throw error;
       const transient = error instanceof TransientError ? error : undefined;
-      // The engine in this process and the PUT of a part report only a reason.
-      if (
-        transient === undefined &&
-        !hasReason(error, 'STORE_UNAVAILABLE', 'DRAINING', 'CONCURRENT_OPERATION')
-      )
-        throw error;
       const nowMs = performance.now();
       const continues = ping !== undefined && transient?.isCut === true;
       const wasLong = transient !== undefined && nowMs - tryMs > windowMs;

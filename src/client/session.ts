@@ -3,6 +3,7 @@ import type { JobRef } from '../app/records/job-directory.js';
 import type { Connection, Limits } from './connection.js';
 import { watchForEarlyExit } from './early-exit.js';
 import { failure } from './errors.js';
+import { LazyParts } from './lazy-parts.js';
 import { PartBuffers } from './part-buffers.js';
 import { retry } from './retry.js';
 
@@ -15,6 +16,7 @@ const firstPatienceMs = 5_000;
  */
 export class Session {
   readonly buffers = new PartBuffers();
+  readonly lazyParts = new LazyParts(this.buffers, (send) => this.call(send));
   readonly #failed = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
   #hasEnded = false;

@@ -12,6 +12,7 @@ import type {
   UploadPage,
   UploadPageOptions,
 } from './listings.js';
+import type { PartBody } from './part-body.js';
 import type { StoreCapabilities } from './store-capabilities.js';
 import type {
   CallOptions,
@@ -67,9 +68,10 @@ export interface ObjectStore {
 
   /**
    * Uploads one part, replacing any earlier part with that number. Fails with `no-such-upload` if the upload
-   * has ended. The caller may overwrite `body` after the call has succeeded.
+   * has ended. The caller may overwrite `body` after the call has succeeded. A lazy body needs
+   * {@link StoreCapabilities.lazyParts}.
    */
-  uploadPart(upload: UploadRef, partNumber: number, body: Uint8Array, call?: CallOptions): Promise<PartInfo>;
+  uploadPart(upload: UploadRef, partNumber: number, body: PartBody, call?: CallOptions): Promise<PartInfo>;
 
   /**
    * Atomically makes the parts visible as one object. The result's ETag is empty if the store sends none. An

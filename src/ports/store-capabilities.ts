@@ -57,6 +57,8 @@ export interface StoreCapabilities {
    * abort does not. They also create the file's real directories, and keep them from being removed.
    */
   readonly partsAtFinalName?: true;
+  /** `uploadPart` takes a `LazyBody`, and never holds all of it in memory. */
+  readonly lazyParts?: true;
   /** A repeated Complete of a completed upload succeeds. */
   readonly idempotentComplete: boolean;
   /** All parts except the last must have the same size. */

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect } from 'vitest';
 import type { PartInfo } from '../../src/ports/object-store.js';
+import { lazyBodyOf } from '../support/lazy-body.js';
 import {
   bytes,
   expectKind,
@@ -84,6 +85,16 @@ export function uploadCalls(t: SuiteContext): void {
       const upload = await open(place()('a'));
       const part = await t.store.uploadPart(upload, 7, bytes('seven'));
       expect(part).toEqual({ partNumber: 7, sizeBytes: 5, etag: expect.stringMatching(/\S/) as string });
+    });
+
+    check('uploadPart: stores a lazy body, or is unsupported without the capability lazyParts', async () => {
+      const object = place()('a');
+      const upload = await open(object);
+      const content = randomBytes(600_000);
+      const sent = t.store.uploadPart(upload, 1, lazyBodyOf(content));
+      if (t.store.capabilities.lazyParts !== true) return expectKind(sent, 'unsupported');
+      await t.store.complete(upload, [await sent], {});
+      expect(content.equals((await read(t.store, object)).body)).toBe(true);
     });
 
     check('uploadPart: no-such-upload after the abort', async () => {

@@ -28,6 +28,7 @@ import {
   type UploadPageOptions,
   type UploadRef,
 } from '../../ports/object-store.js';
+import type { PartBody } from '../../ports/part-body.js';
 import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import { checkComplete, checkKey, checkPartNumber, checkPut } from '../requests/check-request.js';
 import { requireCapability } from '../requests/require-capability.js';
@@ -64,12 +65,7 @@ export class AzureObjectStore implements ObjectStore {
     return this.#uploads.initiate(object, options, call);
   }
 
-  async uploadPart(
-    upload: UploadRef,
-    number: number,
-    body: Uint8Array,
-    call?: CallOptions,
-  ): Promise<PartInfo> {
+  async uploadPart(upload: UploadRef, number: number, body: PartBody, call?: CallOptions): Promise<PartInfo> {
     checkPartNumber(this.capabilities, number);
     return this.#uploads.uploadPart(upload, number, body, call);
   }

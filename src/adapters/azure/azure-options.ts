@@ -47,6 +47,7 @@ export const AZURE_CAPABILITIES: StoreCapabilities = {
   obstacles: 'replacing' as const,
   realDirectories: 'by-bucket',
   partsAtFinalName: true,
+  lazyParts: true,
   equalParts: false,
   partsNeedMd5: false,
   emptyParts: true,

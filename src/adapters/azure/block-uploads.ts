@@ -15,6 +15,7 @@ import {
   type PutResult,
   type UploadRef,
 } from '../../ports/object-store.js';
+import { inMemory, type PartBody } from '../../ports/part-body.js';
 import { signatureSeconds } from '../../core/queue/rules.js';
 import type { HttpAnswer } from '../http/lean-transport.js';
 import { children, optionalText, textOf, xmlOf } from '../rest/rest-answers.js';
@@ -71,12 +72,7 @@ export class BlockUploads {
     return uploadId;
   }
 
-  async uploadPart(
-    upload: UploadRef,
-    number: number,
-    body: Uint8Array,
-    call?: CallOptions,
-  ): Promise<PartInfo> {
+  async uploadPart(upload: UploadRef, number: number, body: PartBody, call?: CallOptions): Promise<PartInfo> {
     // A block that follows an abort is left behind, so the check comes after the wait for the hash.
     const md5 = await hashPart('md5', body);
     await this.#requireOpen(upload, call);
@@ -233,7 +229,7 @@ export class BlockUploads {
     const signed = await connection.presign(toSign, signatureSeconds);
     return (headers) =>
       connection
-        .sendPresigned('PUT', { ...signed, headers: whole(headers) }, request.body, call?.signal)
+        .sendPresigned('PUT', { ...signed, headers: whole(headers) }, inMemory(request.body), call?.signal)
         .catch((error: unknown) => {
           // Allow 2 s of slack, because both the signature and the estimate of the store's time are rounded
           // to seconds.

@@ -31,6 +31,7 @@ import type {
   UploadPageOptions,
   UploadRef,
 } from '../../ports/object-store.js';
+import type { PartBody } from '../../ports/part-body.js';
 
 /** The kinds of store requests. Metrics and request counts use these names. */
 export type RequestKind =
@@ -87,7 +88,7 @@ export abstract class InterceptedStore implements ObjectStore {
     return this.through('initiate', object, call, (at) => this.inner.initiate(object, options, at));
   }
 
-  uploadPart(upload: UploadRef, partNumber: number, body: Uint8Array, call?: CallOptions): Promise<PartInfo> {
+  uploadPart(upload: UploadRef, partNumber: number, body: PartBody, call?: CallOptions): Promise<PartInfo> {
     const send: Send<PartInfo> = (at) => this.inner.uploadPart(upload, partNumber, body, at);
     return this.through('part', upload, call, send, body.byteLength);
   }

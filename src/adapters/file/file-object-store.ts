@@ -31,6 +31,7 @@ import {
   type UploadPageOptions,
   type UploadRef,
 } from '../../ports/object-store.js';
+import { inMemory, type PartBody } from '../../ports/part-body.js';
 import {
   checkComplete,
   checkDelete,
@@ -91,14 +92,9 @@ export class FileObjectStore implements ObjectStore {
     return this.#write(object, call, () => this.#uploads.initiate(object, options));
   }
 
-  async uploadPart(
-    upload: UploadRef,
-    number: number,
-    body: Uint8Array,
-    call?: CallOptions,
-  ): Promise<PartInfo> {
+  async uploadPart(upload: UploadRef, number: number, body: PartBody, call?: CallOptions): Promise<PartInfo> {
     checkPartNumber(this.capabilities, number);
-    return this.#write(upload, call, () => this.#uploads.uploadPart(upload, number, body));
+    return this.#write(upload, call, () => this.#uploads.uploadPart(upload, number, inMemory(body)));
   }
 
   async complete(

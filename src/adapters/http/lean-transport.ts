@@ -20,6 +20,7 @@ export interface TransportOptions extends SocketOptions {
 }
 
 export interface Transport {
+  readonly sendsLazyBodies?: true;
   /** @throws StoreError if no complete response arrives. */
   send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer>;
   /**
@@ -35,6 +36,7 @@ export interface Transport {
  * SDK. It sets no request deadlines, because TimeoutStore does that.
  */
 export class LeanTransport implements Transport {
+  readonly sendsLazyBodies = true;
   private readonly pools = new Map<string, Http1Pool>();
   private isClosed = false;
 

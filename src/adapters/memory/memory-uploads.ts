@@ -15,6 +15,7 @@ import type {
   UploadPageOptions,
   UploadRef,
 } from '../../ports/object-store.js';
+import { inMemory, type PartBody } from '../../ports/part-body.js';
 import { decodeContinuation, encodeContinuation } from '../requests/continuation.js';
 import { checkKey, checkPartNumber } from '../requests/check-request.js';
 import { checksumHeaders } from '../requests/checksum-headers.js';
@@ -62,10 +63,10 @@ export abstract class MemoryUploads extends MemoryState {
   async uploadPart(
     ref: UploadRef,
     partNumber: number,
-    body: Uint8Array,
+    body: PartBody,
     call?: CallOptions,
   ): Promise<PartInfo> {
-    const copy = Uint8Array.from(body);
+    const copy = Uint8Array.from(inMemory(body));
     // The upload must be open when the request arrives. After this check, an abort may run before the part is
     // stored.
     await this.effect(call, () => {

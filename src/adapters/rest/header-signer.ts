@@ -1,4 +1,5 @@
 import { createHmac, hash } from 'node:crypto';
+import { inMemory, type PartBody } from '../../ports/part-body.js';
 import { encodeKey, encodeQuery, type Query } from '../http/url-encoding.js';
 
 export interface SigningCredentials {
@@ -14,7 +15,7 @@ export interface RequestToSign {
   readonly query: Query;
   /** The headers to sign. Their names must be in lower case, and they must include `host`. */
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array | undefined;
+  readonly body?: PartBody | undefined;
 }
 
 /** AWS and Google use the same signature algorithm with different names. */
@@ -54,7 +55,7 @@ export class HeaderSigner {
     request: RequestToSign,
     credentials: SigningCredentials,
     atMs: number,
-    payload = request.body === undefined ? hashOfNothing : hash('sha256', request.body),
+    payload = request.body === undefined ? hashOfNothing : hash('sha256', inMemory(request.body)),
   ): Record<string, string> {
     const { time, scope } = this.scopeAt(atMs);
     const { method, path, query } = request;

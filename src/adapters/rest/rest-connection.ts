@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import { StoreError, type CompletedPart, type PreparedRequest } from '../../ports/object-store.js';
+import type { PartBody } from '../../ports/part-body.js';
 import { LeanTransport, type HttpAnswer, type HttpRequest } from '../http/lean-transport.js';
 import type { Transport, TransportOptions } from '../http/lean-transport.js';
 import { StoreTime } from '../http/store-time.js';
@@ -26,7 +27,7 @@ export interface RestRequest {
   readonly jsonPath?: string;
   readonly query?: Query | undefined;
   readonly headers?: Headers;
-  readonly body?: Uint8Array | undefined;
+  readonly body?: PartBody | undefined;
   /** The content of an XML `body`, for an SDK that writes the XML itself. */
   readonly completion?: readonly CompletedPart[] | undefined;
   readonly deletion?: Deletion | undefined;
@@ -95,6 +96,10 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     this.time = new StoreTime(clock);
     this.requests = newTransport();
     this.parts = newTransport();
+  }
+
+  get sendsLazyBodies(): boolean {
+    return this.parts.sendsLazyBodies === true;
   }
 
   /** Sends a request. An error response is thrown as a {@link StoreError}, unless `isExpected` accepts it. */

@@ -29,6 +29,7 @@ import {
   type UploadPageOptions,
   type UploadRef,
 } from '../../ports/object-store.js';
+import type { PartBody } from '../../ports/part-body.js';
 import type { HttpAnswer } from '../http/lean-transport.js';
 import { elementOf } from '../http/xml-text.js';
 import {
@@ -61,13 +62,15 @@ const MAX_PART_URL_SECONDS = 900;
  * requests.
  */
 export abstract class RestObjectStore implements ObjectStore {
+  readonly capabilities: StoreCapabilities;
   readonly #objects: RestObjects;
 
   constructor(
-    readonly capabilities: StoreCapabilities,
+    capabilities: StoreCapabilities,
     private readonly dialect: Dialect,
     private readonly connection: RestConnection,
   ) {
+    this.capabilities = connection.sendsLazyBodies ? { lazyParts: true, ...capabilities } : capabilities;
     this.#objects = new RestObjects(dialect, {
       send: this.send.bind(this),
       list: this.list.bind(this),
@@ -85,7 +88,7 @@ export abstract class RestObjectStore implements ObjectStore {
   async uploadPart(
     upload: UploadRef,
     partNumber: number,
-    body: Uint8Array,
+    body: PartBody,
     call?: CallOptions,
   ): Promise<PartInfo> {
     checkPartNumber(this.capabilities, partNumber);

@@ -1,6 +1,7 @@
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import type { Clock } from '../../ports/clock.js';
 import type { CallOptions, PreparedRequest } from '../../ports/object-store.js';
+import type { PartBody } from '../../ports/part-body.js';
 import { CredentialsTransport } from '../credentials/credentials-transport.js';
 import { TemporaryCredentials } from '../credentials/temporary-credentials.js';
 import { FileCredentials } from '../credentials/watched-credentials.js';
@@ -185,6 +186,6 @@ function providerOf(
 }
 
 /** TLS protects the bytes of a part already, and hashing them for the signature would double the CPU time. */
-async function payloadOfPart(origin: string, body: Uint8Array): Promise<string> {
+async function payloadOfPart(origin: string, body: PartBody): Promise<string> {
   return origin.startsWith('https:') ? UNSIGNED : (await hashPart('sha256', body)).toString('hex');
 }

@@ -21,6 +21,7 @@ import {
 import { storeKey } from '../../core/text/advice.js';
 import { msg } from '../../core/text/message.js';
 import { StoreError } from '../../ports/object-store.js';
+import { inMemory } from '../../ports/part-body.js';
 import { quotedEtag } from '../rest/complete-xml.js';
 import type { RestRequest } from '../rest/rest-connection.js';
 import { isSubresource, operationOf, type Operation } from './operation.js';
@@ -96,7 +97,7 @@ export function commandOf(request: RestRequest): AwsCommand {
   const input: Record<string, unknown> = {
     Bucket: bucket,
     Key: key,
-    Body: body,
+    Body: inMemory(body),
     Metadata,
     MultipartUpload: completion && {
       Parts: completion.map(({ partNumber, etag }) => ({ PartNumber: partNumber, ETag: quotedEtag(etag) })),

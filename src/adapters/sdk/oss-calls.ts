@@ -1,5 +1,6 @@
 import type OSS from 'ali-oss';
 import { StoreError } from '../../ports/object-store.js';
+import { inMemory } from '../../ports/part-body.js';
 import { withContentType } from '../oss/oss-signer.js';
 import { quotedEtag } from '../rest/complete-xml.js';
 import type { RestRequest } from '../rest/rest-connection.js';
@@ -7,7 +8,8 @@ import { isSubresource, operationOf } from './operation.js';
 
 /** Expresses a request as a call of ali-oss, which then chooses the URL, the headers and the XML body. */
 export function callOss(client: OSS, request: RestRequest): Promise<unknown> {
-  const { bucket, key = '', body = new Uint8Array(), completion: parts = [], deletion } = request;
+  const { bucket, key = '', completion: parts = [], deletion } = request;
+  const body = inMemory(request.body) ?? new Uint8Array();
   const { uploadId = '', partNumber } = request.query ?? {};
   const query = Object.fromEntries(
     Object.entries(request.query ?? {}).filter(([name]) => !isSubresource(name)),

@@ -2,6 +2,7 @@ import type { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
+import { inMemory } from '../../ports/part-body.js';
 import { pieceBytes } from '../http/http1/connection.js';
 import type { OnHead } from '../http/http1/http.js';
 import { ClientClosed } from '../http/http1/pool.js';
@@ -88,10 +89,10 @@ function streamed({ body, ...request }: HttpRequest, signal: CallSignal | undefi
   const pieces = new Readable({
     read() {
       signal?.progressed?.();
-      const piece = body.subarray(sent, (sent += pieceBytes));
+      const piece = inMemory(body).subarray(sent, (sent += pieceBytes));
       this.push(piece.length > 0 ? piece : null);
     },
   });
-  const headers = { ...request.headers, 'content-length': String(body.length) };
+  const headers = { ...request.headers, 'content-length': String(body.byteLength) };
   return { ...request, headers, body: pieces };
 }

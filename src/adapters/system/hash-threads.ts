@@ -1,6 +1,7 @@
-import { hash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { isLazy, piecesOf, type PartBody } from '../../ports/part-body.js';
 
 type Algorithm = 'md5' | 'sha256';
 
@@ -27,22 +28,37 @@ const waiting: (() => void)[] = [];
 let calls = 0;
 
 /** Hashes a part without blocking the main thread. Node's own asynchronous hashing has no MD5. */
-export async function hashPart(algorithm: Algorithm, body: Uint8Array): Promise<Buffer> {
-  if (body.length < leastBytes) return hash(algorithm, body, 'buffer');
+export async function hashPart(algorithm: Algorithm, body: PartBody): Promise<Buffer> {
+  if (body.byteLength < leastBytes) return hashHere(algorithm, body);
   if (calls++ >= maxThreads) await new Promise<void>((proceed) => waiting.push(proceed));
   try {
-    const thread = idle.pop() ?? new HashThread();
-    const digest = await thread.hash(algorithm, body);
-    idle.push(thread);
-    thread.stopIfUnused(() => idle.splice(idle.indexOf(thread), 1));
-    return digest;
+    return await hashInThread(algorithm, body);
   } catch {
-    // Node's permission model or a limit on processes can forbid threads. That must cost only time.
-    return hash(algorithm, body, 'buffer');
+    // Node's permission model or a limit on processes can forbid threads. That must cost only time. If the
+    // body could not be read, this reports that error.
+    return await hashHere(algorithm, body);
   } finally {
     calls--;
     waiting.shift()?.();
   }
+}
+
+async function hashInThread(algorithm: Algorithm, body: PartBody): Promise<Buffer> {
+  const thread = idle.pop() ?? new HashThread();
+  const digest = await thread.hash(algorithm, body).catch((error: unknown) => {
+    thread.stop();
+    throw error;
+  });
+  idle.push(thread);
+  thread.stopIfUnused(() => idle.splice(idle.indexOf(thread), 1));
+  return digest;
+}
+
+async function hashHere(algorithm: Algorithm, body: PartBody): Promise<Buffer> {
+  if (!isLazy(body)) return hash(algorithm, body, 'buffer');
+  const state = createHash(algorithm);
+  for await (const piece of piecesOf(body, leastBytes)) state.update(piece);
+  return state.digest();
 }
 
 /**
@@ -62,15 +78,16 @@ class HashThread {
   });
   #idleTimer: NodeJS.Timeout | undefined;
 
-  async hash(algorithm: Algorithm, body: Uint8Array): Promise<Buffer> {
+  async hash(algorithm: Algorithm, body: PartBody): Promise<Buffer> {
     clearTimeout(this.#idleTimer);
     this.#worker.ref();
     for (let start = 0; ; start += windowBytes) {
-      const piece = body.subarray(start, start + windowBytes);
-      this.#window.set(piece);
+      const piece = this.#window.subarray(0, body.byteLength - start);
+      if (isLazy(body)) await body.read(piece, start);
+      else piece.set(body.subarray(start, start + windowBytes));
       this.#worker.postMessage({ algorithm, bytes: piece.length, isFirst: start === 0 });
       const [digestSoFar] = (await once(this.#worker, 'message')) as [Uint8Array];
-      if (start + piece.length === body.length) return Buffer.from(digestSoFar);
+      if (start + piece.length === body.byteLength) return Buffer.from(digestSoFar);
     }
   }
 
@@ -79,7 +96,11 @@ class HashThread {
     this.#worker.unref();
     this.#idleTimer = setTimeout(() => {
       onStop();
-      void this.#worker.terminate();
+      this.stop();
     }, idleMs).unref();
+  }
+
+  stop(): void {
+    void this.#worker.terminate();
   }
 }

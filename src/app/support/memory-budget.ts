@@ -25,6 +25,11 @@ export class MemoryBudget {
     }
   }
 
+  /** Like {@link run}, but returns a function that frees the bytes. Only its first call has an effect. */
+  reserve(bytes: number): Promise<() => void> {
+    return new Promise((grant) => void this.run(bytes, () => new Promise<void>((release) => grant(release))));
+  }
+
   #admit(): void {
     for (
       let [next] = this.#waiting;

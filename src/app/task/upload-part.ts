@@ -3,6 +3,7 @@ import { CommitterError, msg } from '../../core/errors.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import { isStoreError, type PartInfo } from '../../ports/object-store.js';
+import type { LazyBody, PartBody } from '../../ports/part-body.js';
 import { batchLimits } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
@@ -26,6 +27,8 @@ export interface UploadPartInput {
   readonly signal?: CallSignal;
 }
 
+type PartInput = Omit<UploadPartInput, 'crc32' | 'read'>;
+
 /** Each waiting call has buffered about a megabyte outside the memory budget, so their number is limited. */
 const maxWaiting = 64;
 
@@ -33,29 +36,48 @@ const maxWaiting = 64;
 const maxSilenceMs = 30_000;
 
 /** Uploads a part that a client streams through the daemon. The part is buffered for retries. */
-export async function uploadPart(
+export function uploadPart(ctx: TaskContext, input: UploadPartInput, principal: string): Promise<PartInfo> {
+  return storePart(ctx, input, principal, (send) => {
+    if (ctx.partMemory.waiting >= maxWaiting) {
+      throw new CommitterError(
+        'STORE_UNAVAILABLE',
+        msg`this daemon is overloaded, with ${maxWaiting} streamed parts waiting for memory: run more daemons, or send fewer parts at a time${inHadoop.parallelism}`,
+      );
+    }
+    return ctx.partMemory.run(input.sizeBytes, () =>
+      ctx.partBuffers.use(input.sizeBytes, async (buffer) => {
+        const body = await receive(ctx.clock, input, buffer);
+        verifyCrc32(body, input.crc32, `part ${input.partNumber} of ${input.file.uri}`);
+        return send(body);
+      }),
+    );
+  });
+}
+
+/** Uploads a part that a caller in this process can read again for a retry, and that needs no buffer. */
+export function uploadLazyPart(
   ctx: TaskContext,
-  input: UploadPartInput,
+  input: PartInput,
+  body: LazyBody,
   principal: string,
+): Promise<PartInfo> {
+  return storePart(ctx, input, principal, (send) => send(body));
+}
+
+async function storePart(
+  ctx: TaskContext,
+  input: PartInput,
+  principal: string,
+  withBody: (send: (body: PartBody) => Promise<PartInfo>) => Promise<PartInfo>,
 ): Promise<PartInfo> {
   const attempt = parseAttempt(input.attempt);
   const job = await ctx.jobs.find(input.job, principal);
   const upload = parseFile(ctx.roots, job, attempt, input.file);
   const store = ctx.roots.storeOf(upload);
   refuseOutOfRange(input, store.capabilities.maxParts);
-  if (ctx.partMemory.waiting >= maxWaiting) {
-    throw new CommitterError(
-      'STORE_UNAVAILABLE',
-      msg`this daemon is overloaded, with ${maxWaiting} streamed parts waiting for memory: run more daemons, or send fewer parts at a time${inHadoop.parallelism}`,
-    );
-  }
   try {
-    const part = await ctx.partMemory.run(input.sizeBytes, () =>
-      ctx.partBuffers.use(input.sizeBytes, async (buffer) => {
-        const body = await receive(ctx.clock, input, buffer);
-        verifyCrc32(body, input.crc32, `part ${input.partNumber} of ${input.file.uri}`);
-        return store.uploadPart(upload, input.partNumber, body, input.signal && { signal: input.signal });
-      }),
+    const part = await withBody((body) =>
+      store.uploadPart(upload, input.partNumber, body, input.signal && { signal: input.signal }),
     );
     await noteUpload(ctx, job);
     return part;
@@ -68,7 +90,7 @@ export async function uploadPart(
   }
 }
 
-function refuseOutOfRange({ partNumber, sizeBytes }: UploadPartInput, maxParts: number): void {
+function refuseOutOfRange({ partNumber, sizeBytes }: PartInput, maxParts: number): void {
   if (partNumber < 1 || partNumber > maxParts || !(sizeBytes >= 0)) {
     throw new CommitterError(
       'INVALID_FIELD',

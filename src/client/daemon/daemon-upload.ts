@@ -1,8 +1,9 @@
 import { crc32 } from 'node:zlib';
 import type { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { hashPart } from '../../adapters/system/hash-threads.js';
-import { checksumOf, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
+import { crc32Bytes, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { canonicalScheme, schemeOf } from '../../core/uri.js';
+import { inMemory, piecesOf, type PartBody } from '../../ports/part-body.js';
 import { decodeAlgorithm, encodeAlgorithm } from '../../rpc/checksums.js';
 import type { PartChecksum } from '../../rpc/generated/commitbridge/v1/PartChecksum.js';
 import type { PendingFile__Output } from '../../rpc/generated/commitbridge/v1/PendingFile.js';
@@ -16,6 +17,7 @@ import { putPart } from './put-part.js';
 import { uploadService, wireTask } from './wire.js';
 
 const messageBytes = 256 * 1024;
+const checksumPieceBytes = 256 * 1024;
 /** A 403 may mean that the signature has expired. After this many tries it means that access is denied. */
 const triesOfSignatures = 3;
 
@@ -23,6 +25,7 @@ const triesOfSignatures = 3;
 export class DaemonUpload implements Upload {
   readonly partBytes: number;
   readonly isThroughDaemon: boolean;
+  readonly takesLazyParts: boolean;
   readonly #tries = new Map<number, number>();
   /** OpenFile signs the first part, which saves a call for most files. */
   #first: SignedPart__Output | undefined;
@@ -37,6 +40,7 @@ export class DaemonUpload implements Upload {
   ) {
     this.partBytes = Number(first.sizeBytes);
     this.isThroughDaemon = file.streamed;
+    this.takesLazyParts = !file.streamed;
     // The checksum of the whole file is that of part 1 only if the file fits into that part.
     if (first.url !== '' && wholeBytes <= this.partBytes) this.#first = first;
   }
@@ -71,8 +75,8 @@ export class DaemonUpload implements Upload {
     );
   }
 
-  async sendPart(partNumber: number, body: Uint8Array, signal: AbortSignal): Promise<string> {
-    if (this.isThroughDaemon) return this.#sendThroughDaemon(partNumber, body, signal);
+  async sendPart(partNumber: number, body: PartBody, signal: AbortSignal): Promise<string> {
+    if (this.isThroughDaemon) return this.#sendThroughDaemon(partNumber, inMemory(body), signal);
     const tries = (this.#tries.get(partNumber) ?? 0) + 1;
     this.#tries.set(partNumber, tries);
     const what = `part ${partNumber} of ${this.file.uri}`;
@@ -81,7 +85,7 @@ export class DaemonUpload implements Upload {
   }
 
   /** Each try gets a new signature. */
-  async #sign(partNumber: number, body: Uint8Array): Promise<SignedPart__Output> {
+  async #sign(partNumber: number, body: PartBody): Promise<SignedPart__Output> {
     const first = this.#first;
     if (first?.partNumber === partNumber) {
       this.#first = undefined;
@@ -117,11 +121,17 @@ export class DaemonUpload implements Upload {
 
 async function checksumsOf(
   algorithm: ChecksumAlgorithm | undefined,
-  body: Uint8Array | undefined,
+  body: PartBody | undefined,
 ): Promise<PartChecksum[]> {
   if (algorithm === undefined || body === undefined) return [];
-  const value = algorithm === 'md5' ? await hashPart('md5', body) : checksumOf(algorithm, body).value;
+  const value = algorithm === 'md5' ? await hashPart('md5', body) : crc32Bytes(await crc32Of(body));
   return [{ algorithm: encodeAlgorithm(algorithm), value }];
+}
+
+async function crc32Of(body: PartBody): Promise<number> {
+  let value = 0;
+  for await (const piece of piecesOf(body, checksumPieceBytes)) value = crc32(piece, value);
+  return value;
 }
 
 function* partMessages(header: UploadPartHeader, body: Uint8Array): Generator<UploadPartRequest> {

@@ -2,6 +2,7 @@ import { StallWatch } from '../../adapters/decorators/stall-watch.js';
 import { headerOf, type HttpAnswer, type LeanTransport } from '../../adapters/http/lean-transport.js';
 import { hashPart } from '../../adapters/system/hash-threads.js';
 import { SystemClock } from '../../adapters/system/clock.js';
+import type { PartBody } from '../../ports/part-body.js';
 import type { SignedPart__Output } from '../../rpc/generated/commitbridge/v1/SignedPart.js';
 import { failure, messageOf } from '../errors.js';
 
@@ -29,7 +30,7 @@ export async function putPart(
   http: LeanTransport,
   what: string,
   { url, headers, needsContentMd5 }: SignedPart__Output,
-  body: Uint8Array,
+  body: PartBody,
   { signal, mayBeExpired }: { readonly signal: AbortSignal; readonly mayBeExpired: boolean },
 ): Promise<string> {
   // The URL class would normalize the path, which the signature covers.
@@ -38,7 +39,7 @@ export async function putPart(
   const request = { origin, path, method: 'PUT', headers: { ...headers, ...checksum }, body } as const;
   let answer: HttpAnswer;
   try {
-    answer = await stalls.upload(body.length, { signal }, (call) => http.send(request, call.signal));
+    answer = await stalls.upload(body.byteLength, { signal }, (call) => http.send(request, call.signal));
   } catch (error) {
     throw failure('STORE_UNAVAILABLE', `${what} was not stored at ${origin}: ${messageOf(error)}`);
   }

@@ -15,9 +15,13 @@ export const checksumBytes: Readonly<Record<ChecksumAlgorithm, number>> = { crc3
 
 export function checksumOf(algorithm: ChecksumAlgorithm, body: Uint8Array): PartChecksum {
   if (algorithm === 'md5') return { algorithm, value: hash('md5', body, 'buffer') };
+  return { algorithm, value: crc32Bytes(crc32(body)) };
+}
+
+export function crc32Bytes(crc: number): Uint8Array {
   const value = Buffer.alloc(checksumBytes.crc32);
-  value.writeUInt32BE(crc32(body));
-  return { algorithm, value };
+  value.writeUInt32BE(crc);
+  return value;
 }
 
 /**

@@ -11,6 +11,8 @@ export interface ObservedRequest extends ClassifiedRequest {
   target: string;
   /** The arrival time, in ms since the epoch. */
   at: number;
+  /** The request's Content-Length, if it has one. */
+  bodyBytes?: number;
   /** The server's HTTP status. Undefined until the server responds, or if the request never reached it. */
   status?: number;
   /** How the request ended for the sender. Undefined while it is in flight. */

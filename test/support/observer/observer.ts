@@ -57,6 +57,8 @@ export class Observer extends RequestLog {
     const method = request.method ?? '';
     const target = request.url ?? '';
     const entry = this.enter(classifyRequest(method, target, request.headers), method, target);
+    const length = request.headers['content-length'];
+    if (length !== undefined) entry.bodyBytes = Number(length);
     this.inFlight += 1;
     try {
       entry.outcome = await this.handle(entry, request, response);

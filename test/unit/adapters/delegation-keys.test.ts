@@ -26,7 +26,7 @@ describe.each([
         tokens,
         async ({ body = new Uint8Array() }) => {
           const [start = '', expiry = ''] =
-            Buffer.from(body)
+            Buffer.from(body as Uint8Array)
               .toString()
               .match(/[\d-]+T[\d:]+Z/g) ?? [];
           const tokenEndMs = (await tokens.get()).expiration.getTime() + storeAheadMinutes * minuteMs;

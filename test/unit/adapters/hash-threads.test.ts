@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi, type MockInstanc
 import { hashPart } from '../../../src/adapters/system/hash-threads.js';
 import { S3ObjectStore } from '../../../src/adapters/s3/s3-object-store.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
+import { lazyBodyOf } from '../../support/lazy-body.js';
 import { startScriptedServer } from './scripted-server.js';
 
 const mebibyte = 1024 * 1024;
@@ -44,6 +45,26 @@ it('if a thread dies, its part is still hashed, and the next part gets another t
   expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
   expect(await hashPart('md5', part)).toEqual(digestOf('md5', part));
   expect(new Set(posted.mock.contexts).size).toBe(2);
+});
+
+it('a lazy body gets the digest of its bytes, also without a thread', async () => {
+  posted.mockImplementationOnce(function (this: Worker) {
+    this.postMessage({ algorithm: 'unknown', isFirst: true });
+  });
+
+  for (const size of [3 * mebibyte + 1, 0, 100, 4 * mebibyte, 9 * mebibyte - 1])
+    expect(await hashPart('md5', lazyBodyOf(bytes.subarray(0, size)))).toEqual(
+      digestOf('md5', bytes.subarray(0, size)),
+    );
+});
+
+it('if a lazy body cannot be read, hashPart rejects and its thread does not keep the process alive', async () => {
+  const terminated = vi.spyOn(Worker.prototype, 'terminate');
+  const unreadable = { byteLength: mebibyte, read: () => Promise.reject(new Error('EIO')) };
+
+  await expect(hashPart('md5', unreadable)).rejects.toThrow('EIO');
+
+  expect(terminated).toHaveBeenCalledOnce();
 });
 
 it('an idle thread ends, and is not used again', async () => {

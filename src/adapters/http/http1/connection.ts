@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { isLazy, piecesOf, type LazyBody } from '../../../ports/part-body.js';
 import { AnswerParser } from './answer-parser.js';
 import type { Exchange } from './exchange.js';
 import { afterNextPoll } from './next-poll.js';
@@ -63,6 +64,9 @@ export class Http1Connection {
     const { head, body } = exchange.takeRequest();
     if (body === undefined || body.byteLength === 0) {
       this.socket.write(head, 'latin1');
+    } else if (isLazy(body)) {
+      this.socket.write(head, 'latin1');
+      this.writeLazily(exchange, body).catch((error: unknown) => this.destroy(error as Error));
     } else if (body.byteLength <= maxCopiedBytes) {
       const whole = Buffer.allocUnsafe(head.length + body.byteLength);
       whole.write(head, 'latin1');
@@ -97,6 +101,20 @@ export class Http1Connection {
       exchange.progressed();
       if (this.hasUnwrittenPieces) this.writePieces(exchange, rest.subarray(pieceBytes));
     });
+  }
+
+  private async writeLazily(exchange: Exchange, body: LazyBody): Promise<void> {
+    let leftBytes = body.byteLength;
+    this.hasUnwrittenPieces = leftBytes > 0;
+    for await (const piece of piecesOf(body, pieceBytes)) {
+      // The response or a cancellation may have come during the read.
+      if (exchange.isOver) return;
+      leftBytes -= piece.length;
+      this.hasUnwrittenPieces = leftBytes > 0;
+      const error = await new Promise((written) => this.socket.write(piece, written));
+      if (error instanceof Error) return;
+      exchange.progressed();
+    }
   }
 
   private read(chunk: Buffer): void {

@@ -1,10 +1,11 @@
 import type { CallSignal } from '../../../ports/call-signal.js';
+import type { PartBody } from '../../../ports/part-body.js';
 import type { HttpAnswer, OnHead } from './http.js';
 
 /** A serialized request, ready to be written to a socket. */
 export interface Wire {
   readonly head: string;
-  readonly body: Uint8Array | undefined;
+  readonly body: PartBody | undefined;
 }
 
 /**

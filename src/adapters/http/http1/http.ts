@@ -1,3 +1,5 @@
+import type { PartBody } from '../../../ports/part-body.js';
+
 export interface HttpRequest {
   /** Scheme, host and port. It also supplies the `host` header if `headers` has none. */
   readonly origin: string;
@@ -5,7 +7,7 @@ export interface HttpRequest {
   readonly path: string;
   readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array | undefined;
+  readonly body?: PartBody | undefined;
 }
 
 /** Response headers. Their names are in lower case. */

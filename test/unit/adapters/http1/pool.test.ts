@@ -16,6 +16,7 @@ import {
 } from '../../../../src/adapters/http/http1/pool.js';
 import { SystemClock } from '../../../../src/adapters/system/clock.js';
 import type { Clock } from '../../../../src/ports/clock.js';
+import { lazyBodyOf } from '../../../support/lazy-body.js';
 import { VirtualClock } from '../virtual-clock.js';
 import { startRawServer, type Accepted } from './raw-server.js';
 
@@ -146,31 +147,40 @@ describe('Http1Pool: connections', () => {
     expect((await get('/next')).body.toString()).toBe('/next');
   });
 
-  it('the HTTP pool does not reuse a connection if the server responded before the request body was fully sent', async () => {
-    let connections = 0;
-    const server = createServer((socket) => {
-      const isFirst = connections++ === 0;
-      socket.on('error', () => undefined);
-      socket.once('data', () => {
-        // Stop reading. The kernel's buffers hold far less than the body, so the client cannot finish sending.
-        if (isFirst) socket.pause();
-        socket.write(`HTTP/1.1 ${isFirst ? 403 : 200} -\r\ncontent-length: 0\r\n\r\n`);
+  it.each([
+    ['in memory', (body: Buffer) => body],
+    ['lazy', lazyBodyOf],
+  ])(
+    'the HTTP pool does not reuse a connection if the server responded before the request body was fully sent (%s)',
+    async (_kind, bodyOf) => {
+      let connections = 0;
+      const server = createServer((socket) => {
+        const isFirst = connections++ === 0;
+        socket.on('error', () => undefined);
+        socket.once('data', () => {
+          // Stop reading. The kernel's buffers hold far less than the body, so the client cannot finish sending.
+          if (isFirst) socket.pause();
+          socket.write(`HTTP/1.1 ${isFirst ? 403 : 200} -\r\ncontent-length: 0\r\n\r\n`);
+        });
+        stops.push(() => void socket.destroy());
       });
-      stops.push(() => void socket.destroy());
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const pool = new Http1Pool(origin, { maxSockets: 4, connectTimeoutMs: 5_000 }, new SystemClock());
-    stops.push(
-      () => pool.close(),
-      () => void server.close(),
-    );
-    const request = { origin, path: '/', method: 'PUT', headers: {} } as const;
-    const refused = await pool.send({ ...request, body: Buffer.alloc(64 * 1024 * 1024) }, undefined);
-    expect(refused.status).toBe(403);
-    expect((await pool.send(request, undefined)).status).toBe(200);
-    expect(connections).toBe(2);
-  });
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const pool = new Http1Pool(origin, { maxSockets: 4, connectTimeoutMs: 5_000 }, new SystemClock());
+      stops.push(
+        () => pool.close(),
+        () => void server.close(),
+      );
+      const request = { origin, path: '/', method: 'PUT', headers: {} } as const;
+      const refused = await pool.send(
+        { ...request, body: bodyOf(Buffer.alloc(64 * 1024 * 1024)) },
+        undefined,
+      );
+      expect(refused.status).toBe(403);
+      expect((await pool.send(request, undefined)).status).toBe(200);
+      expect(connections).toBe(2);
+    },
+  );
 });
 
 describe('Http1Pool: requests', () => {
