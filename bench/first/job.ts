@@ -1,4 +1,5 @@
 import type { Sink } from '../lib/sink.js';
+import type { Build } from './builds.js';
 
 export const bucket = 'bench';
 
@@ -8,8 +9,6 @@ export interface Workplace {
   readonly home: string;
   /** The certificate of the sink's HTTPS endpoint. */
   readonly certificate: string;
-  /** The built checkout whose writers are measured. */
-  readonly checkout: string;
 }
 
 export interface Usage {
@@ -26,10 +25,15 @@ export interface Writer {
   readonly write: (directory: string) => Promise<Usage>;
 }
 
+export interface Writers {
+  readonly commitbridge: (build: Build) => Promise<Writer['write']>;
+  /** The peer, and perhaps a writer that commits nothing and so shows the limit. */
+  readonly others: readonly Writer[];
+}
+
 export interface Job {
   readonly title: string;
   /** What each writer must leave in the store at least. Formats differ in their overhead, and some split files. */
   readonly least: { readonly files: number; readonly bytes: number };
-  /** Returns Commitbridge, its peer, and perhaps a writer that commits nothing and so shows the limit. */
-  readonly prepare: (place: Workplace) => Promise<readonly Writer[]>;
+  readonly prepare: (place: Workplace) => Promise<Writers>;
 }

@@ -2,11 +2,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repoRoot } from '../../test/support/servers/index.js';
 import { options } from '../lib/options.js';
 import { median, report, say, withSpread } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
+import { defaultProfile, noDelay, profileOf } from '../lib/store-profiles.js';
 import { drawPhase } from '../lib/timeline.js';
+import { releaseAt, thisCheckout } from './builds.js';
 import { bucket, type Job, type Usage, type Writer } from './job.js';
 import { publishJob } from './publish.js';
 import { pythonJob } from './python.js';
@@ -16,13 +17,22 @@ interface Run extends Usage {
   readonly requests: number;
 }
 
+interface Contender extends Writer {
+  readonly store: string;
+  readonly runs: Run[];
+}
+
 interface Result {
-  readonly writer: string;
-  readonly runs: readonly Run[];
+  /** Commitbridge, its peer, and the limit. */
+  readonly writers: readonly Contender[];
+  /** The release on each of its stores. */
+  readonly release: readonly Contender[];
 }
 
 /** The timeline of a larger job is too long to read. */
 const maxDrawnRequests = 200;
+/** Longer than the gap between two requests of one process. */
+const quietMs = 400;
 const kib = 1024;
 const jobs: Readonly<Record<string, Job>> = {
   'python-many': pythonJob('6 million rows in 300 partitions', 6e6, 300),
@@ -38,13 +48,19 @@ const jobs: Readonly<Record<string, Job>> = {
 const chosen = options({
   jobs: Object.keys(jobs).join(','),
   rounds: 3,
-  'latency-ms': 100,
-  sigma: '0.5',
+  store: defaultProfile,
   /** 1 runs only Commitbridge, and 2 leaves out the limit. */
   writers: 3,
-  checkout: repoRoot,
+  /** The commit of a release that takes turns with this checkout. */
+  release: 'none',
+  /** The release runs on each of these stores. `same` stands for `--store`. */
+  'release-stores': 'same,unlimited',
 });
-const latency = { latency_ms: chosen['latency-ms'], sigma: Number(chosen.sigma) };
+const profile = profileOf(chosen.store);
+const releaseStores = (chosen.release === 'none' ? [] : chosen['release-stores'].split(',')).map((store) =>
+  store === 'same' ? chosen.store : store,
+);
+for (const store of releaseStores) profileOf(store);
 const planned = chosen.jobs.split(',').map((name) => {
   const job = jobs[name];
   if (job === undefined) throw new Error(`--jobs takes ${Object.keys(jobs).join(', ')}, not '${name}'.`);
@@ -57,37 +73,46 @@ const sink = await Sink.start(certificate);
 const timelines: Record<string, readonly string[]> = {};
 let tables = 0;
 try {
-  const results: Record<string, Result[]> = {};
+  const results: Record<string, Result> = {};
   for (const job of planned) results[job.title] = await measure(job);
   for (const [title, lines] of Object.entries(timelines)) say(['', title, ...lines].join('\n'));
   const head = ['job', 'peer', 'write ÷ peer', 'process ÷ peer', 'Commitbridge, s', 'peer, s', 'PyArrow, s'];
   const rows = Object.entries(results).map(([title, each]) => [title, ...cellsOf(each)]);
-  report(chosen.json, [[...head, 'requests', 'peak MB'], ...rows], { ...latency, results, timelines });
+  head.push('requests', 'peak MB', ...releaseStores.map((store) => `write ÷ ${chosen.release} on ${store}`));
+  report(chosen.json, [head, ...rows], { store: chosen.store, ...profile, results, timelines });
 } finally {
   await sink.stop();
   await rm(home, { recursive: true, force: true });
 }
 
-async function measure(job: Job): Promise<Result[]> {
-  const writers = await job.prepare({ sink, home, certificate, checkout: chosen.checkout });
-  const turns = writers.slice(0, chosen.writers).map((writer) => ({ writer, runs: [] as Run[] }));
+async function measure(job: Job): Promise<Result> {
+  const { commitbridge, others } = await job.prepare({ sink, home, certificate });
+  const on = (store: string, writer: Writer): Contender => ({ ...writer, store, runs: [] });
+  const ours = on(chosen.store, { name: 'Commitbridge', write: await commitbridge(thisCheckout) });
+  const writers = [ours, ...others.map((writer) => on(chosen.store, writer))].slice(0, chosen.writers);
+  const release: Contender[] = [];
+  for (const store of releaseStores) {
+    const write = await commitbridge(releaseAt(chosen.release));
+    release.push(on(store, { name: `${chosen.release} on ${store}`, write }));
+  }
   // The bucket has been written to before, with the same settings.
-  await sink.set({ latency_ms: 0, trace: true });
-  await writers[0]?.write(`table-${tables++}`);
-  await sink.set(latency);
+  await sink.set({ ...noDelay, trace: true });
+  for (const { write } of [ours, ...release.slice(0, 1)]) await write(`table-${tables++}`);
+  const turns = [...writers, ...release];
   for (let round = 0; round < chosen.rounds; round++) {
-    for (const { writer, runs } of round % 2 === 0 ? turns : turns.toReversed()) {
-      const { timeline, ...done } = await run(job, writer);
-      say(`${job.title}, ${writer.name}: ${JSON.stringify(done)}`);
-      runs.push(done);
-      if (writer === writers[0] && done.requests <= maxDrawnRequests) timelines[job.title] = timeline;
+    for (const contender of round % 2 === 0 ? turns : turns.toReversed()) {
+      const { timeline, ...done } = await run(job, contender);
+      say(`${job.title}, ${contender.name}: ${JSON.stringify(done)}`);
+      contender.runs.push(done);
+      if (contender === ours && done.requests <= maxDrawnRequests) timelines[job.title] = timeline;
     }
   }
-  return turns.map(({ writer, runs }) => ({ writer: writer.name, runs }));
+  return { writers, release };
 }
 
-async function run({ least }: Job, { name, write }: Writer): Promise<Run & { timeline: string[] }> {
+async function run({ least }: Job, { name, write, store }: Contender): Promise<Run & { timeline: string[] }> {
   const directory = `table-${tables++}`;
+  await sink.set(profileOf(store));
   await sink.forgetCounts();
   const start = Date.now();
   const usage = await write(directory);
@@ -97,25 +122,26 @@ async function run({ least }: Job, { name, write }: Writer): Promise<Run & { tim
   if (files.length < least.files || bytes < least.bytes)
     throw new Error(`${name} stored ${files.length} files and ${bytes} bytes, which is too little.`);
   // A private daemon may outlive its program. Its last requests count, and must not count for the next writer.
-  await sink.quiet(4 * latency.latency_ms);
+  await sink.quiet(quietMs);
   const trace = await sink.trace();
   return { ...usage, requests: trace.length, timeline: drawPhase('process', span, trace) };
 }
 
-function cellsOf([ours, peer, limit]: readonly Result[]): string[] {
-  const all = (result: Result | undefined, figure: keyof Run): number[] =>
+function cellsOf({ writers: [ours, peer, limit], release }: Result): string[] {
+  const all = (result: Contender | undefined, figure: keyof Run): number[] =>
     result?.runs.flatMap((each) => each[figure] ?? []) ?? [];
-  const ratio = (figure: keyof Run): string =>
-    peer === undefined ? '' : (median(all(ours, figure)) / median(all(peer, figure))).toFixed(2);
-  const seconds = (result: Result | undefined): string =>
+  const ratio = (other: Contender | undefined, figure: keyof Run): string =>
+    other === undefined ? '' : (median(all(ours, figure)) / median(all(other, figure))).toFixed(2);
+  const seconds = (result: Contender | undefined): string =>
     result === undefined ? '' : withSpread(median(all(result, 'seconds')), all(result, 'seconds'), 1);
   const peaks = all(ours, 'peak_mb');
   return [
-    peer?.writer ?? '',
-    ratio('seconds'),
-    ratio('process_seconds'),
+    peer?.name ?? '',
+    ratio(peer, 'seconds'),
+    ratio(peer, 'process_seconds'),
     ...[ours, peer, limit].map(seconds),
     String(median(all(ours, 'requests'))),
     peaks.length === 0 ? '' : String(Math.max(...peaks)),
+    ...release.map((each) => ratio(each, 'seconds')),
   ];
 }

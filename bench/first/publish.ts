@@ -12,20 +12,20 @@ export function publishJob(title: string, files: number, fileBytes: number, sche
     least: { files, bytes: files * fileBytes },
     async prepare(place) {
       const s5cmd = join(await installCondaPackage('s5cmd', '2.3.0', 'bench:first'), 's5cmd');
-      const main = join(place.checkout, 'dist/main.js');
       const source = join(place.home, 'source');
       await fill(source, files, randomBytes(fileBytes));
       const { endpoint } = scheme === 'https' ? place.sink.secureAccess : place.sink.access;
       const variables = scheme === 'https' ? { AWS_CA_BUNDLE: place.certificate } : {};
-      const writer = (name: string, command: readonly string[]): Writer => ({
-        name,
-        write: async (directory) =>
-          (await runProcess(place, [...command, `s3://${bucket}/${directory}/`], variables)).usage,
-      });
-      return [
-        writer('Commitbridge', [process.execPath, main, 'publish', '--endpoint-url', endpoint, source]),
-        writer('s5cmd', [s5cmd, '--log', 'error', '--endpoint-url', endpoint, 'cp', `${source}/`]),
-      ];
+      const writer =
+        (...command: string[]): Writer['write'] =>
+        async (directory) =>
+          (await runProcess(place, [...command, `s3://${bucket}/${directory}/`], variables)).usage;
+      const store = ['--endpoint-url', endpoint];
+      return {
+        commitbridge: async (build) =>
+          writer(process.execPath, await build.main(), 'publish', ...store, source),
+        others: [{ name: 's5cmd', write: writer(s5cmd, '--log', 'error', ...store, 'cp', `${source}/`) }],
+      };
     },
   };
 }

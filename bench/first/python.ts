@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { installVenv, repoRoot } from '../../test/support/servers/index.js';
 import { rounded } from '../lib/report.js';
-import { bucket, type Job } from './job.js';
+import { bucket, type Job, type Writer } from './job.js';
 import { runProcess } from './new-process.js';
 
 const program = join(repoRoot, 'clients/python/benchmarks/first_job.py');
@@ -15,18 +15,18 @@ export function pythonJob(title: string, rows: number, partitions: number): Job 
     least: { files: partitions, bytes: rows * doubleBytes },
     async prepare(place) {
       const python = await installVenv('bench-python', requirements, 'the Python writers of bench:first');
-      const variables = {
-        AWS_ENDPOINT_URL: place.sink.access.endpoint,
-        PYTHONPATH: join(place.checkout, '.cache/bench-wheel'),
-      };
-      return ['Commitbridge', 'delta-rs', 'PyArrow'].map((name) => ({
-        name,
-        async write(directory) {
+      const writer =
+        (name: string, PYTHONPATH = ''): Writer['write'] =>
+        async (directory) => {
           const args = [name, `s3://${bucket}/${directory}`, String(rows), String(partitions)];
+          const variables = { AWS_ENDPOINT_URL: place.sink.access.endpoint, PYTHONPATH };
           const { usage, stdout } = await runProcess(place, [python, program, ...args], variables);
           return { ...usage, seconds: rounded(Number(stdout)) };
-        },
-      }));
+        };
+      return {
+        commitbridge: async (build) => writer('Commitbridge', await build.pythonPath()),
+        others: ['delta-rs', 'PyArrow'].map((name) => ({ name, write: writer(name) })),
+      };
     },
   };
 }

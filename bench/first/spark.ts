@@ -1,6 +1,4 @@
-import { join, relative } from 'node:path';
 import { bundleJar } from '../../test/support/java/bundle-jar.js';
-import { repoRoot } from '../../test/support/servers/index.js';
 import { runSpark } from '../../test/support/spark/index.js';
 import { rounded } from '../lib/report.js';
 import { sampleJob } from '../spark/job.js';
@@ -12,33 +10,31 @@ const files = 2;
 export const sparkJob: Job = {
   title: `Spark with the plugin, ${files} files of 1 MiB`,
   least: { files, bytes: files * 2 ** 20 },
-  prepare: async (place) => [
-    application(place, 'Commitbridge', {
-      'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
-      'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/`,
-      'spark.hadoop.commitbridge.daemon.executable': join(place.checkout, 'dist/main.js'),
-    }),
-    application(place, 'default committer', {}),
-  ],
+  prepare: async (place) => ({
+    commitbridge: async (build) =>
+      application(place, await build.jar(), {
+        'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
+        'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/`,
+        'spark.hadoop.commitbridge.daemon.executable': await build.main(),
+      }),
+    others: [{ name: 'default committer', write: application(place, bundleJar, {}) }],
+  }),
 };
 
-function application({ sink, checkout }: Workplace, name: string, conf: Record<string, string>): Writer {
-  return {
-    name,
-    async write(directory) {
-      const started = performance.now();
-      const { exitCode, steps, log } = await runSpark({
-        steps: [sampleJob(files, 1).stepAt(`s3a://${bucket}/${directory}`)],
-        s3: sink.access,
-        bundleJar: join(checkout, relative(repoRoot, bundleJar)),
-        master: 'local[2]',
-        conf,
-      });
-      if (exitCode !== 0) throw new Error(`The application failed:\n${log}`);
-      return {
-        seconds: steps[0]?.wall_s ?? NaN,
-        process_seconds: rounded((performance.now() - started) / 1_000),
-      };
-    },
+function application({ sink }: Workplace, jar: string, conf: Record<string, string>): Writer['write'] {
+  return async (directory) => {
+    const started = performance.now();
+    const { exitCode, steps, log } = await runSpark({
+      steps: [sampleJob(files, 1).stepAt(`s3a://${bucket}/${directory}`)],
+      s3: sink.access,
+      bundleJar: jar,
+      master: 'local[2]',
+      conf,
+    });
+    if (exitCode !== 0) throw new Error(`The application failed:\n${log}`);
+    return {
+      seconds: steps[0]?.wall_s ?? NaN,
+      process_seconds: rounded((performance.now() - started) / 1_000),
+    };
   };
 }

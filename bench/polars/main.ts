@@ -3,11 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { installVenv, repoRoot } from '../../test/support/servers/index.js';
+import { thisCheckout } from '../first/builds.js';
 import { bucket } from '../first/job.js';
 import { runProcess } from '../first/new-process.js';
 import { options } from '../lib/options.js';
 import { report, say } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
+import { defaultProfile, profileOf } from '../lib/store-profiles.js';
 
 interface Run {
   readonly megabytes: number;
@@ -20,22 +22,27 @@ const chosen = options({
   megabytes: '400,4000',
   /** Times are compared with the first writer's. */
   writers: 'Polars,Commitbridge,job.open,delta-rs',
-  'latency-ms': 20,
+  store: defaultProfile,
 });
+const profile = profileOf(chosen.store);
 const program = join(repoRoot, 'clients/python/benchmarks/polars_sink.py');
 const requirements = join(repoRoot, 'bench/first/requirements.txt');
 const python = await installVenv('bench-python', requirements, 'the Python writers of bench:polars');
 const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-polars-'));
 const sink = await Sink.start();
 try {
-  await sink.set({ latency_ms: chosen['latency-ms'] });
+  await sink.set(profile);
   await write('source', '', 0);
   const runs: Run[] = [];
   for (const megabytes of chosen.megabytes.split(',').map(Number)) {
     for (const writer of chosen.writers.split(',')) runs.push(await measure(writer, megabytes));
   }
   const head = ['output, MB', 'writer', 's', 'time ÷ first writer', 'peak MiB', 'peak ÷ first size'];
-  report(chosen.json, [head, ...runs.map((run) => cellsOf(run, runs))], { runs });
+  report(chosen.json, [head, ...runs.map((run) => cellsOf(run, runs))], {
+    store: chosen.store,
+    ...profile,
+    runs,
+  });
 } finally {
   await sink.stop();
   await rm(home, { recursive: true, force: true });
@@ -45,7 +52,7 @@ async function write(writer: string, directory: string, megabytes: number): Prom
   const args = [writer, `s3://${bucket}/${directory}`, join(home, 'source.parquet'), String(megabytes)];
   const variables = {
     AWS_ENDPOINT_URL: sink.access.endpoint,
-    PYTHONPATH: join(repoRoot, '.cache/bench-wheel'),
+    PYTHONPATH: await thisCheckout.pythonPath(),
   };
   return (await runProcess({ sink, home }, [python, program, ...args], variables)).stdout;
 }

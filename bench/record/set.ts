@@ -19,8 +19,12 @@ export const entries: Readonly<Record<string, Entry>> = {
     args: `--peers partitioned,magic --latency-ms 100 --rounds 3 --slots ${4 * availableParallelism()}`,
   },
   mapreduce: { title: 'MapReduce jobs', benchmark: 'mapreduce', args: '' },
-  first: { title: 'The first job of a new process', benchmark: 'first', args: '' },
-  polars: { title: 'A Polars sink', benchmark: 'polars', args: '--writers Polars,Commitbridge,delta-rs' },
+  first: { title: 'The first job of a new process', benchmark: 'first', args: '--rounds 2' },
+  polars: {
+    title: 'A Polars sink',
+    benchmark: 'polars',
+    args: '--writers Polars,Commitbridge,delta-rs --megabytes 200,2000',
+  },
   'same-rows': { title: 'The rows of each committer on a real S3 server', benchmark: 'same-rows', args: '' },
   commit: {
     title: 'Commit of 10,000 files',

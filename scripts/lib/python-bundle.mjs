@@ -7,9 +7,9 @@ import { root } from './setup.mjs';
  * The daemon must already be built.
  * @param {string} bundle the directory to create
  */
-export function bundleDaemon(bundle) {
+export function bundleDaemon(bundle, checkout = root) {
   mkdirSync(bundle);
-  cpSync(join(root, 'package.json'), join(bundle, 'package.json'));
+  cpSync(join(checkout, 'package.json'), join(bundle, 'package.json'));
   const filter = (path) => !path.endsWith('.map');
-  cpSync(join(root, 'dist'), join(bundle, 'dist'), { recursive: true, filter });
+  cpSync(join(checkout, 'dist'), join(bundle, 'dist'), { recursive: true, filter });
 }
