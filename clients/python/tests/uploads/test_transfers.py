@@ -6,8 +6,10 @@ import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from urllib.parse import parse_qsl, urlsplit
 
 import pytest
+from conftest import Lake
 
 import commitbridge
 from commitbridge._connection.client import AttemptClient
@@ -44,6 +46,34 @@ def test_the_size_of_parts_decides_how_many_are_in_flight(size: int, count: int)
     for sent in [transfers.submit(size, waves.send) for _ in range(3 * count)]:
         sent.result()
     assert waves.most == count
+
+
+def test_the_parts_of_one_large_file_fill_the_memory_limit(lake: Lake, destination: str) -> None:
+    """Three parts of 8 MiB and six of 16 MiB fit, and the next one must wait."""
+    in_flight: set[int] = set()
+    peaks: list[tuple[int, int]] = []
+    lock, all_arrived = threading.Lock(), threading.Event()
+
+    def hold(method: str, path: str) -> None:
+        query = dict(parse_qsl(urlsplit(path).query))
+        if "partNumber" not in query:
+            return
+        sizes, number = lake.faults.parts[query["uploadId"]], int(query["partNumber"])
+        with lock:
+            in_flight.add(number)
+            peaks.append((len(in_flight), sum(sizes[each] for each in in_flight) >> 20))
+            if len(in_flight) == 9:
+                all_arrived.set()
+        all_arrived.wait(240)
+        with lock:
+            in_flight.remove(number)
+
+    content = b"0123456" * (21 << 20)
+    with commitbridge.job(destination, success_marker=False) as job:
+        lake.faults.answer = hold
+        job.filesystem.pipe("file", content)
+    assert max(peaks) == (9, 120)
+    assert lake.read(destination) == {"file": content}
 
 
 def test_eight_parts_at_once_pass_through_the_daemon(
