@@ -152,6 +152,32 @@ func TestPartsThatTheStoreRefusesAtFirst(t *testing.T) {
 	}
 }
 
+func TestTenPartsOfALargeFileAreInFlight(t *testing.T) {
+	key, destination := folder(t)
+	lake(t, "watch/"+key+"/file?parts=10")
+	expectPeak(t, key, destination, 145<<20, "parts: 10, MiB: 128")
+}
+
+func TestPartsThatFailedTogetherAreRetriedOneAtATime(t *testing.T) {
+	key, destination := folder(t)
+	lake(t, "throttle/"+key+"/file?parts=4")
+	lake(t, "watch/"+key+"/file?parts=1")
+	expectPeak(t, key, destination, 32<<20, "parts: 1, MiB: 8")
+}
+
+func expectPeak(t *testing.T, key, destination string, bytes int, wanted string) {
+	t.Helper()
+	// The period does not divide a part, so that parts in the wrong order would be noticed.
+	content := strings.Repeat("0123456", bytes/7+1)[:bytes]
+	job := begin(t, destination, nil)
+	write(t, job, "file", content, nil)
+	commit(t, job)
+	if peak := lake(t, "peak/"+key+"/file"); peak != wanted {
+		t.Errorf("the most in flight were %q, not %q", peak, wanted)
+	}
+	expectObjects(t, key, map[string]string{"file": content})
+}
+
 func TestPartThatTheStoreRefusesForGood(t *testing.T) {
 	key, destination := folder(t)
 	lake(t, "refuse/"+key+"/file?status=400&code=EntityTooSmall")

@@ -46,6 +46,9 @@ type upload struct {
 	group *errgroup.Group
 	ctx   context.Context
 
+	// turn is held by the one part that is being retried. See takeTurn.
+	turn *semaphore.Weighted
+
 	mutex  sync.Mutex
 	signed map[int32]*v1.SignedPart
 }
@@ -55,13 +58,16 @@ func openUpload(ctx context.Context, client *attemptClient, uri string, options 
 		Job: client.job, Attempt: client.attempt, Uri: uri,
 		PartsToSign: 1, ContentType: options.ContentType, PartBytes: options.PartBytes,
 		DataPlanes:     []v1.DataPlane{v1.DataPlane_DATA_PLANE_DIRECT, v1.DataPlane_DATA_PLANE_STREAM},
-		SendsChecksums: true, FirstPartChecksums: checksums,
+		SendsChecksums: true, ParallelParts: true, FirstPartChecksums: checksums,
 	})
 	if err != nil {
 		return nil, err
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	u := &upload{client: client, pending: opened.GetFile(), group: group, ctx: ctx, signed: map[int32]*v1.SignedPart{}}
+	u := &upload{
+		client: client, pending: opened.GetFile(), group: group, ctx: ctx,
+		turn: semaphore.NewWeighted(1), signed: map[int32]*v1.SignedPart{},
+	}
 	u.keep(opened.GetSignedParts())
 	return u, nil
 }
@@ -82,6 +88,13 @@ func (u *upload) send(body []byte) error {
 	if err := sending.Acquire(u.ctx, weight); err != nil {
 		return u.orFirst(err)
 	}
+	// A new part would compete with those that are being retried.
+	endTurn, err := u.takeTurn()
+	if err != nil {
+		sending.Release(weight)
+		return u.orFirst(err)
+	}
+	endTurn()
 	part := &v1.UploadedPart{PartNumber: int32(len(u.parts) + 1), SizeBytes: int64(len(body))}
 	u.parts = append(u.parts, part)
 	u.group.Go(func() (err error) {
@@ -90,6 +103,19 @@ func (u *upload) send(body []byte) error {
 		return err
 	})
 	return nil
+}
+
+// takeTurn waits until the parts that failed earlier are stored. Parts that fail together on a slow link or a throttling
+// store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they take no turns: few
+// large parts fit into bytesAtOnce, and a program that sets PartBytes has chosen their number.
+func (u *upload) takeTurn() (end func(), err error) {
+	if !u.pending.GetParallelParts() {
+		return func() {}, nil
+	}
+	if err := u.turn.Acquire(u.ctx, 1); err != nil {
+		return nil, err
+	}
+	return func() { u.turn.Release(1) }, nil
 }
 
 // orFirst returns err, unless a failed part has cancelled ctx. Then it returns that part's error, which is the real
@@ -127,6 +153,12 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 		if refused.isSignatureRejected() {
 			refusals++
 			again = refusals < signatureTries
+		}
+		// The time for retries starts only with the part's turn.
+		if again && waits.failures == 0 {
+			if endTurn, err := u.takeTurn(); err == nil {
+				defer endTurn()
+			}
 		}
 		if !again || !waits.wait(u.ctx, 0) {
 			text := fmt.Sprintf("part %d of %s was not stored: %s", number, u.pending.GetUri(), refused)

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Daemon } from '../support/daemon/daemon.js';
 import { errorBody, Observer, StoreReader, type Hold } from '../support/observer/index.js';
+import { throttleParts, watchParts, type Peak } from '../support/observer/parts-in-flight.js';
 import { patienceMs } from '../support/patience.js';
 import { freePort, repoRoot, startVersityGw } from '../support/servers/index.js';
 
@@ -49,6 +50,7 @@ const daemon = await Daemon.startOnTables({
 });
 
 const holds = new Map<string, Hold>();
+const peaks = new Map<string, Peak>();
 const answers: Record<string, (key: string, query: URLSearchParams) => Promise<string | Buffer | undefined>> =
   {
     /** Lists the keys below a prefix, one per line. */
@@ -79,6 +81,13 @@ const answers: Record<string, (key: string, query: URLSearchParams) => Promise<s
         return { do: 'respond', status: Number(query.get('status')), body: errorBody(code, 'by a test') };
       });
     },
+    /** Rejects the first `parts` parts of an object together. */
+    throttle: async (key, query) => {
+      throttleParts(observer, key, Number(query.get('parts')));
+    },
+    /** Holds an object's parts until `parts` are in flight. `peak` returns the most that were, and their size. */
+    watch: async (key, query) => void peaks.set(key, watchParts(observer, key, Number(query.get('parts')))),
+    peak: async (key) => `parts: ${peaks.get(key)!.parts}, MiB: ${peaks.get(key)!.mebibytes}`,
     /** Withholds the response to the next PUT of an object. `held` waits for that PUT, and `release` lets it go on. */
     hold: async (key) => void holds.set(key, observer.holdAfter({ kind: 'put', key })),
     held: async (key) => (await holds.get(key)!.held).key,

@@ -206,7 +206,7 @@ impl AttemptClient {
             part_bytes,
             more_uris: Vec::new(),
             sends_checksums: true,
-            parallel_parts: false,
+            parallel_parts: true,
             first_part_checksums: Vec::from_iter(whole.and_then(|bytes| checksum_to_sign(self.part_checksum, bytes))),
         };
         let opened: OpenFileResponse =

@@ -24,9 +24,9 @@ const BUFFER_BYTES: usize = 1 << 20;
 #[derive(Clone, Debug, Default)]
 pub struct FileOptions {
     pub content_type: String,
-    /// The size of the upload's parts. An open file buffers one part. With 0, parts start at 8 MiB and grow to 64 MiB
-    /// and more, so that a file can have any length. Set a smaller size to save memory with many open files. The file
-    /// is then limited to the store's maximum number of parts (10,000 on S3).
+    /// The size of the upload's parts. An open file buffers one part. With 0, parts have 8 MiB at first, then 16 MiB,
+    /// and more after gigabytes, so that a file can have any length. Set a smaller size to save memory with many open
+    /// files. The file is then limited to the store's maximum number of parts (10,000 on S3).
     pub part_bytes: u64,
 }
 

@@ -7,7 +7,7 @@ use std::{
 use bytes::Bytes;
 use tokio::{
     io::{AsyncRead, AsyncReadExt},
-    sync::Mutex,
+    sync::{Mutex, MutexGuard},
     task::{JoinError, JoinSet},
 };
 
@@ -63,6 +63,8 @@ pub(crate) async fn receive(
         let is_last = part.len() < size;
         if !part.is_empty() || number == 1 {
             let permit = reserve(part.len(), upload.pending.streamed).await;
+            // A new part would compete with those that are being retried.
+            drop(upload.take_turn().await?);
             let upload = upload.clone();
             sending.spawn(async move {
                 let _permit = permit;
@@ -84,11 +86,15 @@ pub(crate) fn ended(error: &JoinError) -> Error {
     Error::new(format!("the file's upload was cancelled or panicked: {error}"))
 }
 
+type Turn<'a> = MutexGuard<'a, Option<Error>>;
+
 /// The multipart upload of one file.
 struct Upload {
     client: Arc<AttemptClient>,
     pending: PendingFile,
     signed: Mutex<HashMap<i32, SignedPart>>,
+    /// Held by the one part that is being retried. If that part fails for good, it leaves its error here.
+    turn: Mutex<Option<Error>>,
 }
 
 impl Upload {
@@ -102,7 +108,18 @@ impl Upload {
         // The checksum of the whole file is that of part 1 only if the file fits into that part.
         first.retain(|part| whole.is_none_or(|whole| whole.len() as i64 <= part.size_bytes));
         let signed = first.into_iter().map(|part| (part.part_number, part)).collect();
-        Ok(Self { client, pending, signed: Mutex::new(signed) })
+        Ok(Self { client, pending, signed: Mutex::new(signed), turn: Mutex::new(None) })
+    }
+
+    /// Waits until the parts that failed earlier have ended. Parts that fail together on a slow link or a throttling
+    /// store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they take no
+    /// turns: few large parts are in flight anyway, and a program that sets `part_bytes` has chosen their number.
+    async fn take_turn(&self) -> Result<Option<Turn<'_>>, Error> {
+        if !self.pending.parallel_parts {
+            return Ok(None);
+        }
+        let turn = self.turn.lock().await;
+        turn.clone().map_or(Ok(Some(turn)), Err)
     }
 
     /// Uploads one part, with retries.
@@ -110,6 +127,20 @@ impl Upload {
         if self.pending.streamed {
             return self.client.upload_part(&self.pending, number, body).await;
         }
+        let mut turn = None;
+        let stored = self.put_with_retries(number, body, &mut turn).await;
+        if let (Err(error), Some(mut turn)) = (&stored, turn) {
+            *turn = Some(error.clone());
+        }
+        stored
+    }
+
+    async fn put_with_retries<'a>(
+        &'a self,
+        number: i32,
+        body: Bytes,
+        turn: &mut Option<Turn<'a>>,
+    ) -> Result<UploadedPart, Error> {
         let mut waits = Backoff::new(PATIENCE);
         let mut refusals = 0;
         let mut known = self.known(number).await.filter(|part| !part.url.is_empty() && !is_expiring(part));
@@ -126,6 +157,10 @@ impl Upload {
             };
             refusals += u32::from(refusal.is_signature_rejected());
             let again = if refusal.is_signature_rejected() { refusals < SIGNATURE_TRIES } else { refusal.may_repeat() };
+            // The time for retries starts only with the part's turn.
+            if again && turn.is_none() {
+                *turn = self.take_turn().await?;
+            }
             if !again || !waits.wait(Duration::ZERO).await {
                 let text = format!("part {number} of {} was not stored: {}", self.pending.uri, refusal.text);
                 return Err(Error::new(text));

@@ -105,6 +105,29 @@ async fn parts_that_the_store_refuses_at_first() {
 }
 
 #[tokio::test]
+async fn ten_parts_of_a_large_file_are_in_flight() {
+    ask("watch/in-flight/file?parts=10");
+    assert_eq!(peak_of_upload("in-flight", 145 << 20).await, "parts: 10, MiB: 128");
+}
+
+#[tokio::test]
+async fn parts_that_failed_together_are_retried_one_at_a_time() {
+    ask("throttle/throttled/file?parts=4");
+    ask("watch/throttled/file?parts=1");
+    assert_eq!(peak_of_upload("throttled", 32 << 20).await, "parts: 1, MiB: 8");
+}
+
+async fn peak_of_upload(folder: &str, bytes: usize) -> String {
+    // The period does not divide a part, so that parts in the wrong order would be noticed.
+    let content = &"0123456".repeat(bytes / 7 + 1)[..bytes];
+    let job = begin(folder).await;
+    write(&job, "file", content, FileOptions::default()).await.unwrap();
+    job.commit().await.unwrap();
+    assert!(objects(folder) == one("file", content));
+    ask(&format!("peak/{folder}/file"))
+}
+
+#[tokio::test]
 async fn a_part_that_the_store_refuses_for_good() {
     ask("refuse/refused/file?status=400&code=EntityTooSmall");
     let job = begin("refused").await;
