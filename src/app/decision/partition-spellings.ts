@@ -94,7 +94,8 @@ class Table {
     for (let path of partitions) {
       while (path !== '') {
         path = parentKey(path);
-        this.#partitions.set(decodedName(path), (this.#partitions.get(decodedName(path)) ?? 0) + 1);
+        const name = decodedName(path);
+        this.#partitions.set(name, (this.#partitions.get(name) ?? 0) + 1);
       }
     }
     const { files, directories } = removedUris(job.destination, job.record.removals);

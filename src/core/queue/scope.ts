@@ -16,6 +16,8 @@ const maxDirectories = 1_000;
  */
 export class Scope implements Iterable<ScopeDirectory> {
   readonly #directories = new Map<string, ScopeDirectory>();
+  /** Only a parent whose key has one of these lengths can be a directory with its subdirectories. */
+  readonly #treeLengths = new Set<number>();
 
   constructor(directories: Iterable<ScopeDirectory> = []) {
     for (const directory of directories) this.add(directory);
@@ -28,6 +30,7 @@ export class Scope implements Iterable<ScopeDirectory> {
   add({ uri, isShallow }: ScopeDirectory): void {
     if (this.#includes({ uri, isShallow })) return;
     this.#directories.set(formatUri(uri), { uri, isShallow });
+    if (!isShallow) this.#treeLengths.add(uri.key.length);
     if (this.#directories.size > maxDirectories) this.#mergeDeepest();
   }
 
@@ -44,18 +47,28 @@ export class Scope implements Iterable<ScopeDirectory> {
   #includes({ uri, isShallow }: ScopeDirectory): boolean {
     if (isShallow && this.#directories.has(formatUri(uri))) return true;
     for (let { key } = uri; ; key = parentKey(key)) {
-      if (this.#directories.get(formatUri({ ...uri, key }))?.isShallow === false) return true;
+      const found = this.#treeLengths.has(key.length) && this.#directories.get(formatUri({ ...uri, key }));
+      if (found !== false && found?.isShallow === false) return true;
       if (key === '') return false;
     }
   }
 
-  /** Replaces the deepest directories with their parents. */
+  /** Cuts the directories to the greatest depth at which they are few enough. */
   #mergeDeepest(): void {
-    const depthOf = ({ uri: { key } }: ScopeDirectory): number => (key === '' ? 0 : key.split('/').length);
-    const deepest = Math.max(...Array.from(this, depthOf));
-    if (deepest === 0) return;
-    const merged = [...this].filter((directory) => depthOf(directory) === deepest);
+    const all = Array.from(this, ({ uri }) => ({ uri, names: uri.key === '' ? [] : uri.key.split('/') }));
+    const cut = ({ uri, names }: (typeof all)[number], depth: number): StoreUri => ({
+      ...uri,
+      key: names.slice(0, depth).join('/'),
+    });
+    // A binary search, because deep paths may first meet hundreds of levels further up.
+    let [depth, tooDeep] = [0, Math.max(...all.map(({ names }) => names.length))];
+    while (tooDeep - depth > 1) {
+      const middle = (depth + tooDeep) >> 1;
+      if (new Set(all.map((each) => formatUri(cut(each, middle)))).size > maxDirectories) tooDeep = middle;
+      else depth = middle;
+    }
+    const merged = all.filter(({ names }) => names.length > depth);
     for (const { uri } of merged) this.#directories.delete(formatUri(uri));
-    for (const { uri } of merged) this.add({ uri: { ...uri, key: parentKey(uri.key) }, isShallow: false });
+    for (const each of merged) this.add({ uri: cut(each, depth), isShallow: false });
   }
 }
