@@ -43,6 +43,8 @@ export interface AppOptions {
   readonly maxInlineBytesPerAttempt: number;
   /** The request bound: the longest time that a request may be in flight if a late arrival could do harm. */
   readonly requestBoundMs: number;
+  /** How long the store may take to assemble an object. The default is the request bound. */
+  readonly completeMs?: number;
   /**
    * How long a publication retries requests that are safe to repeat, while the store throttles or does not
    * respond.

@@ -94,6 +94,7 @@ export const buildApp: BuildApp = async ({
       maxInlineBytes: config.upload.inlineLimitBytes,
       maxInlineBytesPerAttempt,
       requestBoundMs: MAX_REQUEST_MS,
+      completeMs: config.timeouts.completeMs,
       patienceMs: config.retry.patienceMs,
       heldBytes,
       cleanup: config.cleanup.enabled,

@@ -82,6 +82,8 @@ class Upload {
   readonly #store: FencedStore;
   readonly #call: CallOptions;
   #tries = 0;
+  /** Until when the store may be working on a Complete that it has not answered. */
+  #runsUntilMs = -Infinity;
   #oldEtag: string | undefined;
   #completedEtag: string | undefined;
   #error: StoreError | undefined;
@@ -102,6 +104,7 @@ class Upload {
       upload: 'unknown',
       isConditional: isWorthIt && conditionalComplete,
       mayBeInFlight: how.isRepeated,
+      isUnanswered: false,
       hadConflict: false,
       isLastTry: false,
       replaces: how.replaces,
@@ -123,9 +126,10 @@ class Upload {
     const { attributes, fence } = this.how;
     const options: CompleteOptions = facts.isConditional ? { attributes, ifNoneMatch: '*' } : { attributes };
     const parts = file.etags.map((etag, index) => ({ partNumber: index + 1, etag }));
+    const call = { onRepeat: (error: unknown) => this.#noteRepeat(error), ...patiently(this.ctx) };
     facts.isLastTry = ++this.#tries === maxTries;
     try {
-      const { etag } = await fence.complete(this.#store, file, parts, options, this.#call);
+      const { etag } = await fence.complete(this.#store, file, parts, options, call);
       this.#completedEtag = etag;
       this.#note(sameEtag(this.#oldEtag, etag) ? 'ok-old-etag' : 'ok');
     } catch (error) {
@@ -153,7 +157,7 @@ class Upload {
     // If the store drops outranked uploads, that is the likely cause of a missing object, so do not wait
     // long.
     const limitMs = facts.ranksUploadsByStart ? Math.min(patienceMs, maxPollMs) : patienceMs;
-    const endMs = ctx.clock.monotonicMs() + limitMs;
+    const endMs = this.#error === undefined ? ctx.clock.monotonicMs() + limitMs : this.#runsUntilMs;
     for (let waitMs = firstPollMs; ; waitMs = Math.min(2 * waitMs, maxPollMs)) {
       await this.head(patiently(ctx), this.#oldEtag);
       if (facts.found !== 'nothing' || !facts.mayBeInFlight || ctx.clock.monotonicMs() + waitMs > endMs)
@@ -188,6 +192,16 @@ class Upload {
   #isOwn(found: ObjectHead | undefined): boolean {
     if (found === undefined || commitbridgeIdName in found.metadata) return isMadeBy(found, this.file);
     return this.facts.response === 'ok' && sameEtag(this.#completedEtag, found.etag);
+  }
+
+  #noteRepeat(error: unknown): void {
+    const { facts, ctx } = this;
+    facts.mayBeInFlight = true;
+    if (!isStoreError(error, 'unavailable', 'timeout') || error.details.isOfCredentials === true) return;
+    // A gateway sends these statuses if it has lost the store's answer.
+    if (![undefined, 502, 504].includes(error.details.status)) return;
+    facts.isUnanswered = true;
+    this.#runsUntilMs = ctx.clock.monotonicMs() + (ctx.options.completeMs ?? ctx.options.requestBoundMs);
   }
 
   #note(response: CompleteResponse, error?: StoreError): void {

@@ -24,6 +24,8 @@ export interface CompleteFacts {
   isConditional: boolean;
   /** Another Complete of this upload may be running: one whose response was lost, or one of another call. */
   mayBeInFlight: boolean;
+  /** One of those is this call's own, and the store has not answered it. */
+  isUnanswered: boolean;
   /** This try or an earlier one got a 409. */
   hadConflict: boolean;
   isLastTry: boolean;
@@ -80,6 +82,10 @@ export const completeRules: readonly Row[] = [
   [['unsupported'], { isConditional: true, conditionalComplete: false }, 'start again'],
   // The call fails, and the job stays decided. The call that resumes the job sends the Complete again.
   [['unsupported', 'other-error'], {}, 'rethrow'],
+  // A store may take the upload away, or lock it, while it assembles the object. A rollback would then end
+  // before the object appears.
+  [['no-such-upload', 'invalid-parts'], { found: 'unknown', isUnanswered: true }, 'await object'],
+  [['conflict'], { found: 'unknown', isUnanswered: true, isLastTry: true }, 'await object'],
   // If a Complete repeats or overlaps one that succeeded, stores respond 404, 412 or 400 although the object
   // is correct.
   ['any', { found: 'unknown' }, 'head'],

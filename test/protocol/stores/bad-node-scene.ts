@@ -70,7 +70,7 @@ export async function commitPastBadNode(bad: BadNode): Promise<void> {
 }
 
 /** Sends the parts past the nodes, because an executor has its own HTTP client. */
-function sendPartTo(endpoint: string): SendPart {
+export function sendPartTo(endpoint: string): SendPart {
   return async ({ url, headers }, body) => {
     const { host, pathname, search } = new URL(url);
     const options = { method: 'PUT', path: pathname + search, headers: { ...headers, host } };

@@ -18,6 +18,9 @@ export class StoreNode {
   port = 0;
   /** The requests that the node has passed on. */
   served = 0;
+  /** How many of the next new connections are reset. */
+  resets = 0;
+  private readonly busy = new Set<Socket>();
   private fault: NodeFault | undefined;
   private deaf: Promise<DeafPort> | undefined;
   private readonly sockets = new Set<Socket>();
@@ -36,7 +39,8 @@ export class StoreNode {
         : createHttpsServer({ cert: read('pem'), key: read('key') }, this.serve);
     this.listener = createServer({ noDelay: true }, (socket) => {
       this.sockets.add(socket.on('error', () => undefined));
-      if (this.fault === 'closes') socket.destroy();
+      if (this.resets > 0 && this.resets--) socket.resetAndDestroy();
+      else if (this.fault === 'closes') socket.destroy();
       else if (this.fault !== 'hangs') http.emit('connection', socket);
     });
   }
@@ -55,6 +59,12 @@ export class StoreNode {
     if (fault === 'drops') await (this.deaf = startDeafPort(this.address, this.port));
   }
 
+  /** Resets the connections that carry a request, or those that do not. The server goes on with its work. */
+  reset(which: 'busy' | 'idle'): void {
+    for (const socket of this.sockets)
+      if (!socket.destroyed && this.busy.has(socket) === (which === 'busy')) socket.resetAndDestroy();
+  }
+
   async stop(): Promise<void> {
     this.listener.close();
     for (const socket of this.sockets) socket.destroy();
@@ -68,6 +78,9 @@ export class StoreNode {
     }
     if (this.fault !== undefined) return;
     this.served++;
+    const { socket } = request;
+    this.busy.add(socket);
+    response.on('close', () => this.busy.delete(socket));
     const { method, headers, url: path } = request;
     const passed = forward(this.target, { method, headers, path }, (answer) => {
       // A fault may begin between a request's effect and its response.

@@ -16,10 +16,10 @@ const expected: Record<CompleteResponse, (facts: CompleteFacts) => Verdict> = {
     return afterSuccess(facts, facts.mayBeInFlight ? 'gone' : 'outranked');
   },
   'ok-old-etag': (facts) => afterSuccess(facts, 'gone'),
-  'no-such-upload': (facts) => afterHead(facts, facts.hadConflict ? 'discarded' : 'gone'),
+  'no-such-upload': (facts) => afterWait(facts, facts.hadConflict ? 'discarded' : 'gone'),
   'precondition-failed': (facts) => afterHead(facts, afterRetries(facts, 'obstructed')),
-  conflict: (facts) => afterHead(facts, afterRetries(facts, 'outranked')),
-  'invalid-parts': (facts) => afterHead(facts, 'bad parts'),
+  conflict: (facts) => (facts.isLastTry ? afterWait : afterHead)(facts, afterRetries(facts, 'outranked')),
+  'invalid-parts': (facts) => afterWait(facts, 'bad parts'),
   refused: (facts) => afterHead(facts, ifOpen(facts, 'refused')),
   'proxy-error': (facts) => afterHead(facts, facts.isLastTry ? 'unavailable' : 'retry'),
   unsupported: (facts) => (facts.isConditional && !facts.conditionalComplete ? 'start again' : 'rethrow'),
@@ -34,6 +34,10 @@ function afterSuccess({ found, ranksUploadsByStart, replaces }: CompleteFacts, v
 
 function afterHead({ found }: CompleteFacts, verdict: Verdict): Verdict {
   return found === 'unknown' ? 'head' : verdict;
+}
+
+function afterWait(facts: CompleteFacts, verdict: Verdict): Verdict {
+  return facts.found === 'unknown' && facts.isUnanswered ? 'await object' : afterHead(facts, verdict);
 }
 
 function afterRetries(facts: CompleteFacts, verdict: Verdict): Verdict {
@@ -53,6 +57,7 @@ const values: { [Name in keyof CompleteFacts]: CompleteFacts[Name][] } = {
   upload: ['unknown', 'open', 'closed'],
   isConditional: both,
   mayBeInFlight: both,
+  isUnanswered: both,
   hadConflict: both,
   isLastTry: both,
   replaces: both,
@@ -65,7 +70,7 @@ for (const [name, all] of Object.entries(values))
   inputs = inputs.flatMap((facts) => all.map((value) => ({ [name]: value, ...facts })));
 
 it('completeVerdict gives the expected verdict for every input', () => {
-  expect(inputs).toHaveLength(30_720);
+  expect(inputs).toHaveLength(61_440);
   const isWrong = (facts: CompleteFacts): boolean =>
     completeVerdict(facts) !== (facts.found === 'own' ? 'published' : expected[facts.response](facts));
   expect(inputs.find(isWrong)).toBeUndefined();

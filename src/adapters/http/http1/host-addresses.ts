@@ -27,6 +27,7 @@ export class HostAddresses {
   private readonly failedMs = new Map<string, number>();
   /** The address that last served a new connection, unless it has failed since. */
   private current: string | undefined;
+  private lastAsked: readonly [host: string, options: LookupOptions] | undefined;
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,
@@ -41,6 +42,7 @@ export class HostAddresses {
       if (options.all === true) callback(error, ordered);
       else callback(error, ordered[0]?.address ?? '', ordered[0]?.family);
     };
+    this.lastAsked = [host, options];
     const { known } = this;
     const nowMs = this.clock.monotonicMs();
     const isUsable = known !== undefined && nowMs - known.atMs < maxAgeMs;
@@ -76,6 +78,13 @@ export class HostAddresses {
   /** Makes the next connection wait for a new lookup. */
   expire(): void {
     this.known = undefined;
+  }
+
+  /** Looks the host up again, and calls back unless that fails. A host that is an address needs no lookup. */
+  renew(onFound: () => void): void {
+    this.expire();
+    if (this.lastAsked === undefined) onFound();
+    else this.lookup(...this.lastAsked, (error) => error === null && onFound());
   }
 
   private start(host: string, options: LookupOptions): void {

@@ -26,6 +26,8 @@ export class Link {
   /** A retired connection is closed as soon as it carries no request. */
   isRetired = false;
   hasSucceeded = false;
+  /** The node did not accept the connection, or finish its handshake, in time. */
+  hasTimedOut = false;
   /** A counter, because an SDK may begin the next request before it has reported the end of the last. */
   requests = 0;
   busySinceMs = 0;
@@ -56,8 +58,10 @@ export class NodeWatch {
   private readonly links = new Set<Link>();
   /** The errors of each address since its last success. */
   private readonly errors = new Map<string, Errors>();
-  /** The failed addresses whose remaining connections are being watched. */
+  /** The addresses that have timed out, and whose remaining connections are being watched. */
   private readonly suspects = new Set<string>();
+  /** The addresses whose last new connection has failed. */
+  private readonly failedOnce = new Set<string>();
   private patience = { ms: firstPatienceMs, untilMs: -Infinity };
 
   constructor(
@@ -71,11 +75,9 @@ export class NodeWatch {
     const link = new Link(socket);
     this.links.add(link);
     socket.once('close', () => this.links.delete(link));
-    tcp.on('connectionAttempt', (address: string) => {
-      // Node goes on to the next address only if the last one has failed.
-      if (link.address !== undefined) this.avoid(link.address);
-      link.address = address;
-    });
+    tcp.on('connectionAttempt', (address: string) => (link.address = address));
+    tcp.on('connectionAttemptFailed', (address: string) => this.addresses.failed(address));
+    tcp.on('connectionAttemptTimeout', (address: string) => this.suspect(address));
     return link;
   }
 
@@ -95,7 +97,10 @@ export class NodeWatch {
     else {
       if (isWrite || this.errors.get(address)?.includeWrite !== true) this.errors.delete(address);
       // Only a new connection shows that the node accepts more. A node that drains still serves its old ones.
-      if (!link.hasSucceeded) this.addresses.served(address);
+      if (!link.hasSucceeded) {
+        this.addresses.served(address);
+        this.failedOnce.delete(address);
+      }
       link.hasSucceeded = true;
     }
   }
@@ -106,7 +111,8 @@ export class NodeWatch {
     link.requests--;
     if (address === undefined || link.isRetired) return;
     if (signal?.aborted !== true) {
-      if (!link.hasSucceeded) this.avoid(address);
+      if (link.hasTimedOut) this.suspect(address);
+      else if (!link.hasSucceeded) this.countFailedConnection(address);
       this.countError(address);
       return;
     }
@@ -114,9 +120,15 @@ export class NodeWatch {
     if (!isStoreError(signal.reason, 'timeout') || waitedMs < minTimeoutMs) return;
     // A new connection may time out because this machine has too many handshakes. Closing the connections
     // that work would add more.
+    this.suspect(address);
     if (link.hasSucceeded) this.leave(address);
-    else this.avoid(address);
-    this.addresses.expire();
+    else this.addresses.expire();
+  }
+
+  /** A healthy node also resets a connection now and then. */
+  private countFailedConnection(address: string): void {
+    if (this.failedOnce.delete(address)) this.addresses.failed(address);
+    else this.failedOnce.add(address);
   }
 
   private countError(address: string, isWrite = false): void {
@@ -129,13 +141,16 @@ export class NodeWatch {
     if (++errors.count < minErrors || nowMs - errors.sinceMs < patienceMs) return;
     this.patience = { ms: Math.min(2 * patienceMs, maxPatienceMs), untilMs: nowMs + memoryMs };
     this.leave(address);
-    this.addresses.expire();
   }
 
+  /** The connections stay if the lookup fails, because nothing could replace them. */
   private leave(address: string): void {
     this.errors.delete(address);
-    this.avoid(address);
-    for (const link of this.linksTo(address)) this.retire(link);
+    this.addresses.failed(address);
+    const links = this.linksTo(address);
+    this.addresses.renew(() => {
+      for (const link of links) this.retire(link);
+    });
   }
 
   private retire(link: Link): void {
@@ -143,14 +158,15 @@ export class NodeWatch {
     if (link.requests === 0) link.socket.destroy();
   }
 
-  private avoid(address: string): void {
+  /** Only silence casts doubt on a silent request. A node that resets or sends errors is still running. */
+  private suspect(address: string): void {
     this.addresses.failed(address);
     if (!this.suspects.has(address)) this.endSilentRequests(address);
   }
 
   /**
    * A Complete may wait for minutes, while half of its job is visible. So the requests to a node that has
-   * failed get only the ordinary timeout, provided that another node has taken over.
+   * timed out get only the ordinary timeout, provided that another node has taken over.
    */
   private endSilentRequests(address: string): void {
     const before = this.linksTo(address).map((link) => ({ link, bytes: link.bytes }));

@@ -208,11 +208,12 @@ export class Http1Pool {
     );
     this.all.add(connection);
     const { connectTimeoutMs } = this.options;
-    const cancelTimer = this.clock.after(connectTimeoutMs, () =>
+    const cancelTimer = this.clock.after(connectTimeoutMs, () => {
+      link.hasTimedOut = true;
       connection.destroy(
         new ConnectTimeout(`connecting to the server timed out after ${connectTimeoutMs} ms`),
-      ),
-    );
+      );
+    });
     const settle = (isEstablished: boolean) => (): void => {
       cancelTimer();
       connection.busySinceMs = this.clock.monotonicMs();

@@ -25,7 +25,7 @@ export interface SocketOptions {
   readonly proxy?: Proxy | undefined;
   /** The timeout for opening a connection, including the TLS handshake. */
   readonly connectTimeoutMs?: number | undefined;
-  /** How long a request may stay silent on a node that has failed. TimeoutStore sets all other deadlines. */
+  /** How long a request may stay silent on a node that has timed out. TimeoutStore sets other deadlines. */
   readonly requestTimeoutMs?: number | undefined;
 }
 

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, LookupFunction } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withDeadline } from '../../../../src/adapters/decorators/deadline.js';
@@ -36,7 +36,7 @@ describe.each([
     const lookup: LookupFunction = (_host, _options, callback) =>
       setImmediate(
         callback,
-        null,
+        listed.length === 0 ? Object.assign(new Error('no name server'), { code: 'EAI_AGAIN' }) : null,
         listed.map(({ address }) => ({ address, family: 4 })),
       );
     const [options, clock] = [{ lookup, requestTimeoutMs }, new VirtualClock()];
@@ -119,6 +119,42 @@ describe.each([
     await clock.advance(requestTimeoutMs);
     if (kind === 'timeout') await clock.advance(300_000);
     expect(await slow.result).toBe(kind);
+  });
+
+  it('one reset of a new connection neither moves the next one nor ends a slow request', async () => {
+    const { first, clock, get, hang } = await scene();
+    const held = once(first.server, 'request') as Promise<[unknown, ServerResponse]>;
+    const slow = await hang();
+    await held;
+    first.status = 200;
+    first.server.prependOnceListener('request', ({ socket }: IncomingMessage) => socket.resetAndDestroy());
+    expect([await get(), await get()]).toEqual(['unavailable', first.address]);
+    await clock.advance(3 * requestTimeoutMs);
+    (await held)[1].end('done');
+    expect(await slow.result).toBe('done');
+  });
+
+  it('a node that resets every new connection is left, but its slow request is not ended', async () => {
+    const { first, second, clock, get, hang } = await scene();
+    const held = once(first.server, 'request') as Promise<[unknown, ServerResponse]>;
+    const slow = await hang();
+    await held;
+    first.server.prependListener('request', ({ socket }: IncomingMessage) => socket.resetAndDestroy());
+    await get();
+    await get();
+    expect(await get()).toBe(second.address);
+    await clock.advance(3 * requestTimeoutMs);
+    (await held)[1].end('done');
+    expect(await slow.result).toBe('done');
+  });
+
+  it('if errors persist while the host cannot be looked up, the connection stays', async () => {
+    const { first, listed, get, getEach } = await scene();
+    first.status = 503;
+    listed.length = 0;
+    await getEach(700, 5);
+    first.status = 200;
+    expect([await get(), first.connections]).toEqual([first.address, 1]);
   });
 
   it('if errors persist, the host is looked up again, and the retry follows it to its new node', async () => {
