@@ -200,6 +200,8 @@ export interface RootConfig {
   readonly staging: StoreUri;
   /** `staging` is only the default, until a search in the store has found a better one. */
   readonly searchesStaging?: boolean;
+  /** The search has failed, so `staging` is only a guess. It must be confirmed before a job uses it. */
+  readonly isStagingGuessed?: boolean;
   /** Set if a search has just reached the store. The engine need not look for these staging roots again. */
   readonly absentStagings?: readonly StoreUri[];
   /** Staging roots on {@link store} whose jobs are still found and ended. New jobs do not use them. */

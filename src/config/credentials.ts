@@ -41,7 +41,8 @@ export function credentialsOf(path: string, given: CredentialsValues, problems: 
 }
 
 export function roleOf({ sts }: CredentialsValues): RoleConfig | undefined {
-  const { roleArn, sessionName, durationMs, endpoint, externalId, region } = sts;
+  const { roleArn, sessionName, durationMs, externalId, region } = sts;
+  const endpoint = sts.endpoint && withScheme(sts.endpoint);
   return roleArn === undefined
     ? undefined
     : { roleArn, sessionName, durationMs, endpoint, externalId, region };
@@ -101,12 +102,16 @@ export function ossCredentialsOf(
   return { kind: 'sts', ...role, endpoint: stsEndpointOf(given.sts, env), source };
 }
 
+function withScheme(endpoint: string): string {
+  return endpoint.includes('://') ? endpoint : `https://${endpoint}`;
+}
+
 /** As in Aliyun's SDKs, the VPC endpoint is used only together with a region. */
 function stsEndpointOf(sts: CredentialsValues['sts'], env: Environment): string | undefined {
-  if (sts.endpoint !== undefined) return sts.endpoint;
+  if (sts.endpoint !== undefined) return withScheme(sts.endpoint);
   // ACK sets this variable to a host name.
   const named = env['ALIBABA_CLOUD_STS_ENDPOINT']?.trim();
-  if (!isEmpty(named)) return named.includes('://') ? named : `https://${named}`;
+  if (!isEmpty(named)) return withScheme(named);
   const region = sts.region ?? env['ALIBABA_CLOUD_STS_REGION'];
   const isVpc = env['ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED'];
   if (isEmpty(region)) return undefined;

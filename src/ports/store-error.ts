@@ -13,7 +13,8 @@ export type StoreErrorKind =
   | 'immutable' // a retention policy, or a rule against overwrites, protects the object
   | 'invalid-parts' // the parts have a wrong order, size, count or ETag
   | 'key-too-long'
-  | 'access-denied'
+  | 'access-denied' // the store's own answer, so a caller may choose a fallback
+  | 'no-credentials' // their source gave none, so the store never received the request
   | 'expired-credentials' // refresh the credentials, then retry once
   | 'throttled' // back off, then retry
   | 'unavailable' // 5xx, connection refused or reset; the effect is unknown
@@ -33,8 +34,8 @@ export class StoreError extends ErrorWithParts {
       readonly code?: string;
       /** The message already says how to fix the problem, so callers should not add generic advice. */
       readonly hasAdvice?: boolean;
-      /** The daemon could not obtain credentials, so the store never received the request. */
-      readonly hasNoCredentials?: boolean;
+      /** A transient failure is that of the source of credentials, and not of the store. */
+      readonly isOfCredentials?: boolean;
       /** The store knows the credentials, but does not allow them this request. */
       readonly deniedByPolicy?: { readonly key: string; readonly isDelete: boolean };
       /** A file has the name of a directory that the request needs, or the reverse. */
@@ -57,6 +58,14 @@ export class StoreError extends ErrorWithParts {
     return code === undefined ? status !== undefined && status < 500 : /^(?:HTTP_SYNTAX|HPE_)/.test(code);
   }
 
+  /**
+   * True if the store itself has answered, and would answer the same again. Any other failure says nothing
+   * about the store or the caller's rights, so it must not select a fallback or become a finding.
+   */
+  get isAnswer(): boolean {
+    return !this.isTransient && !['no-credentials', 'expired-credentials', 'cancelled'].includes(this.kind);
+  }
+
   /** True if a retry may succeed. The failed call may still have taken effect. */
   get isTransient(): boolean {
     switch (this.kind) {
@@ -73,6 +82,7 @@ export class StoreError extends ErrorWithParts {
       case 'invalid-parts':
       case 'key-too-long':
       case 'access-denied':
+      case 'no-credentials':
       case 'expired-credentials':
       case 'cancelled':
       case 'unsupported':

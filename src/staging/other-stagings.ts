@@ -15,6 +15,8 @@ export class OtherStagings {
   constructor(
     private readonly roots: readonly RootConfig[],
     private readonly stores: ReadonlyMap<string, ObjectStore>,
+    /** Learns of each place that could not be listed. */
+    private readonly onUnseen?: (staging: StoreUri) => void,
   ) {}
 
   /**
@@ -57,8 +59,9 @@ export class OtherStagings {
     );
   }
 
-  #isNew({ index, staging, formerStagings = [] }: RootConfig, other: StoreUri): boolean {
-    const name = `${index} ${formatUri(other)}`;
+  #isNew(root: RootConfig, other: StoreUri): boolean {
+    const { staging, formerStagings = [] } = root;
+    const name = nameOf(root, other);
     if (this.#inspected.has(name) || [staging, ...formerStagings].some((own) => isWithin(other, own)))
       return false;
     if (this.#inspected.size === maxInspected) this.#inspected.clear();
@@ -73,10 +76,17 @@ export class OtherStagings {
     try {
       return store !== undefined && (await holdsObjects(store, staging));
     } catch (error) {
-      if (isStoreError(error)) return false;
-      throw error;
+      if (!isStoreError(error)) throw error;
+      this.onUnseen?.(staging);
+      // The next job looks again.
+      if (!error.isAnswer) this.#inspected.delete(nameOf(root, staging));
+      return false;
     }
   }
+}
+
+function nameOf({ index }: RootConfig, staging: StoreUri): string {
+  return `${index} ${formatUri(staging)}`;
 }
 
 /**

@@ -29,8 +29,8 @@ export interface ResolveOptions {
   readonly destination?: StoreUri | undefined;
   readonly isReadOnly?: boolean;
   /**
-   * For `serve` and `check`, which must start while their store is down. They then keep the default staging
-   * root.
+   * For `serve` and `check`, which must start while their store is down. They then guess the default
+   * staging root.
    */
   readonly mustStart?: boolean;
 }
@@ -71,7 +71,7 @@ export async function resolveStagings(config: Config, options: ResolveOptions): 
         destination === undefined ? config.roots.length === 1 : overlaps(root.location, destination);
       if (isNeeded && !mustStart) throw toError(error, formatUri(startOf(root)));
       logger.warn('search for a staging root failed: using the top of the bucket', { root: root.uri, error });
-      return root;
+      return { ...root, isStagingGuessed: true };
     }
   };
   try {

@@ -1,5 +1,6 @@
 import { probeIn } from '../adapters/probe/probe-key.js';
 import { allEnded, otherEtag } from '../adapters/probe/trial.js';
+import { rejectsKeys } from '../adapters/rest/rest-errors.js';
 import { isRefusal } from '../app/support/refusals.js';
 import type { RootConfig } from '../config/config.js';
 import { defaultStagingIn, isProbeKey, stagingMarkerName } from '../core/layout/staging-layout.js';
@@ -35,12 +36,12 @@ type State = 'marked' | 'unmarked' | 'absent' | 'unusable' | 'unlisted';
  * same moment.
  *
  * @returns `undefined` if the store refuses every candidate.
- * @throws StoreError if the store does not answer. A guess could put the job into another queue than its
- * rivals.
+ * @throws StoreError if the store does not answer, or does not accept the credentials. A guess could put the
+ * job into another queue than its rivals, and hide the receipt of its key.
  */
 export async function searchStaging(search: Search, location: StoreUri): Promise<Found | undefined> {
   const directories = ancestorsOf(location);
-  const states = await Promise.all(directories.map((directory) => inspect(search, directory)));
+  const states = await allEnded(directories.map((directory) => inspect(search, directory)));
   const that = (...wanted: State[]): StoreUri[] =>
     directories.filter((_, index) => wanted.some((state) => state === states[index]));
   const others = { absent: that('absent').map(defaultStagingIn), unusable: that('unusable') };
@@ -159,7 +160,10 @@ async function probe({ store, random, isReadOnly, call }: Search, staging: Store
   // gc removes a probe that stays.
   return store.delete(object, {}, call).then(
     () => true,
-    (error: unknown) => !isRefusal(error),
+    (error: unknown) => {
+      if (!isStoreError(error) || !error.isAnswer || rejectsKeys(error)) throw error;
+      return !isRefusal(error);
+    },
   );
 }
 
@@ -182,7 +186,7 @@ async function isAllowed(request: Promise<unknown>): Promise<boolean> {
     return true;
   } catch (error) {
     // A server that keeps objects as files rejects a prefix that leads through a file as invalid.
-    if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid')) return false;
+    if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid') && !rejectsKeys(error)) return false;
     throw error;
   }
 }

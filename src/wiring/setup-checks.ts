@@ -9,6 +9,7 @@ import { formatUri } from '../core/uri.js';
 import type { ObjectRef, ObjectStore } from '../ports/object-store.js';
 import { unfenced } from '../ports/signed-writes.js';
 import { canHoldState } from '../ports/store-capabilities.js';
+import { GuessedStagings } from '../staging/guessed-stagings.js';
 import { OtherStagings } from '../staging/other-stagings.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
 import { StagingMarkers } from '../staging/staging-markers.js';
@@ -29,10 +30,12 @@ export function setupChecks(
   const keyProbe = new KmsKeyProbe(random);
   const otherStagings = new OtherStagings(roots, stores);
   const stagingMarkers = new StagingMarkers(roots);
+  const guessedStagings = new GuessedStagings(roots, stores, random);
   const absent = roots.flatMap(({ absentStagings = [] }) => absentStagings);
   const probeByUri = new Map(roots.map(({ location, index }) => [formatUri(location), probes.get(index)]));
   const startMs = clock.nowMs();
   return {
+    confirmStaging: ({ uri }) => guessedStagings.confirm(uri),
     startProbe: async ({ uri }) => probeByUri.get(formatUri(uri))?.start(undefined),
     refuseSplitQueue: (root, destination) => refuseSplitQueue(root, destination, absent),
     async tryOutput(root, destination, hasManifest = false) {

@@ -280,7 +280,7 @@ describe('a service that throttles', () => {
     fakeResolver(() => ['127.0.0.1']);
     const head = ask({});
     service.status = 403;
-    expect(await head()).toMatchObject({ kind: 'access-denied' });
+    expect(await head()).toMatchObject({ kind: 'no-credentials' });
     service.status = 429;
     expect(await head()).toMatchObject({ isTransient: true });
   });

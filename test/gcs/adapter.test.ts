@@ -82,7 +82,7 @@ describe('credentials', () => {
     expect(await writeBySignedUrl(store)).toBe('rows');
     double.identity.maySignBlobs = false;
     await expect(writeBySignedUrl(store)).rejects.toMatchObject({
-      kind: 'access-denied',
+      kind: 'no-credentials',
       message: expect.stringContaining('signBlob') as string,
     });
   });

@@ -37,9 +37,7 @@ export class EntraIdentity {
       if (isStoreError(error)) throw error;
       // Do not attach the original error as the cause, because it may hold the request and its secrets.
       const why = (error as Error).message.replace(/\s+/g, ' ');
-      throw new StoreError('access-denied', `could not get a token from Microsoft Entra ID: ${why}`, {
-        hasNoCredentials: true,
-      });
+      throw new StoreError('no-credentials', `could not get a token from Microsoft Entra ID: ${why}`);
     }
   }
 

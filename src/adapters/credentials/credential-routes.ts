@@ -98,7 +98,7 @@ export class CredentialRoutes<Client> {
     throw new StoreError(
       kind,
       msg`could not get credentials from ${this.url.origin} ${joined(failures, ' or ')}${advice}`,
-      { hasNoCredentials: true, hasAdvice: true },
+      { isOfCredentials: true, hasAdvice: true },
     );
   }
 }

@@ -25,9 +25,7 @@ export async function readCredentialsFile<T>(
   parse: (text: string) => T,
 ): Promise<T> {
   const failure = (why: Text): StoreError =>
-    new StoreError('access-denied', msg`cannot use the credentials file ${path} (${setting}): ${why}`, {
-      hasNoCredentials: true,
-    });
+    new StoreError('no-credentials', msg`cannot use the credentials file ${path} (${setting}): ${why}`);
   const text = await readFile(path).then(textOf, (error: unknown) => {
     throw failure((error as Error).message);
   });

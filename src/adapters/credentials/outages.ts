@@ -68,7 +68,7 @@ export class OutageWatch {
 
 export function outageAt(host: string, why: string): StoreError {
   return new StoreError('unavailable', msg`could not get credentials from ${host}: ${why}`, {
-    hasNoCredentials: true,
+    isOfCredentials: true,
     hasAdvice: true,
   });
 }

@@ -53,14 +53,14 @@ export class IfMatchDeletesStore extends InterceptedStore {
     return failed.length === 0 ? sent : { failed: [] };
   }
 
-  /** Returns false if that has failed too. */
+  /** Returns false if the store has refused that too. */
   async #deleteCurrent(object: ObjectRef, call?: CallOptions): Promise<'deleted' | 'absent' | false> {
     try {
       const found = await this.inner.head(object, call);
       // A missing object is deleted too, because callers test their permission in that way.
       return await this.inner.delete(object, { ifMatch: found?.etag ?? '"0"' }, call);
     } catch (error) {
-      if (!isStoreError(error)) throw error;
+      if (!isStoreError(error) || !error.isAnswer) throw error;
       return error.kind === 'not-found' && 'absent';
     }
   }

@@ -31,7 +31,7 @@ export class MeteredStore extends InterceptedStore {
         return answer;
       },
       (error: unknown) => {
-        this.record(kind, error instanceof StoreError ? error.kind : 'error', startedMs);
+        this.record(kind, resultOf(error), startedMs);
         throw error;
       },
     );
@@ -43,4 +43,10 @@ export class MeteredStore extends InterceptedStore {
     const seconds = (clock.monotonicMs() - startedMs) / 1_000;
     metrics.observe('commitbridge_store_request_duration_seconds', seconds, { store, op });
   }
+}
+
+function resultOf(error: unknown): string {
+  if (!(error instanceof StoreError)) return 'error';
+  // Released dashboards and alerts count missing credentials as denials.
+  return error.kind === 'no-credentials' ? 'access-denied' : error.kind;
 }

@@ -31,9 +31,9 @@ export class ProxyHintStore extends InterceptedStore {
       return result;
     } catch (error) {
       if (!isStoreError(error)) throw error;
-      const { status, isUntrusted = false, hasNoCredentials = false } = error.details;
+      const { status, isUntrusted = false, isOfCredentials = false } = error.details;
       this.#hasResponded ||= status !== undefined || isUntrusted;
-      if (this.#hasResponded || !error.isTransient || hasNoCredentials) throw error;
+      if (this.#hasResponded || !error.isTransient || isOfCredentials) throw error;
       // Behind a firewall that drops packets, the retries take minutes.
       const warning = msg`The store does not respond. ${this.#hint}.`;
       if (!this.#hasWarned) this.logger?.warn(render(warning), undefined, warning);

@@ -26,9 +26,9 @@ export interface RetryParts {
  * Retries requests that fail with a transient error. It uses exponential backoff with full jitter, or the
  * delay that the store asked for, but never waits longer than `maxDelayMs`.
  *
- * If the credentials have expired, it retries once, because the adapter refreshes them. A request that was
- * signed in advance still carries the old credentials, so it is not retried and its caller must sign it
- * again.
+ * If the credentials have expired or their source gave none, it retries once, because the adapter then
+ * fetches them again. A request that was signed in advance still carries the old credentials, so it is not
+ * retried and its caller must sign it again.
  *
  * Every kind of request is retried, even if the first attempt may have succeeded and only its response was
  * lost:
@@ -72,7 +72,8 @@ export class RetryingStore extends InterceptedStore {
         return await (attempt === 1 ? first : send(call));
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        if (error.kind === 'expired-credentials' && !isRefreshed && !request.isPrepared) {
+        const lacksCredentials = error.kind === 'expired-credentials' || error.kind === 'no-credentials';
+        if (lacksCredentials && !isRefreshed && !request.isPrepared) {
           isRefreshed = true;
         } else {
           if (!error.isTransient || call.isExpected?.(error) === true) throw error;

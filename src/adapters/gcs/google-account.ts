@@ -83,9 +83,7 @@ export class GoogleAccount {
         error instanceof SyntaxError
           ? 'the file in GOOGLE_APPLICATION_CREDENTIALS, or gcloud’s default credentials file, is not JSON in UTF-8'
           : (error as Error).message;
-      throw new StoreError(isTransient(error) ? 'unavailable' : 'access-denied', msg`${what}: ${why}`, {
-        hasNoCredentials: !isTransient(error),
-      });
+      throw new StoreError(isTransient(error) ? 'unavailable' : 'no-credentials', msg`${what}: ${why}`);
     }
   }
 

@@ -41,7 +41,7 @@ export const assumeRole: AssumeRole = async (options, transport, { signal }) => 
     const { status, code = 'unknown' } = (cause ?? {}) as { status?: number; code?: string };
     const isRefusal = status !== undefined && status >= 400 && !isBusy(status, code);
     throw new StoreError(
-      isRefusal ? 'access-denied' : 'unavailable',
+      isRefusal ? 'no-credentials' : 'unavailable',
       `STS returned no credentials for ${roleArn}: check credentials.sts code=${code}`,
       { code, ...(status === undefined ? {} : { status }) },
     );

@@ -69,7 +69,7 @@ export async function instanceRoleCredentials(
   const role = name ?? (await read(''));
   if (role === '')
     throw new StoreError(
-      'access-denied',
+      'no-credentials',
       msg`the instance has no RAM role: attach one, or set ${storeKey('credentials')}`,
     );
   const advice = msg`the instance has no RAM role ${role}: check ${storeKey('credentials.instanceRole')}`;
@@ -108,7 +108,7 @@ function credentialsIn(found: unknown, advice: Text): Required<OssCredentials> {
     Record<string, string>
   >;
   if (!AccessKeyId || !AccessKeySecret || !SecurityToken || !Expiration) {
-    throw new StoreError('access-denied', advice);
+    throw new StoreError('no-credentials', advice);
   }
   return {
     accessKeyId: AccessKeyId,

@@ -16,7 +16,7 @@ export class KmsKeyProbe {
   /**
    * @param name identifies a scope with the same settings, such as a root.
    * @param scratch a directory for test objects with hidden names.
-   * @throws StoreError if the failure is transient.
+   * @throws StoreError if the store has not answered.
    */
   async isOwnKey(name: string, store: ObjectStore, scratch: ObjectRef, asked: Encryption): Promise<boolean> {
     const match = JSON.stringify([name, asked.kmsKeyId]);
@@ -35,7 +35,7 @@ async function reportedKey(t: Trial, encryption: Encryption | undefined): Promis
     await t.put(new Uint8Array(), { attributes: { protection: { encryption } } });
     return (await t.head())?.kmsKeyId;
   } catch (error) {
-    if (isStoreError(error) && !error.isTransient) return undefined;
+    if (isStoreError(error) && error.isAnswer) return undefined;
     throw error;
   }
 }

@@ -155,6 +155,7 @@ async function trySignedDelete(t: Trial, options: DeleteOptions): Promise<void> 
 }
 
 function refuseUnsigned(cause: unknown): void {
+  if (isStoreError(cause, 'no-credentials')) throw cause;
   if (!isStoreError(cause, 'access-denied')) return;
   throw new StoreError(
     'access-denied',

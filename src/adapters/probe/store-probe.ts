@@ -16,7 +16,7 @@ import { probeIn } from './probe-key.js';
 import type { ProbeMemory } from './recent-probes.js';
 import { rehearse } from './rehearsal.js';
 import type { StoredFindings } from './stored-findings.js';
-import { allEnded, ignoreStoreError, Trial } from './trial.js';
+import { allEnded, conclusively, ignoreStoreError, Trial } from './trial.js';
 
 export interface StoreProbeOptions {
   /** Name of the store in the configuration. */
@@ -102,8 +102,12 @@ export class StoreProbe {
     await this.run(signal);
     if (this.options.isPrivate !== true) return;
     const open = this.#untested(this.#shown).filter((name) => this.#isPutOff(name));
-    this.#forCleanup ??= allEnded(this.options.places.map((place) => this.#test(place, open))).then((found) =>
-      this.#adopt({ ...this.#shown, ...leastOf(found) }),
+    this.#forCleanup ??= allEnded(this.options.places.map((place) => this.#test(place, open))).then(
+      (found) => this.#adopt({ ...this.#shown, ...leastOf(found) }),
+      (error: unknown) => {
+        this.#forCleanup = undefined;
+        throw error;
+      },
     );
     await unlessAborted(this.#forCleanup, signal);
   }
@@ -228,16 +232,14 @@ export class StoreProbe {
   async #test(place: ObjectRef, names: readonly FactName[]): Promise<Findings> {
     const { logger, name: store } = this.options;
     const entries = names.map(async (name) => {
-      try {
-        return [[name, await this.#trial(place).run(factTests[name])] as const];
-      } catch (error) {
-        if (!isStoreError(error) || error.kind === 'cancelled' || !isCapability(name)) throw error;
-        // SetupJob reports a missing permission once, however many tests have needed it.
-        const level = error.details.deniedByPolicy === undefined ? 'warn' : 'info';
-        const fields = { store, bucket: place.bucket, capability: name, why: error.message };
-        logger[level]('could not probe a capability of the store', fields);
-        return [];
-      }
+      const result = await conclusively(() => this.#trial(place), factTests[name]);
+      if (!isStoreError(result)) return [[name, result] as const];
+      if (!isCapability(name)) throw result;
+      // SetupJob reports a missing permission once, however many tests have needed it.
+      const level = result.details.deniedByPolicy === undefined ? 'warn' : 'info';
+      const fields = { store, bucket: place.bucket, capability: name, why: result.message };
+      logger[level]('could not probe a capability of the store', fields);
+      return [];
     });
     return Object.fromEntries((await allEnded(entries)).flat());
   }

@@ -12,6 +12,7 @@ import {
   type ObjectStore,
   type PutOptions,
   type PutResult,
+  type StoreError,
   type UploadRef,
 } from '../../ports/object-store.js';
 
@@ -148,6 +149,33 @@ export async function allEnded<T extends unknown[] | []>(
 ): Promise<{ [K in keyof T]: Awaited<T[K]> }> {
   await Promise.allSettled(work);
   return Promise.all(work);
+}
+
+/**
+ * Returns a test's result, or the error that has made it inconclusive. A server may fail one kind of request
+ * for good, even by dropping the connection. But an outage must not cost a capability until the next restart.
+ *
+ * @throws StoreError if the store cannot be reached at all.
+ */
+export async function conclusively(
+  newTrial: () => Trial,
+  test: (t: Trial) => Promise<Probed>,
+  mayRepeat = true,
+): Promise<Probed | StoreError> {
+  try {
+    return await newTrial().run(test);
+  } catch (error) {
+    if (!isStoreError(error) || error.kind === 'cancelled') throw error;
+    const hasResponse = error.details.status !== undefined && error.details.isOfCredentials !== true;
+    if (error.isAnswer || (error.isTransient && hasResponse)) return error;
+    await newTrial()
+      .head()
+      .catch((second: unknown) => {
+        if (!isStoreError(second) || !second.isAnswer) throw second;
+      });
+    // The user has waited for a request that hangs long enough.
+    return mayRepeat && error.kind !== 'timeout' ? conclusively(newTrial, test, false) : error;
+  }
 }
 
 export function ignoreStoreError(error: unknown): undefined {

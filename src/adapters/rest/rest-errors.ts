@@ -194,10 +194,14 @@ function mayMeanExpired(code: string | undefined, status: number, method: HttpRe
  * Whether the error may mean that a long-term key was rotated. The store then rejects the key ID or the
  * signature, or denies a HEAD without giving a reason.
  */
-export function mayBeRotated({ kind, details }: StoreError, method: HttpRequest['method']): boolean {
-  if (kind !== 'access-denied') return false;
-  const { code } = details;
-  return code === undefined ? method === 'HEAD' : refusedKeys.has(code);
+export function mayBeRotated(error: StoreError, method: HttpRequest['method']): boolean {
+  if (error.kind !== 'access-denied') return false;
+  return error.details.code === undefined ? method === 'HEAD' : rejectsKeys(error);
+}
+
+/** Whether the store does not know the keys. That says nothing about what their owner may do. */
+export function rejectsKeys({ details }: StoreError): boolean {
+  return refusedKeys.has(details.code ?? '');
 }
 
 const refusedKeys: ReadonlySet<string> = new Set([

@@ -173,5 +173,5 @@ export class RestObjects {
  * outage.
  */
 function unknown(error: unknown): undefined {
-  if (!isStoreError(error) || error.isTransient || error.kind === 'cancelled') throw error;
+  if (!isStoreError(error) || !error.isAnswer) throw error;
 }

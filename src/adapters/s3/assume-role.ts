@@ -1,5 +1,6 @@
+import type { S3Client } from '@aws-sdk/client-s3';
 import { storeKey } from '../../core/text/advice.js';
-import { msg } from '../../core/text/message.js';
+import { msg, type Text } from '../../core/text/message.js';
 import type { Clock } from '../../ports/clock.js';
 import { StoreError, type CallOptions } from '../../ports/object-store.js';
 import type { CredentialsTransport } from '../credentials/credentials-transport.js';
@@ -27,17 +28,36 @@ export function areKeysRefused(error: unknown): boolean {
   return error instanceof StoreError && refusedKeys.has(error.details.code ?? '');
 }
 
+interface Sts {
+  readonly url: URL;
+  /** The region that requests are signed for. */
+  readonly region: string;
+}
+
+/** The SDK's rules know each partition's domain, and the settings for FIPS and dual-stack endpoints. */
+export async function stsOf(role: S3Role, { config }: S3Client): Promise<Sts> {
+  const region = role.region ?? (await config.region());
+  if (role.endpoint !== undefined) return { url: new URL(role.endpoint), region };
+  const { STSClient } = await import('@aws-sdk/nested-clients/sts');
+  const { url, properties } = new STSClient({ region }).config.endpointProvider({
+    Region: region,
+    UseFIPS: await config.useFipsEndpoint(),
+    UseDualStack: await config.useDualstackEndpoint(),
+  });
+  const signingRegion: unknown = properties?.authSchemes?.[0]?.signingRegion;
+  return { url, region: typeof signingRegion === 'string' ? signingRegion : region };
+}
+
 /** Sends one AssumeRole request to STS. */
 export async function assumeRole(
   role: S3Role,
-  region: string,
+  { url: { origin, host }, region }: Sts,
   source: AwsCredentials,
   transport: CredentialsTransport,
   clock: Clock,
   call: CallOptions,
 ): Promise<AwsCredentials & { readonly expiration: Date }> {
-  const { roleArn, sessionName, durationSeconds, externalId, endpoint } = role;
-  const { origin, host } = new URL(endpoint ?? endpointIn(region));
+  const { roleArn, sessionName, durationSeconds, externalId } = role;
   const form = new URLSearchParams({
     Action: 'AssumeRole',
     Version: '2011-06-15',
@@ -54,10 +74,6 @@ export async function assumeRole(
   return credentialsIn(answer.body.toString(), answer.status, roleArn);
 }
 
-function endpointIn(region: string): string {
-  return `https://sts.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
-}
-
 function credentialsIn(
   xml: string,
   status: number,
@@ -72,11 +88,16 @@ function credentialsIn(
   if (status === 200 && accessKeyId && secretAccessKey && sessionToken && expiration) {
     return { accessKeyId, secretAccessKey, sessionToken, expiration: new Date(expiration) };
   }
+  throw failureOfSts(xml, status, roleArn, msg`check ${storeKey('credentials.sts')}`);
+}
+
+/** Converts a response of STS that has no credentials. */
+export function failureOfSts(xml: string, status: number, roleArn: string, advice: Text): StoreError {
   const code = elementOf(xml, 'Code') ?? 'unknown';
   const isRefusal = status >= 400 && !isBusy(status, code);
-  throw new StoreError(
-    isRefusal ? 'access-denied' : 'unavailable',
-    msg`STS returned no credentials for ${roleArn} (${elementOf(xml, 'Message') ?? `status ${status}`}): check ${storeKey('credentials.sts')} code=${code}`,
-    { code, status },
+  return new StoreError(
+    isRefusal ? 'no-credentials' : 'unavailable',
+    msg`STS returned no credentials for ${roleArn} (${elementOf(xml, 'Message') ?? `status ${status}`}): ${advice} code=${code}`,
+    { code, status, isOfCredentials: true, hasAdvice: true },
   );
 }

@@ -24,7 +24,7 @@ export class BucketAddresses {
     if (known !== undefined) return known;
     const asked = this.askSdk(bucket).catch((error: unknown) => {
       this.known.delete(bucket);
-      throw toStoreError(error);
+      throw toStoreError(error, 'invalid');
     });
     this.known.set(bucket, asked);
     return asked;

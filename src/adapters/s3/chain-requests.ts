@@ -5,6 +5,7 @@ import { fetchInTime } from '../credentials/credentials-deadline.js';
 import type { CredentialsTransport } from '../credentials/credentials-transport.js';
 import { isBusy, outageAt, type OutageWatch } from '../credentials/outages.js';
 import { headerOf, type HttpRequest } from '../http/lean-transport.js';
+import { failureOfSts } from './assume-role.js';
 
 /**
  * The HTTP handler with which the SDK's default chain calls STS, SSO and sign-in. The chain asks the agent of
@@ -26,7 +27,12 @@ export class ChainRequests {
         this.transport.send(request, call.signal),
       );
       const { status, body } = answer;
-      if (isBusy(status)) this.outages.report(outageAt(origin, `it responded with status ${status}`));
+      const form = new URLSearchParams(typeof ofSdk.body === 'string' ? ofSdk.body : '');
+      const roleArn = form.get('RoleArn');
+      // The SDK's own error names neither STS nor the role.
+      if (roleArn !== null && status >= 300)
+        this.outages.report(failureOfSts(body.toString(), status, roleArn, adviceOn(form)));
+      else if (isBusy(status)) this.outages.report(outageAt(origin, `it responded with status ${status}`));
       const entries = Object.keys(answer.headers).map(
         (name) => [name, headerOf(answer, name) ?? ''] as const,
       );
@@ -37,6 +43,12 @@ export class ChainRequests {
       throw error;
     }
   }
+}
+
+function adviceOn(form: URLSearchParams): string {
+  return form.has('WebIdentityToken')
+    ? "check the role's trust policy, the account's OIDC provider, and the token in AWS_WEB_IDENTITY_TOKEN_FILE or the profile's web_identity_token_file"
+    : "check the role's trust policy, and the source credentials of the AWS profile";
 }
 
 function requestOf({

@@ -13,6 +13,7 @@ import { UNUSABLE_BEFORE_MS } from '../credentials/temporary-credentials.js';
 import type { TransportOptions } from '../http/lean-transport.js';
 import { ChainRequests } from './chain-requests.js';
 import type { AwsCredentials } from './file-credentials.js';
+import { explainProfile, keysInCapitals } from './profile-faults.js';
 import { containerPath, hasExportedKeys, profileName, profileVariable } from './shared-settings.js';
 
 type Provider = (options?: { readonly forceRefresh?: boolean }) => Promise<AwsCredentials>;
@@ -45,7 +46,7 @@ export function defaultChain(profile: string | undefined, clock: Clock, store: T
       // cancelled.
       if (isStoreError(error, 'timeout') && provider === asked) provider = newProvider();
       await requireProfile(profile);
-      throw error;
+      throw (await explainProfile(profile, error)) ?? error;
     }
   };
 }
@@ -90,14 +91,21 @@ function watched(provider: Provider, outages: OutageWatch, clock: Clock): Provid
 }
 
 function sdkProvider(profile: string | undefined, requestHandler: ChainRequests): Provider {
-  return defaultProvider({
+  const usesExportedKeys = profile === undefined && hasExportedKeys();
+  const chain = defaultProvider({
     // Otherwise the SDK caches the shared files until the process exits, and misses rotated keys.
     ignoreCache: true,
     clientConfig: { requestHandler },
     // In the AWS CLI, exported keys take precedence over AWS_PROFILE. The SDK reads them only if its profile
     // is empty.
-    profile: profile === undefined && hasExportedKeys() ? '' : profileName(profile),
+    profile: usesExportedKeys ? '' : profileName(profile),
   });
+  if (usesExportedKeys) return chain;
+  let own: Promise<AwsCredentials | undefined> | undefined;
+  return async (options) => {
+    if (options?.forceRefresh === true) own = undefined;
+    return (await (own ??= keysInCapitals(profile))) ?? chain(options);
+  };
 }
 
 async function requireProfile(configured: string | undefined): Promise<void> {
@@ -109,8 +117,7 @@ async function requireProfile(configured: string | undefined): Promise<void> {
   const source = configured === undefined ? profileVariable() : storeKey('credentials.profile');
   const folder = `${homedir()}/.aws`;
   throw new StoreError(
-    'access-denied',
+    'no-credentials',
     msg`the AWS profile ${name} that ${source} names does not exist: found neither [${name}] in AWS_SHARED_CREDENTIALS_FILE (default: ${folder}/credentials) nor [profile ${name}] in AWS_CONFIG_FILE (default: ${folder}/config)`,
-    { hasNoCredentials: true },
   );
 }

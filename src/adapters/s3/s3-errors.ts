@@ -5,8 +5,6 @@ import { kindOfCode, kindOfStatus } from '../rest/rest-errors.js';
 
 /** Error names that come from the SDK itself or from STS, and not from S3. */
 const KIND_OF_NAME: ReadonlyMap<string, StoreErrorKind> = new Map([
-  ['CredentialsProviderError', 'access-denied'], // the SDK found no credentials
-  ['ExpiredTokenException', 'expired-credentials'],
   ['IDPCommunicationErrorException', 'unavailable'], // STS could not reach the issuer of the token
   ['ThrottlingException', 'throttled'],
   ['TimeoutError', 'timeout'],
@@ -30,27 +28,32 @@ const NETWORK_CODES: ReadonlySet<string> = new Set([
   'ERR_STREAM_PREMATURE_CLOSE',
 ]);
 
-/** Converts an error that the SDK threw while resolving credentials or an endpoint to a StoreError. */
-export function toStoreError(error: unknown): StoreError {
+/**
+ * Converts an error that the SDK threw while resolving credentials or an endpoint to a StoreError.
+ *
+ * @param otherwise the kind of an error that is not transient.
+ */
+export function toStoreError(
+  error: unknown,
+  otherwise: 'no-credentials' | 'invalid' = 'no-credentials',
+): StoreError {
   if (error instanceof StoreError) return error;
   const { name, code, message = '', $metadata } = (error ?? {}) as SdkError;
   const status = $metadata?.httpStatusCode;
   const said = code ?? (name === 'Error' ? undefined : name);
   // Keep only the first line, because the SDK appends hints for developers.
   const [text = ''] = message.split('\n', 1);
-  const hasNoCredentials = name === 'CredentialsProviderError';
   const facts = [
     joined([
       text === '' ? 'the AWS SDK failed' : text,
       name === 'EndpointError' ? aboutEndpoints : '',
-      hasNoCredentials ? aboutCredentials : '',
+      name === 'CredentialsProviderError' ? aboutCredentials : '',
     ]),
     ...(said === undefined ? [] : [`code=${said}`]),
     ...(status === undefined ? [] : [`status=${status}`]),
   ];
-  return new StoreError(kindOf(name, code, status), joined(facts, ' '), {
+  return new StoreError(kindOf(name, code, status, otherwise), joined(facts, ' '), {
     cause: error,
-    ...(hasNoCredentials && { hasNoCredentials }),
     ...(status !== undefined && { status }),
     ...(said !== undefined && { code: said }),
   });
@@ -67,11 +70,11 @@ interface SdkError {
   readonly $metadata?: { readonly httpStatusCode?: number };
 }
 
-function kindOf(name = '', code = '', status: number | undefined): StoreErrorKind {
+function kindOf(name = '', code = '', status: number | undefined, otherwise: StoreErrorKind): StoreErrorKind {
   // Check the code before the name, because the SDK reports a connection reset as a TimeoutError.
   if (NETWORK_CODES.has(code) || code.startsWith('HPE_')) return 'unavailable';
-  const byName = KIND_OF_NAME.get(name) ?? kindOfCode(name) ?? kindOfCode(code);
-  if (byName !== undefined) return byName;
-  if (status !== undefined) return kindOfStatus(status);
-  return code === 'ETIMEDOUT' || code === 'ESOCKETTIMEDOUT' ? 'timeout' : 'invalid';
+  if (code === 'ETIMEDOUT' || code === 'ESOCKETTIMEDOUT') return 'timeout';
+  const kind = KIND_OF_NAME.get(name) ?? kindOfCode(name) ?? kindOfCode(code) ?? kindOfStatus(status ?? 400);
+  // These errors never come from the store, so none of them may pass for its answer.
+  return kind === 'throttled' || kind === 'unavailable' || kind === 'timeout' ? kind : otherwise;
 }

@@ -9,7 +9,7 @@ import type { HttpAnswer, HttpRequest } from '../http/lean-transport.js';
 import { encodeKey, encodeQuery } from '../http/url-encoding.js';
 import { hashPart } from '../system/hash-threads.js';
 import type { RestRequest, Signer } from '../rest/rest-connection.js';
-import { areKeysRefused, assumeRole, type S3Role } from './assume-role.js';
+import { areKeysRefused, assumeRole, stsOf, type S3Role } from './assume-role.js';
 import { BucketAddresses } from './bucket-addresses.js';
 import { regionSaid, sharedRegion } from './bucket-regions.js';
 import { defaultChain } from './default-chain.js';
@@ -25,6 +25,9 @@ interface Place {
   readonly addresses: BucketAddresses;
   headerSigner?: Promise<HeaderSigner>;
 }
+
+/** The search for an address signs a URL that is never sent. It must not depend on a fetch of credentials. */
+const dummyKeys = { accessKeyId: 'unused', secretAccessKey: 'unused' };
 
 /**
  * Signs S3 requests. It takes credentials, region and addresses from an SDK client, but does not send
@@ -84,8 +87,8 @@ export class S3Signer implements Signer<AwsCredentials> {
     role: S3Role,
     call: CallOptions,
   ): Promise<AwsCredentials & { readonly expiration: Date }> {
-    const region = role.region ?? (await this.home.client.config.region());
-    const ask = async () => assumeRole(role, region, await this.own(), this.toSts, this.clock, call);
+    const sts = await stsOf(role, this.home.client);
+    const ask = async () => assumeRole(role, sts, await this.own(), this.toSts, this.clock, call);
     try {
       return await ask();
     } catch (error) {
@@ -163,7 +166,11 @@ export class S3Signer implements Signer<AwsCredentials> {
           : providerOf(this.file, credentials.profile, this.clock, this.options),
     };
     const client = new S3Client(config);
-    return { config, client, addresses: new BucketAddresses(client) };
+    return {
+      config,
+      client,
+      addresses: new BucketAddresses(new S3Client(Object.assign({}, config, { credentials: dummyKeys }))),
+    };
   }
 }
 

@@ -24,7 +24,7 @@ export async function bucketHasRealDirectories(
   const layout =
     bucketLayouts.get(name) ??
     store.hasRealDirectories(place).catch((error: unknown) => {
-      if (isStoreError(error, 'access-denied') && error.details.hasNoCredentials !== true) {
+      if (isStoreError(error, 'access-denied')) {
         logger.warn('may not read the bucket’s directories, so jobs can leave empty ones', {
           bucket,
           error: error.message,

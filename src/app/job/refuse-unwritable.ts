@@ -26,6 +26,7 @@ export async function checkEarly(
   destination: StoreUri,
   { conflictMode, publishManifest }: Writing,
 ): Promise<EarlyChecks> {
+  if (ctx.confirmStaging !== undefined) await ctx.confirmStaging(root);
   if (ctx.startProbe !== undefined) await ctx.startProbe(root);
   // The probe may still be running. A trial is valid only if the store turns out to support its condition.
   const hasCondition = (): boolean => root.store.capabilities.conditionalDelete;
@@ -89,7 +90,7 @@ async function refusalOf<T>(
   try {
     return await trial;
   } catch (error) {
-    if (!isStoreError(error) || isOutOfSpace(error)) throw error;
+    if (!isStoreError(error) || error.kind === 'no-credentials' || isOutOfSpace(error)) throw error;
     const { code, hasAdvice = false } = error.details;
     // A response without an error code may come from a proxy and not from the store.
     if (kinds.includes(error.kind) && (code !== undefined || hasAdvice)) throw refuse(error, hasAdvice);

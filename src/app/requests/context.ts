@@ -6,6 +6,8 @@ import type { Root } from '../records/roots.js';
 
 /** The tests of a store that a job's calls ask for. Each throws a `StoreError` if the store fails it. */
 export interface Probes {
+  /** @throws CommitterError if the daemon had to guess the root's staging root, and may be wrong. */
+  readonly confirmStaging?: (root: Root) => Promise<void>;
   /** Waits until the root's capabilities are known well enough for the other tests to begin. */
   readonly startProbe?: (root: Root) => Promise<void>;
   /** @throws CommitterError UNSUPPORTED if other writers of the destination use another commit queue. */

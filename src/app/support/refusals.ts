@@ -6,7 +6,7 @@ const kinds = ['access-denied', 'immutable', 'invalid', 'unsupported', 'key-too-
 
 /** A refusal: the store has rejected a request, and will do so again until a policy or a setting changes. */
 export function isRefusal(error: unknown): error is StoreError & { kind: (typeof kinds)[number] } {
-  return isStoreError(error, ...kinds) && error.details.hasNoCredentials !== true;
+  return isStoreError(error, ...kinds);
 }
 
 /**
@@ -14,14 +14,14 @@ export function isRefusal(error: unknown): error is StoreError & { kind: (typeof
  * outages and missing credentials, after which the same request can still succeed.
  */
 export function isImpasse(error: unknown): boolean {
-  if (!isStoreError(error) || error.details.hasNoCredentials === true) return false;
-  if (error.kind === 'cancelled' || error.kind === 'expired-credentials') return false;
-  return !error.isTransient || error.isGarbled;
+  return isStoreError(error) && (error.isAnswer || error.isGarbled);
 }
 
-/** True if the store has denied a request to the caller's credentials. */
+/** True if the caller lacks the credentials for a request. Use it only to word advice, or to fail a call. */
 export function isDenial(error: unknown): error is Error {
-  return isStoreError(error, 'access-denied') || isCommitterError(error, 'STORE_ACCESS_DENIED');
+  return (
+    isStoreError(error, 'access-denied', 'no-credentials') || isCommitterError(error, 'STORE_ACCESS_DENIED')
+  );
 }
 
 /** True if a record is corrupt or may not be read. Another team's record may need that team's KMS key. */

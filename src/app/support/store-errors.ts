@@ -60,12 +60,6 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
       msg`there is no space left for ${where}: ${error}; free some space or raise the quota, and try again`,
       options,
     );
-  if (error.kind === 'access-denied' && error.details.hasNoCredentials === true)
-    return new CommitterError(
-      'STORE_ACCESS_DENIED',
-      msg`there are no usable credentials for ${where}: ${error}`,
-      options,
-    );
   if (error.details.hasAdvice === true && ['access-denied', 'immutable', 'invalid'].includes(error.kind))
     return new CommitterError(
       'STORE_ACCESS_DENIED',
@@ -86,6 +80,12 @@ export function toCommitterError(error: StoreError, where: string): CommitterErr
       return new CommitterError(
         'STORE_UNAVAILABLE',
         msg`the store of ${where} reported a conflict with a concurrent write: ${error}; retry the call`,
+        options,
+      );
+    case 'no-credentials':
+      return new CommitterError(
+        'STORE_ACCESS_DENIED',
+        msg`there are no usable credentials for ${where}: ${error}`,
         options,
       );
     case 'access-denied':

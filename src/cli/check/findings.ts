@@ -15,8 +15,17 @@ export interface Finding {
   readonly message: string;
   /** What this finding means for the guarantees. It is not printed. */
   readonly weakness?: Weakness;
-  /** Only the line of a guarantee has this list of causes. */
+  /** What this check had to leave open. It is not printed either. */
+  readonly gap?: Gap;
+  /** Only the line of a guarantee has these lists of causes. */
   readonly weakenedBy?: readonly string[];
+  readonly notTested?: readonly string[];
+}
+
+/** Something that was not tested. Without a weakness that it could hide, it concerns every guarantee. */
+export interface Gap {
+  readonly what: string;
+  readonly hides?: Weakness;
 }
 
 export type Outcome = Omit<Finding, 'subject' | 'check'>;
@@ -52,17 +61,15 @@ export function explain(error: unknown, root: RootConfig): Outcome {
         message: `bucket ${buckets} doesn't exist: create it, or change roots[${root.index}].uri or staging.`,
       };
     }
+    case 'no-credentials':
+      return {
+        status: 'failed',
+        message:
+          `cannot obtain credentials (${cause}): set ${store}.credentials, or provide them through the environment, ` +
+          "the shared credential files or the machine's role.",
+      };
     case 'access-denied':
     case 'expired-credentials':
-      // Without an HTTP status the request was never sent, which means that no credentials were found.
-      if (error.kind === 'access-denied' && error.details.status === undefined) {
-        return {
-          status: 'failed',
-          message:
-            `cannot obtain credentials (${cause}): set ${store}.credentials, or provide them through the environment, ` +
-            "the shared credential files or the machine's role.",
-        };
-      }
       return {
         status: 'failed',
         message:

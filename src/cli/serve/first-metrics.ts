@@ -27,7 +27,7 @@ const transient: readonly StoreErrorKind[] = ['throttled', 'unavailable', 'timeo
  * commit protocol.
  */
 const storeTroubles: readonly StoreErrorKind[] = [...transient, 'access-denied'];
-const retryReasons: readonly StoreErrorKind[] = [...transient, 'expired-credentials'];
+const retryReasons: readonly StoreErrorKind[] = [...transient, 'expired-credentials', 'no-credentials'];
 
 /**
  * Only the reasons that CommitJob is expected to fail with, because each label value adds one series per

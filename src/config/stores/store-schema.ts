@@ -145,7 +145,7 @@ export const store = section('One store: an endpoint with one set of credentials
             "Lifetime of each session. The role's own maximum also applies.",
           ).prefault('1h'),
           endpoint: text(
-            'URL of STS. Default: for `s3`, AWS_ENDPOINT_URL_STS or the regional endpoint; for `oss`, ALIBABA_CLOUD_STS_ENDPOINT, ' +
+            'URL or host of STS. Default: for `s3`, AWS_ENDPOINT_URL_STS or the endpoint that the AWS SDK chooses; for `oss`, ALIBABA_CLOUD_STS_ENDPOINT, ' +
               'the endpoint that `region` and ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED select, or `https://sts.aliyuncs.com`.',
           ).optional(),
           region: text(

@@ -209,7 +209,7 @@ describe('FileCredentials', () => {
     await clock.advance(1_000);
     await expect(credentials.get()).resolves.toMatchObject({ accessKeyId: 'A' });
     credentials.refresh();
-    await expect(credentials.get()).rejects.toMatchObject({ kind: 'access-denied' });
+    await expect(credentials.get()).rejects.toMatchObject({ kind: 'no-credentials' });
     await write(path, 'B', 2);
     await expect(credentials.get()).resolves.toMatchObject({ accessKeyId: 'B' });
   });

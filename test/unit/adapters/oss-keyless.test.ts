@@ -73,7 +73,7 @@ describe('the RAM role of an instance', () => {
   );
 
   it.each([
-    [404, 'access-denied'],
+    [404, 'no-credentials'],
     [429, 'unavailable'],
   ])('the status %i for the role’s name means %s', async (status, kind) => {
     const { endpoint } = await serve([
@@ -93,7 +93,7 @@ describe('the RAM role of an instance', () => {
     await expect(
       tokenBy({ kind: 'instance-role', name: 'etl', metadata: metadata.endpoint }),
     ).rejects.toMatchObject({
-      kind: 'access-denied',
+      kind: 'no-credentials',
       message: 'the instance has no RAM role etl: check stores.NAME.credentials.instanceRole',
     });
   });

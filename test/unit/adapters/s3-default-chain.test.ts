@@ -78,7 +78,7 @@ describe('a missing AWS profile', () => {
     vi.stubEnv('AWS_PROFILE', 'nope');
     const { store } = await against([{ status: 404 }]);
     await expect(store.head(object)).rejects.toMatchObject({
-      kind: 'access-denied',
+      kind: 'no-credentials',
       message: expect.stringMatching(
         /^the AWS profile nope that AWS_PROFILE names does not exist: found neither \[nope\] in .*AWS_SHARED_CREDENTIALS_FILE.* nor \[profile nope\] in .*AWS_CONFIG_FILE/,
       ) as string,

@@ -24,24 +24,24 @@ const BY_ERRNO: readonly (readonly [code: string, kind: StoreErrorKind])[] = [
   ['EAI_AGAIN', 'unavailable'],
   ['HPE_INVALID_CONSTANT', 'unavailable'],
   ['ETIMEDOUT', 'timeout'],
-  ['CERT_HAS_EXPIRED', 'invalid'],
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'invalid'],
+  ['CERT_HAS_EXPIRED', 'no-credentials'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'no-credentials'],
 ];
 
 describe('toStoreError', () => {
   it.each([
-    ['ExpiredTokenException', 400, 'expired-credentials'],
-    ['AccessDenied', 403, 'access-denied'],
+    ['ExpiredTokenException', 400, 'no-credentials'],
+    ['AccessDenied', 403, 'no-credentials'],
     ['Whatever', 500, 'unavailable'],
-  ])('the S3 error %s with HTTP status %i is classified as %s', (code, status, kind) => {
+  ])('the STS error %s with HTTP status %i is classified as %s', (code, status, kind) => {
     expect(toStoreError(answered(code, status))).toMatchObject({ kind, details: { code, status } });
   });
 
-  it('toStoreError classifies missing credentials as access-denied, with no HTTP status', () => {
+  it('toStoreError classifies missing credentials as no-credentials, with no HTTP status', () => {
     const error = Object.assign(new Error('Could not load credentials'), {
       name: 'CredentialsProviderError',
     });
-    expect(toStoreError(error)).toMatchObject({ kind: 'access-denied', details: { cause: error } });
+    expect(toStoreError(error)).toMatchObject({ kind: 'no-credentials', details: { cause: error } });
     expect(toStoreError(error).details.status).toBeUndefined();
   });
 
@@ -65,9 +65,9 @@ describe('toStoreError', () => {
   });
 
   it.each([undefined, null, 'text', 7])(
-    'toStoreError classifies a thrown %s as an error of kind invalid',
+    'toStoreError classifies a thrown %s as an error of kind no-credentials',
     (thrown) => {
-      expect(toStoreError(thrown)).toMatchObject({ kind: 'invalid' });
+      expect(toStoreError(thrown)).toMatchObject({ kind: 'no-credentials' });
     },
   );
 });

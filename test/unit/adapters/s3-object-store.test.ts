@@ -418,13 +418,13 @@ describe('S3ObjectStore: credentials from a file', () => {
     expect(queries.map((query) => query.get('X-Amz-Security-Token'))).toEqual(['t-OLD', 't-NEWER']);
   });
 
-  it('a missing credentials file causes an access-denied error that names the path', async () => {
+  it('a missing credentials file causes a no-credentials error that names the path', async () => {
     const store = offline({
       credentials: { kind: 'file', path: '/nowhere/credentials' },
       endpoint: 'http://127.0.0.1:9',
     });
     await expect(store.head(object)).rejects.toMatchObject({
-      kind: 'access-denied',
+      kind: 'no-credentials',
       message: expect.stringContaining('/nowhere/credentials') as string,
     });
   });

@@ -92,7 +92,7 @@ describe('the IAM role of an S3 store', () => {
   it('the error names the settings to check if STS denies AssumeRole', async () => {
     const { store } = await against([{ status: 403, body: errorXml('AccessDenied', 'Not you.') }], [absent]);
     await expect(store.get(object)).rejects.toMatchObject({
-      kind: 'access-denied',
+      kind: 'no-credentials',
       message:
         'STS returned no credentials for arn:aws:iam::1:role/r (Not you.): check stores.NAME.credentials.sts code=AccessDenied',
     });

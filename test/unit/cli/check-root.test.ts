@@ -194,7 +194,7 @@ describe('checkRoot', () => {
 
   it.each([
     ['access-denied', 'failed', 'rejected the credentials (boom): change stores.main.credentials', 403],
-    ['access-denied', 'failed', 'cannot obtain credentials (boom): set stores.main.credentials'],
+    ['no-credentials', 'failed', 'cannot obtain credentials (boom): set stores.main.credentials'],
     ['expired-credentials', 'failed', 'rejected the credentials (boom): change stores.main.credentials'],
     [
       'no-such-bucket',

@@ -201,7 +201,8 @@ describe.each(pipVersions())('PySpark %s with two S3 servers', (_name, version) 
       const role = { roleArn, sessionName: 'test', durationSeconds: 3_600, endpoint };
       const source = { accessKeyId: accessKey, secretAccessKey: secretKey };
       const clock = new SystemClock();
-      const keys = await assumeRole(role, region, source, new CredentialsTransport({}, {}, clock), clock, {});
+      const sts = { url: new URL(endpoint), region };
+      const keys = await assumeRole(role, sts, source, new CredentialsTransport({}, {}, clock), clock, {});
       await provide(keys.accessKeyId, keys.secretAccessKey, keys.sessionToken);
       return keys.accessKeyId;
     }

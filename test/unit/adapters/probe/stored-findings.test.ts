@@ -117,13 +117,35 @@ it('a test that the first writer was not allowed to finish is repeated by the ne
 it('a process remembers a conclusive probe for five minutes', async () => {
   const recent = new RecentProbes(clock);
   const requests = (): Promise<number> => requestsOfProbe({ memory: recent.of('settings') });
-  vi.spyOn(memory, 'listUploads').mockRejectedValueOnce(new StoreError('unavailable', 'down'));
+  const failure = new StoreError('unavailable', 'internal error', { status: 500 });
+  vi.spyOn(memory, 'listUploads').mockRejectedValueOnce(failure);
   await requests();
   expect(await requests()).toBeGreaterThan(0);
   expect(await requests()).toBe(0);
   aheadMs = 5 * minute;
   expect(await requests()).toBeGreaterThan(0);
 });
+
+describe.each(['no-credentials', 'unavailable'] as const)(
+  'a test of the probe that fails with %s',
+  (kind) => {
+    const failure = new StoreError(kind, 'the store has not answered');
+
+    it('is repeated, so that the probe is conclusive', async () => {
+      const recent = new RecentProbes(clock);
+      vi.spyOn(memory, 'listUploads').mockRejectedValueOnce(failure);
+      await probe({ memory: recent.of('settings') });
+      expect(await requestsOfProbe({ memory: recent.of('settings') })).toBe(0);
+    });
+
+    it('fails the probe and stores nothing, if the outage lasts', async () => {
+      vi.spyOn(memory, 'initiate').mockRejectedValue(failure);
+      vi.spyOn(memory, 'head').mockRejectedValue(failure);
+      await expect(probe({})).rejects.toThrow(failure.message);
+      expect(memory.objects()).toEqual([]);
+    });
+  },
+);
 
 describe('a private engine', () => {
   const day = 24 * 60 * minute;
