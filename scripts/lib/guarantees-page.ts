@@ -4,15 +4,17 @@ const introduction = `# Guarantees
 
 <!-- Generated from src/core/guarantees.ts by \`npm run gen\`. -->
 
-\`commitbridge check\` ends each root that passes with one line per guarantee. The line says \`holds\`, or \`weaker\` and the cause:
+\`commitbridge check\` ends each root that passes with one line per guarantee. The line says \`holds\`, \`weaker\` with the cause, or
+\`unknown\` with what \`check\` could not test:
 
 \`\`\`text
 ok      roots[0] gs://lake/: G5: holds   Readers can see a whole job or none of it
 ok      roots[0] gs://lake/: G6: weaker  Conflicting commits run one after the other (presign: false)
+ok      roots[0] gs://lake/: G8: unknown A rerun with an idempotency key publishes once (not tested: lifecycle rules)
 \`\`\`
 
-These lines always have the status \`ok\`, and never change the exit code. With \`--json\`, the list \`weakenedBy\` has the causes.
-\`check\` cannot test the assumptions, or see a lifecycle rule that it may not read.
+These lines always have the status \`ok\`, and never change the exit code. With \`--json\`, the causes are in the lists \`weakenedBy\` and
+\`notTested\`. \`check\` cannot test the assumptions.
 
 All guarantees assume the following:
 

@@ -18,6 +18,11 @@ export const weaknesses = {
       "Only the request's condition, if it has one, then protects a later job's file of the same name. " +
       'This is the default for `gs://` without a configuration file, because Application Default Credentials often cannot sign.',
   },
+  noExpiry: {
+    cause: 'expired URLs are accepted',
+    effect:
+      'The store or its gateway ignores the expiry of signed URLs. A DELETE or PUT that is delayed can then hit the files of a later job, as with `presign: false`.',
+  },
   disk: {
     cause: 'a disk',
     effect:
@@ -46,6 +51,11 @@ export const weaknesses = {
       'The daemon checks an object and then deletes it, with the same gap. A stalled daemon can also delete a later ' +
       "job's `_SUCCESS` within 30 s.",
   },
+  stateLacksConditions: {
+    cause: 'a staging store with fewer conditions',
+    effect:
+      'If the staging root is on a disk, or on another store without conditional overwrites or DELETEs, the daemon does not use them for files either.',
+  },
   noMetadata: {
     cause: 'no user metadata',
     effect:
@@ -60,10 +70,14 @@ export const weaknesses = {
     effect:
       'If the disk is lost, a half-published job in the bucket can be neither finished nor rolled back, and its keys are free again.',
   },
+  noFsync: {
+    cause: 'fsync: false',
+    effect: 'A power failure can lose committed files, job state and used keys.',
+  },
   stateExpires: {
     cause: 'a lifecycle rule on job state',
     effect:
-      'A rule that deletes or archives objects in the staging root can take the state of a running job, or a used key.',
+      'A rule that deletes or archives objects in the staging root within 30 days, or on a date, can take the state of a running job, or a used key.',
   },
   splitClocks: {
     cause: 'two stores whose clocks differ',
@@ -80,6 +94,10 @@ export const weaknesses = {
   noRecovery: {
     cause: 'recovery.enabled: false',
     effect: 'A dead commit stays as it is, and conflicting commits wait, until an operator ends it.',
+  },
+  lateRecovery: {
+    cause: 'a long recovery.after',
+    effect: 'With more than four minutes, a dead commit stays as it is for more than five.',
   },
 } as const;
 
@@ -113,7 +131,7 @@ export const guarantees: readonly Guarantee[] = [
       "No other program changes the job's files or aborts its uploads meanwhile. Otherwise a part may stay, and the table is reported as [damaged](../tasks/repair.md#damaged-and-blocked-tables).",
       'None of a few [known races](../internals/failure-modes.md#known-races) occurs.',
     ],
-    weakenedBy: ['noMetadata', 'retention', 'stateOnDisk', 'stateExpires'],
+    weakenedBy: ['noMetadata', 'retention', 'stateOnDisk', 'noFsync', 'stateExpires'],
   },
   {
     id: 'G4',
@@ -123,11 +141,13 @@ export const guarantees: readonly Guarantee[] = [
     assumptions: ['A changed file has a new ETag or, if another daemon resumes the commit, a new date.'],
     weakenedBy: [
       'noPresign',
+      'noExpiry',
       'disk',
       'conditionalPut',
       'conditionalComplete',
       'conditionalOverwrite',
       'conditionalDelete',
+      'stateLacksConditions',
       'splitClocks',
     ],
   },
@@ -147,7 +167,7 @@ export const guarantees: readonly Guarantee[] = [
     promise:
       'If two commits [conflict](commits.md#which-commits-wait), the second changes nothing until the first has ended.',
     assumptions: ['Both jobs commit through Commitbridge.'],
-    weakenedBy: ['noPresign', 'disk', 'otherStaging'],
+    weakenedBy: ['noPresign', 'noExpiry', 'disk', 'otherStaging'],
   },
   {
     id: 'G7',
@@ -158,7 +178,16 @@ export const guarantees: readonly Guarantee[] = [
       "That job or daemon may write to the dead job's destination.",
       'The store allows the repair. Otherwise the table is reported as [blocked](../tasks/repair.md#damaged-and-blocked-tables).',
     ],
-    weakenedBy: ['noRecovery', 'noMetadata', 'retention', 'stateOnDisk', 'stateExpires', 'otherStaging'],
+    weakenedBy: [
+      'noRecovery',
+      'lateRecovery',
+      'noMetadata',
+      'retention',
+      'stateOnDisk',
+      'noFsync',
+      'stateExpires',
+      'otherStaging',
+    ],
   },
   {
     id: 'G8',
@@ -171,7 +200,7 @@ export const guarantees: readonly Guarantee[] = [
       'Each run of a key has the same rows, and no other program has deleted them. A key does not compare data, so [a few cases give wrong rows](../tasks/reruns.md#cases-that-give-wrong-rows).',
       'The runs are within [the limits of a key](../tasks/reruns.md#what-is-not-covered).',
     ],
-    weakenedBy: ['stateOnDisk', 'stateExpires', 'otherStaging'],
+    weakenedBy: ['stateOnDisk', 'noFsync', 'stateExpires', 'otherStaging'],
   },
   {
     id: 'G9',

@@ -12,7 +12,8 @@ import { checkClock } from './clock-skew.js';
 import { explain, ok, subjectOf, type Finding, type Outcome } from './findings.js';
 import { checkJobOutput } from './job-output.js';
 import { checkLeftovers } from './leftovers.js';
-import { checkAbortRules, checkArchiveRules, checkExpirationRules, onMinio } from './lifecycle-rules.js';
+import { checkAbortRules, checkArchiveRules, checkExpirationRules } from './lifecycle-rules.js';
+import { checkConditionOfFiles, consequences } from './missing-conditions.js';
 import { checkOldVersions } from './old-versions.js';
 import { findRequiredCondition } from './required-condition.js';
 import { conditionRaces } from './simultaneous-conditions.js';
@@ -111,6 +112,11 @@ class RootProbe {
         true,
         () => (holdsState ? this.staging('conditionalPut') : this.capability('conditionalPut')),
       ],
+      [
+        'conditional put of files',
+        side === 'both' && root.location.bucket !== root.staging.bucket,
+        () => this.trialIn(root.location).run(checkConditionOfFiles),
+      ],
       ['simultaneous puts', holdsState && isUndocumented, () => this.staging('atomicPut')],
       ['listing after put', holdsState && isUndocumented, () => this.staging('currentListing')],
       ['conditional overwrite', true, () => this.capability('conditionalOverwrite')],
@@ -180,7 +186,10 @@ class RootProbe {
         ? await this.trialIn(this.root.staging).run(conditionRaces[name])
         : undefined;
     const worst = raced?.value === false ? raced : { value, seen };
-    const weakness = name !== 'listUploadsByPrefix' && { weakness: name };
+    // The daemon uses a condition for files only if the store of the staging root has it too.
+    const weakness = name !== 'listUploadsByPrefix' && {
+      weakness: this.side === 'staging' ? ('stateLacksConditions' as const) : name,
+    };
     const outcome: Outcome = worst.value
       ? ok(`the store ${seen}`)
       : { status: 'warn', message: `the store ${worst.seen}: ${consequences[name]}.`, ...weakness };
@@ -278,17 +287,6 @@ class RootProbe {
     }
   }
 }
-
-const ifNamesAreShared =
-  'Data is at risk only if two writers use the same file name. Spark SQL gives each file a new name, so it needs no change. In other jobs, put a unique ID in each name';
-
-const consequences = {
-  conditionalPut: `an inline file or a success marker may replace an object that another writer has just created. ${ifNamesAreShared}`,
-  conditionalOverwrite: `an inline file that overwrites an object may also overwrite a newer version from another writer. ${ifNamesAreShared}`,
-  conditionalDelete: `an object that another writer creates just before the daemon deletes its key may be lost. ${ifNamesAreShared}`,
-  conditionalComplete: `if two writers use the same key, the conflict is detected only afterwards, or not at all. ${ifNamesAreShared}`,
-  listUploadsByPrefix: `\`uploads\` and \`gc --prefix\` cannot find uploads; add a lifecycle rule to the bucket to abort untracked uploads. ${onMinio}`,
-} as const;
 
 function dirPrefix(key: string): string {
   return key === '' ? '' : `${key}/`;

@@ -1,15 +1,17 @@
+import { allEnded } from '../../adapters/probe/trial.js';
 import type { Config, RootConfig } from '../../config/config.js';
 import { stagingSideOf } from '../../config/staging.js';
 import { noMetrics } from '../../ports/metrics.js';
 import { problemsOfFiles } from '../../rpc/server/identity-files.js';
-import { OtherStagings } from '../../staging/other-stagings.js';
 import { resolveStagings } from '../../staging/resolve-stagings.js';
 import { checkJobs } from './check-jobs.js';
 import { checkRoot, type Side } from './check-root.js';
 import { subjectOf, type Finding, type Outcome } from './findings.js';
 import { guaranteeTable } from './guarantees.js';
+import { checkOtherWriters } from './other-writers.js';
 import { rootAccess } from './root-access.js';
 import { sdkTrial } from './sdk-trial.js';
+import { checkUrlExpiry } from './url-expiry.js';
 import type { Command, CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { type CliIo, printJson, printLine, printNotice } from '../io.js';
@@ -77,6 +79,12 @@ async function checkAll(parsed: ParsedCommand, deps: CommandDeps): Promise<Findi
   return findings;
 }
 
+const noJobs: Outcome = {
+  status: 'skipped',
+  message: 'no job was run, because of the findings above.',
+  gap: { what: 'jobs' },
+};
+
 async function checkRoots(
   config: Config,
   roots: readonly RootConfig[],
@@ -113,25 +121,27 @@ async function checkRoots(
       const canRun =
         exitCodeOf(found) === exitCodes.ok &&
         found.some(({ check, status }) => check === 'file of a job' && status === 'ok');
-      const jobs: Outcome = canRun
-        ? await checkJobs(root, app, (trial) =>
-            deps.buildApp({ ...parts, config: { ...parts.config, roots: [trial] } }),
-          )
-        : { status: 'skipped', message: 'no job was run, because of the findings above.' };
-      const isReached = found.every(({ check, status }) => check !== 'reach' || status === 'ok');
-      const others = new OtherStagings(config.roots, app.stores);
-      for (const message of isReached ? await others.warningsFor(root.location, true) : [])
-        found.push({
-          subject: subjectOf(root),
-          check: 'other writers',
-          status: 'warn',
-          message,
-          weakness: 'otherStaging',
-        });
-      findings.push({ subject: subjectOf(root), check: 'access', ...rootAccess(root) });
-      findings.push(...found, ...(isReached ? [{ subject: subjectOf(root), check: 'jobs', ...jobs }] : []));
+      const store = app.stores.get(root.store);
+      const hasUrls = store?.capabilities.presign === true && root.location.scheme !== 'file';
+      // The test of the expiry mostly waits, so it runs concurrently with the jobs.
+      const [jobs, expiry] = await allEnded([
+        canRun
+          ? checkJobs(root, app, (trial) =>
+              deps.buildApp({ ...parts, config: { ...parts.config, roots: [trial] } }),
+            )
+          : noJobs,
+        canRun && hasUrls ? checkUrlExpiry(root, store, app) : undefined,
+      ]);
+      const subject = subjectOf(root);
+      if (expiry !== undefined) found.push({ subject, check: 'expiry of URLs', ...expiry });
+      if (found.every(({ check, status }) => check !== 'reach' || status === 'ok')) {
+        const others = await checkOtherWriters(config, root, app.stores);
+        found.push(...others.map((outcome) => ({ subject, check: 'other writers', ...outcome })));
+        found.push({ subject, check: 'jobs', ...jobs });
+      }
+      findings.push({ subject, check: 'access', ...rootAccess(root) }, ...found);
       // A root that has failed a check has no guarantee.
-      if (exitCodeOf([...found, jobs]) === exitCodes.ok)
+      if (exitCodeOf(found) === exitCodes.ok)
         findings.push(...guaranteeTable(config, root, app.stores, found));
     }
     return findings;
@@ -153,7 +163,7 @@ function checkConfig(config: Config, nowMs: number): Finding[] {
   return problems.map((message) => ({ ...finding, status: 'failed', message }));
 }
 
-function printFinding(io: CliIo, { weakness: _, ...finding }: Finding, isJson: boolean): void {
+function printFinding(io: CliIo, { weakness: _, gap: _gap, ...finding }: Finding, isJson: boolean): void {
   if (isJson) printJson(io, finding);
   else printLine(io, `${finding.status.padEnd(7)} ${finding.subject}: ${finding.check}: ${finding.message}`);
 }

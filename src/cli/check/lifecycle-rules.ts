@@ -1,3 +1,4 @@
+import { rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
 import { keysAfterMove } from '../../core/layout/staging-layout.js';
 import type { RootConfig } from '../../config/config.js';
 import type { LifecycleRule, ObjectStore } from '../../ports/object-store.js';
@@ -11,6 +12,14 @@ const rulesUnavailable: Outcome = {
   status: 'skipped',
   message: "the bucket's lifecycle rules are not available.",
 };
+
+/** No job state is needed for longer than the receipt of a key. */
+const stateDays = rerunRecordLifeMs / 86_400_000;
+
+function stateRulesUnavailable({ scheme }: RootConfig['staging']): Outcome {
+  if (scheme === 'file') return rulesUnavailable;
+  return { ...rulesUnavailable, gap: { what: 'lifecycle rules', hides: 'stateExpires' } };
+}
 
 /**
  * Warns about a lifecycle rule that aborts uploads too early. Such a rule would destroy the output of a
@@ -40,9 +49,10 @@ export async function checkExpirationRules(
   store: ObjectStore,
 ): Promise<Outcome> {
   const found = await shortest(store, staging, ({ expirationDays }) => expirationDays);
-  if (found === undefined) return rulesUnavailable;
+  if (found === undefined) return stateRulesUnavailable(staging);
   if (found === 'none') return ok('no rule deletes job state');
   const { days, prefix } = found;
+  if (days > stateDays) return ok(`a rule deletes job state after ${days} days, when it is no longer needed`);
   const when = days === 0 ? 'on a date' : `after ${days} days`;
   return {
     status: 'warn',
@@ -60,8 +70,10 @@ export async function checkArchiveRules(
   store: ObjectStore,
 ): Promise<Outcome> {
   const found = await shortest(store, staging, ({ archiveDays }) => archiveDays);
-  if (found === undefined) return rulesUnavailable;
+  if (found === undefined) return stateRulesUnavailable(staging);
   if (found === 'none') return ok('no rule archives job state');
+  if (found.days > stateDays)
+    return ok(`a rule archives job state after ${found.days} days, when it is no longer needed`);
   return {
     status: 'warn',
     weakness: 'stateExpires',

@@ -223,8 +223,10 @@ describe('check', () => {
       'old versions ok',
       'place of staging ok',
       'clean-up ok',
+      'expiry of URLs ok',
       'jobs ok',
       ...Array.from({ length: 9 }, (_, index) => `G${index + 1} ok`),
+      'guarantees ok',
     ]);
     expect(code).toBe(0);
   });

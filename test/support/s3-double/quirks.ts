@@ -18,6 +18,21 @@ export const quirks = {
   'drops-tags-of-uploads': (inner) => (call) =>
     inner(call.query.has('uploads') ? without(call, 'x-amz-tagging') : call),
 
+  'drops-metadata': (inner) => (call) => inner(without(call, 'x-amz-meta-commitbridge-id')),
+
+  'ignores-if-match-on-put': (inner) => (call) =>
+    inner(call.method === 'PUT' ? without(call, 'if-match') : call),
+
+  'ignores-condition-of-complete': (inner) => (call) =>
+    inner(isComplete(call) ? without(call, 'if-none-match') : call),
+
+  'clock-ahead': (inner) => async (call) => {
+    const answer = await inner(call);
+    if (call.method !== 'HEAD' || answer.status === 404) return answer;
+    const date = new Date(Date.now() + 20_000).toUTCString();
+    return { ...answer, headers: { ...answer.headers, 'last-modified': date } };
+  },
+
   'no-conditions': (inner) => (call) => inner(without(without(call, 'if-match'), 'if-none-match')),
 
   'ignores-etags-in-batches': (inner) => (call) =>

@@ -113,6 +113,10 @@ export class S3Double implements S3Access {
     for (const name of names) this.respond = quirks[name](this.respond);
   }
 
+  setLifecycle(bucket: string, xml: string): void {
+    this.lifecycles.set(bucket, Buffer.from(xml));
+  }
+
   async stop(): Promise<void> {
     this.server.close();
     this.server.closeAllConnections();

@@ -14,6 +14,8 @@ export interface KnownKey {
   readonly sessionToken?: string;
   readonly takesAnyToken?: boolean;
   readonly expiresAtMs?: number;
+  /** Some gateways never look at the expiry of a URL. */
+  readonly takesExpiredUrls?: boolean;
 }
 
 /**
@@ -52,7 +54,7 @@ export function verifySignature(call: S3Call, path: string, keys: ReadonlyMap<st
 
   // A URL ends at its own expiry, or with the credentials that signed it: Guide using-presigned-url.
   const signedMs = Date.parse(time.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)/, '$1-$2-$3T$4:$5:'));
-  if (isPresigned && Date.now() > signedMs + Number(of('Expires')) * 1_000)
+  if (isPresigned && key.takesExpiredUrls !== true && Date.now() > signedMs + Number(of('Expires')) * 1_000)
     throw new Refusal(403, 'AccessDenied', 'Request has expired');
   if (
     key.takesAnyToken !== true &&
