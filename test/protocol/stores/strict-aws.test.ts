@@ -58,7 +58,8 @@ describe.each([
     const notable = findings.filter(({ status }) => status !== 'ok' && status !== 'skipped');
     expect(notable.map(({ status, check }) => `${status} ${check}`)).toEqual(warnings);
     expect([...double.memory.objects(), ...double.memory.uploads()]).toEqual([]);
-    expect(rejected(double)).toEqual([]);
+    // `check` sends one DELETE whose URL has expired.
+    expect(rejected(double)).toEqual([expect.stringMatching(/^delete \S+-check-\w+ AccessDenied$/)]);
   });
 
   it('`publish` writes inline files and uploads, overwrites them, and writes deleted keys again', async () => {
