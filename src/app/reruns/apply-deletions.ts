@@ -2,16 +2,16 @@ import {
   allDirectories,
   canSkipDirectories,
   deletionFinder,
+  isRefused,
   keyOfRestoration,
   receiptAgeMs,
   type Deletion,
   type Finding,
   type Moment,
 } from '../../core/job/own-deletions.js';
-import { actionIn } from '../../core/job/used-key-rules.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import type { Receipt } from '../../core/records/receipt.js';
-import { formatUri, type StoreUri } from '../../core/uri.js';
+import { formatUri, isWithin, type StoreUri } from '../../core/uri.js';
 import { storeNowMs } from '../records/store-clock.js';
 import { allDone } from '../support/map-limit.js';
 import type { TurnContext } from '../turn/context.js';
@@ -85,14 +85,7 @@ export async function applyDeletions(
   return { key: restoration.key, answer: { keptDirectories, keyWasUsed: true }, risks };
 }
 
-function isRefused({ situation }: Finding): boolean {
-  return actionIn(situation) === 'refuse';
-}
-
-/**
- * Returns the situation of each directory of a receipt that the application has emptied. A directory is
- * listed only if the client's report alone would refuse the key.
- */
+/** Returns the situation of each directory of a receipt that the application has emptied. */
 async function examine(
   ctx: TurnContext,
   destination: StoreUri,
@@ -106,16 +99,16 @@ async function examine(
     return finding === undefined ? [] : { ...finding, name };
   });
   const hasAllParts = parts.length > 0 && parts.length === allDirectories(receipt)?.length;
-  if (hasAllParts && !parts.some(isRefused)) return parts;
-
   const whole = find(destination, afterDeletion && names.every((name) => afterDeletion.has(name)));
-  if (whole !== undefined) {
-    // A copy of the whole table may have other partitions than the first run had.
-    const isEmpty = isRefused(whole) && !(await hasAnyDataFile(ctx, destination, 1));
-    return [isEmpty ? { ...whole, situation: 'stillEmpty' } : whole];
-  }
-  const doubtful = parts.filter(isRefused).map(({ name }) => name);
-  const emptied = new Set((await findEmptied(ctx, destination, doubtful)).map(formatUri));
+  // A copy of the whole table may have other partitions than the first run had.
+  const isFilled = whole !== undefined && (await hasAnyDataFile(ctx, destination, 1));
+  if (whole !== undefined && (!hasAllParts || parts.some(isRefused)))
+    return [isFilled ? whole : { ...whole, situation: 'stillEmpty' }];
+
+  const mayBeEmpty = parts
+    .filter(({ deletion }) => !isFilled || !isWithin(deletion.directory, destination))
+    .map(({ name }) => name);
+  const emptied = new Set((await findEmptied(ctx, destination, mayBeEmpty)).map(formatUri));
   return parts.map((part) =>
     emptied.has(formatUri(part.directory)) ? { ...part, situation: 'stillEmpty' } : part,
   );

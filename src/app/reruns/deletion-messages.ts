@@ -16,8 +16,7 @@ interface UsedKey {
 
 const details: Partial<Record<Situation, string>> = {
   otherFiles: 'The directory now has data files that this application has not written there',
-  newRefill:
-    'A write without a repeated key has filled it again, and the first run had not followed a deletion',
+  backfill: 'A write without a used key has filled it again, and the first run had not followed a deletion',
 };
 
 export function refusalAfterDeletion(
@@ -45,7 +44,7 @@ export function risksOfPublishing({ destination, key }: UsedKey, findings: reado
   const risks: string[] = [];
   if (refilled !== undefined) {
     risks.push(
-      `${publishes}, because this application has emptied ${formatUri(refilled.deletion.directory)}. A write without a repeated key has filled that directory since. If that write had this key's rows too, they now appear twice`,
+      `${publishes}, because this application has emptied ${formatUri(refilled.deletion.directory)}. Another write has filled that directory since. If that write had this key's rows too, they now appear twice. A job that always deletes before it writes needs no key`,
     );
   }
   if (byOther !== undefined) {

@@ -111,19 +111,19 @@ type Judged = Omit<Finding, 'directory'>;
 
 /** One deletion with evidence that the rows are gone is enough. Otherwise the latest deletion counts. */
 function decisive(all: Judged[]): Judged[] {
-  return all.sort((a, b) => doubtOf(a) - doubtOf(b) || b.deletion.atMs - a.deletion.atMs).slice(0, 1);
+  return all
+    .sort((a, b) => Number(isRefused(a)) - Number(isRefused(b)) || b.deletion.atMs - a.deletion.atMs)
+    .slice(0, 1);
 }
 
-function doubtOf({ situation }: Judged): number {
-  return ['publish again', 'publish again and warn', 'refuse'].indexOf(actionIn(situation));
+export function isRefused({ situation }: Judged): boolean {
+  return actionIn(situation) === 'refuse';
 }
 
 function situationAfter(deletion: Deletion, published: Moment, followed: boolean | undefined): Situation {
   if (deletion.hasOtherFiles === true) return 'otherFiles';
   if (mayBeUndone(deletion, published)) return 'possibleCopy';
-  if (deletion.hasUnkeyedRefill !== true) return 'repeatedKeys';
-  if (followed === undefined) return 'unknownFirstRun';
-  return followed ? 'usualRefill' : 'newRefill';
+  return deletion.hasUnkeyedRefill === true && followed === false ? 'backfill' : 'filledAgain';
 }
 
 /** Rows that are older than a publication cannot be a copy of it. A store may date files in whole seconds. */

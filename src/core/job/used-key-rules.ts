@@ -9,7 +9,7 @@ interface Rule {
 /**
  * The second group of rules applies to each directory of the first run that the write's own application has
  * emptied since, and only such directories are published again. The first group applies otherwise.
- * docs/tasks/reruns.md shows both.
+ * docs/reference/keys.md shows both.
  */
 export const usedKeyRules = {
   otherWrite: {
@@ -30,21 +30,16 @@ export const usedKeyRules = {
     action: 'refuse',
   },
   possibleCopy: {
-    when: "The application has refilled it with rows that may be a copy of the first run's.",
+    when: "The application has filled it again with rows that may be a copy of the first run's.",
     action: 'refuse',
   },
-  repeatedKeys: { when: 'Only writes with repeated keys have refilled it.', action: 'publish again' },
-  usualRefill: {
-    when: 'Another write has refilled it, and the first run had followed a deleting statement there too.',
-    action: 'publish again and warn',
-  },
-  unknownFirstRun: {
-    when: 'Another write has refilled it, and the first run used 0.2.0 or earlier, or a client other than Spark.',
-    action: 'publish again and warn',
-  },
-  newRefill: {
-    when: 'Another write has refilled it, and the first run had followed no deleting statement there.',
+  backfill: {
+    when: 'A write without a used key has filled it again, and the first run had followed no deleting statement there.',
     action: 'refuse',
+  },
+  filledAgain: {
+    when: 'The application has filled it again in any other way.',
+    action: 'publish again and warn',
   },
 } as const satisfies Record<string, Rule>;
 

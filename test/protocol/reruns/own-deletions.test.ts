@@ -228,10 +228,20 @@ describe('a rerun whose application has examined the deleted directory', () => {
     await expectError(rerun, 'KEY_IN_DOUBT', /has not written there/);
   });
 
-  it('publishes without a warning if only repeated keys have refilled the directory', async () => {
+  it.each([
+    ['has data again', 'day=1', [], 1],
+    ['is still empty', 'day=1', ['day=1/base'], 0],
+    ['has data again, in other partitions than the first run had', '', ['day=1/base', 'day=2/a'], 1],
+    ['is a table that is still empty', '', ['day=1/base', 'day=2/a', 'month=1/base'], 0],
+  ])('warns only of a directory with data, if the emptied one %s', async (_name, name, removed, count) => {
     await refillAfter([]);
-    const answer = await newJob().setup(keyed, report('day=1', {}));
-    expect(answer).toMatchObject({ alreadyCommitted: false, warnings: [] });
+    await table.commit(['month=1/base']);
+    await table.remove(...removed);
+    table.aheadMs = 0;
+    expect(await newJob().setup(keyed, report(name, {}))).toMatchObject({
+      alreadyCommitted: false,
+      warnings: Array<unknown>(count).fill(expect.stringMatching(/publishes again.*now appear twice/)),
+    });
   });
 
   it('publishes into an empty directory whatever the report says, and names the deletion of another session', async () => {

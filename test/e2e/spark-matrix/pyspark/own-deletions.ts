@@ -254,12 +254,13 @@ export function ownDeletions(notebook: Notebook): void {
     expect(await ids()).toEqual([1]);
   });
 
-  it('a truncation and its keyed inserts are rerun without a warning, also around a compaction', async () => {
+  it('a truncation and its keyed inserts are rerun, and each warns unless the directory is empty', async () => {
     await sql(partitioned, dynamic, append, insert('b', '(2, 1)'), insert('c', '(3, 1)'));
     await sql('truncate table {t}', append, insert('b', '(2, 1)'));
     await sql('insert overwrite {t} table {t}', insert('c', '(3, 1)'));
     expect(await ids()).toEqual([1, 2, 3]);
-    expect(await warnings()).toBe('');
+    const warned = (await warnings()).matchAll(/key "(\w)" is used.*now appear twice/g);
+    expect(Array.from(warned, ([, key]) => key)).toEqual(['b', 'c']);
   });
 
   it("a server's sessions rerun a truncation and its keyed inserts", async () => {
@@ -269,6 +270,37 @@ export function ownDeletions(notebook: Notebook): void {
       await sql(statement);
     }
     expect(await ids()).toEqual([1, 2]);
+  });
+
+  it.each([
+    ['on a server', 'is refused', [1, 2]],
+    ['in one session', 'warns', [1, 1, 2]],
+  ])("%s, the retry of an earlier day after dbt's full refresh %s", async (_where, outcome, rows) => {
+    // The refresh moves the first day's row to another partition.
+    const build = (key: string, values: string): string =>
+      `create table {t} using csv partitioned by (p) select /*+ COMMITBRIDGE_KEY('${key}') */ * from values ${values} v(id, p)`;
+    const steps = [
+      build('a', '(1, 1)'),
+      insert('b', '(2, 2)'),
+      'drop table {t}',
+      build('b', '(1, 2), (2, 2)'),
+    ];
+    for (const statement of steps) {
+      await sql(statement);
+      if (outcome === 'is refused') await notebook.run(newSession);
+    }
+    if (outcome === 'is refused') await expect(sql(append)).rejects.toThrow(inDoubt);
+    else await sql(append);
+    expect(await ids()).toEqual(rows);
+    expect((await warnings()).includes('now appear twice')).toBe(outcome === 'warns');
+  });
+
+  it("an insert that reuses the session's key after a drop of another partition warns", async () => {
+    await sql(partitioned, 'insert into {t} values (1, 1)', 'set `commitbridge.job.idempotency-key` = k');
+    const task = ['insert into {t} values (2, 2)', 'alter table {t} drop if exists partition (p = 1)'];
+    await sql(...task, ...task);
+    expect(await ids()).toEqual([2, 2]);
+    expect(await warnings()).toContain('The write goes on without a key');
   });
 
   it("the retry of a keyed insert warns that it undoes another session's deletion", async () => {

@@ -37,6 +37,8 @@ public final class Deletion {
   WeakReference<Object> writer;
   /** The key of that first write, or null. Its session may refill in several writes with it. */
   String writersKey;
+  /** The session of a write with a repeated key that has created the table anew, or null. */
+  WeakReference<Object> creator;
   /** The last time that a refill got rows which may be copies of the deleted rows. */
   long doubtNanos = Origins.NEVER;
   /** Whether a write without a repeated key has brought rows into the table since the deletion. */
@@ -75,6 +77,14 @@ public final class Deletion {
 
   boolean isByOtherSessionThan(Object other) {
     return session != null && session.get() != other;
+  }
+
+  /**
+   * Whether another session may have loaded the deleted rows again from their source. A write that
+   * creates the table may have all of them even if its key is repeated, as in dbt's full refresh.
+   */
+  boolean mayBeReloadedByOtherThan(Object other) {
+    return hasUnkeyedWrite && writer.get() != other || creator != null && creator.get() != other;
   }
 
   boolean affects(Place destination) {

@@ -41,6 +41,7 @@ public final class DeletionHistory {
     public String key;
     /** Whether an earlier run has used the key, which promises that both have the same rows. */
     public boolean isRerun;
+    public boolean createsTable;
     public boolean addedRows = true;
     public long startMillis;
 
@@ -190,6 +191,9 @@ public final class DeletionHistory {
         it.writer = new WeakReference<>(write.session);
         it.writersKey = write.key;
       }
+      if (write.isRerun && write.createsTable) {
+        it.creator = new WeakReference<>(write.session);
+      }
       boolean wasRead = firstReads.computeIfAbsent(it.table, reads::firstKeptNanos) < it.nanos;
       long copiedNanos = !wasRead ? Origins.NEVER
           : write.sources.hasUnknown ? nanos
@@ -217,11 +221,8 @@ public final class DeletionHistory {
     DeletionReport report = new DeletionReport(writes, log, session);
     affecting(destination).filter(Deletion::isDeletingStatement).forEach(report::addStatement);
     affecting(destination).filter(it -> mayPublishAgain && it.leftNoFiles() && it.nanos > used)
-        .forEach(it -> {
-          // Another session's write without a key may have reloaded the same rows.
-          boolean isOthers = it.hasUnkeyedWrite && it.writer.get() != session;
-          report.add(it, isOthers ? System.nanoTime() : it.doubtNanos);
-        });
+        .forEach(it -> report.add(
+            it, it.mayBeReloadedByOtherThan(session) ? System.nanoTime() : it.doubtNanos));
     return report;
   }
 

@@ -65,6 +65,14 @@ final class NewTables {
     return createsTable(statement) && !replacesOldRows(statement);
   }
 
+  /** Like {@link #createsTable}, but also for Spark 3.3, whose commands have no nested write. */
+  static boolean fillsNewTable(RunningStatement statement) {
+    LogicalPlan root = statement.root();
+    return createsTable(statement) || root != null
+        && root.nodeName().endsWith("TableAsSelectCommand")
+        && !root.productIterator().contains(SaveMode.Append);
+  }
+
   static boolean createsTable(RunningStatement statement) {
     LogicalPlan root = statement.root();
     switch (root == null ? "" : root.nodeName()) {

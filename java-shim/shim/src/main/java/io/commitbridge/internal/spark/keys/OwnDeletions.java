@@ -112,6 +112,7 @@ public final class OwnDeletions {
     write.id = running.idInNames(conf);
     write.key = IdempotencyKey.given(conf);
     write.isRerun = running.isRerun;
+    write.createsTable = write.isRerun && NewTables.fillsNewTable(new RunningStatement(session()));
     write.addedRows = running.addedRows;
     write.startMillis = running.startMillis;
     return write;
