@@ -46,7 +46,7 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
       expect(await stage().sql('show partitions managed.t')).toEqual(['[p=7]']);
       expect(await stage().sql('show tables in managed')).toEqual(['[managed,t,false]']);
       // The one warning is for the rewrite that changes the definition, which cannot be checked for lost updates.
-      const warnings = stage().spark.log.match(/.*saveAsTable drops.*/g);
+      const warnings = stage().spark.log.match(/WARN .*saveAsTable drops.*/g);
       expect(warnings).toEqual([expect.stringContaining('It is not checked')]);
 
       // The table must still be managed, so dropping it deletes its files.

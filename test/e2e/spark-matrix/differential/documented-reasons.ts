@@ -111,8 +111,7 @@ export function isUncheckedWarning(line: string): boolean {
 }
 
 /**
- * Whether each such warning is true: a job that replaces data has committed without a check, and has warned once. The test
- * reads each table after each statement, so the application has always read what it overwrites.
+ * Whether each such warning is true: a job that replaces data has committed without a check, and has warned once.
  *
  * @param jobs how many jobs the statement has
  */

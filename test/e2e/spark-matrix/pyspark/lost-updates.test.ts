@@ -135,9 +135,10 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
   it.each(replaced)('an overwrite replaces what it has not read: %s', async (subject, write, file) => {
     await race(write, file);
     expect(await notebook.ids(t)).not.toContain(99);
-    // This overwrite is checked, and its filter would have dropped the appended row too.
-    const isChecked = subject === 'a pruned partition, statically';
-    expect(await uncheckedWarnings(notebook, t)).toHaveLength(isChecked ? 0 : 1);
+    const hidesItsRead = ['a glob', 'modifiedAfter', 'a filter on _metadata', 'a named file'].includes(
+      subject,
+    );
+    expect(await uncheckedWarnings(notebook, t)).toHaveLength(hidesItsRead ? 1 : 0);
   });
 
   it('a compaction that removes the partitions cannot keep an append', async () => {

@@ -53,7 +53,9 @@ export async function uncheckedWarnings(notebook: Notebook, table: string): Prom
   const mark = randomUUID();
   await notebook.run(`spark._jvm.System.err.println("${mark}")`);
   await expect.poll(() => notebook.log).toContain(mark);
-  return notebook.log.match(new RegExp(`The overwrite of \\S+/${table}\\b.* is not checked.*`, 'g')) ?? [];
+  return (
+    notebook.log.match(new RegExp(`WARN .*The overwrite of \\S+/${table}\\b.* is not checked.*`, 'g')) ?? []
+  );
 }
 
 export function lostUpdates(notebook: Notebook): void {
@@ -93,11 +95,26 @@ export function lostUpdates(notebook: Notebook): void {
     expect(await notebook.reader.getObject(`${t}/_SUCCESS`)).toBeDefined();
   });
 
-  it('an overwrite through a temporary copy warns once, and a checked one does not', async () => {
-    await notebook.append(t, { 'a.csv': [0] });
-    await notebook.run('overwrite(read(t), "copy_" + t); overwrite(read("copy_" + t), t)');
-    await notebook.run('overwrite(read(t), t)');
-    expect(await uncheckedWarnings(notebook, t)).toEqual([expect.stringContaining('in one query')]);
+  it.each([
+    ['through a temporary copy', 'static(parts(t), "copy_" + t); static(parts("copy_" + t), t)'],
+    ['from the previous partition', 'dynamic(parts(t).where("p = 0").selectExpr("id", "1 p"), t)'],
+    ['from a glob of other files', 'dynamic(read(t + "/p=0/*").selectExpr("id", "1 p"), t)'],
+  ])('an overwrite %s does not warn', async (_subject, write) => {
+    await notebook.append(t, twoPartitions);
+    await notebook.run(write);
+    expect(await uncheckedWarnings(notebook, t)).toEqual([]);
+  });
+
+  it('an overwrite of its own glob warns, and the advice turns that off for insertInto', async () => {
+    await notebook.append(t, twoPartitions);
+    const write = 'read(t + "/p=*").selectExpr("id", "1 p").write.insertInto(t, overwrite=True)';
+    await notebook.run(`named(t); ${write}`);
+    const warnings = await uncheckedWarnings(notebook, t);
+    expect(warnings).toEqual([expect.stringContaining('has a glob')]);
+    const [, set = '', key = ''] = /run (SET (\S+)=false) before/.exec(warnings[0]!) ?? [];
+    await notebook.run(`spark.sql("${set}"); ${write}; spark.sql("RESET ${key}")`);
+    expect(await uncheckedWarnings(notebook, t)).toEqual(warnings);
+    expect(await notebook.ids(t)).toEqual([0, 1]);
   });
 
   it("another session's append fails the overwrite", async () => {

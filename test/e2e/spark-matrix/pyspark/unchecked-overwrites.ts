@@ -4,8 +4,18 @@ import { bindings } from '../bindings.js';
 import { interrupted, twoPartitions, uncheckedWarnings, view } from './lost-updates.js';
 import type { Notebook } from './notebook.js';
 
+const useCommitters = `[spark.conf.set(*each) for each in ${JSON.stringify(bindings.committers)}.items()]`;
+
 /** @param table returns the current test's table, which has the partitions 0 and 1 */
 export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion, table: () => string): void {
+  it.each([
+    ['the committer classes', `frame = parts(t).cache(); frame.count(); ${useCommitters}; static(frame, t)`],
+    ['a glob beside a checked scan', 'static(parts(t).where("p = 0").union(parts(t + "/p=1/*")), t)'],
+  ])('an unchecked overwrite warns once: %s', async (_subject, write) => {
+    await notebook.run(write);
+    expect(await uncheckedWarnings(notebook, table())).toHaveLength(1);
+  });
+
   it.each([
     [
       'a staging table',
@@ -15,14 +25,13 @@ export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion
       'saveAsTable with a new column',
       'spark.table(t).localCheckpoint().selectExpr("*", "1 n").write.mode("overwrite").saveAsTable(t, "csv", path=uri(t))',
     ],
-    [
-      'the committer classes',
-      `frame = parts(t).localCheckpoint(); [spark.conf.set(*each) for each in ${JSON.stringify(bindings.committers)}.items()]; static(frame, t)`,
-    ],
-    ['a glob beside a checked scan', 'static(parts(t).where("p = 0").union(parts(t + "/p=1/*")), t)'],
-  ])('an unchecked overwrite warns once: %s', async (_subject, write) => {
+    ['the committer classes', `frame = parts(t).localCheckpoint(); ${useCommitters}; static(frame, t)`],
+  ])('a rewrite through a copy is logged once, at INFO: %s', async (_subject, write) => {
     await notebook.run(write);
-    expect(await uncheckedWarnings(notebook, table())).toHaveLength(1);
+    expect(await uncheckedWarnings(notebook, table())).toEqual([]);
+    expect(
+      notebook.log.match(new RegExp(`INFO .*/${table()} may delete.* is not checked`, 'g')),
+    ).toHaveLength(1);
   });
 
   it.runIf(!version.spark.startsWith('3.'))(
@@ -58,7 +67,7 @@ export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion
       await notebook.observer.idle();
       return notebook.observer.counts({ key: new RegExp(`^(source_)?${table()}\\b`) }, since);
     };
-    // The first write gives the table the files that each later one finds. The count causes the warning.
+    // The first write gives the table the files that each later one finds. The count causes the log line.
     await requestsWith(false);
     await notebook.run('parts(t).count()');
     const unchecked = await requestsWith(false);

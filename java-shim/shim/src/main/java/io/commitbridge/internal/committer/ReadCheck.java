@@ -10,6 +10,8 @@ import org.slf4j.LoggerFactory;
 /** Holds the reads that a commit names, and gives them up if no daemon can compare them. */
 public final class ReadCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReadCheck.class);
+  private static final String NOT_CHECKED = "The overwrite of {} may delete what other jobs have"
+      + " written since its read. It is not checked, because {}";
 
   private final String destination;
   private NamedReads reads;
@@ -27,10 +29,14 @@ public final class ReadCheck {
     warn(destination, causeAndFix);
   }
 
-  /** Says that an overwrite is not checked for lost updates. */
+  /** Says that an overwrite has read files that it replaces, and is not checked. */
   public static void warn(Object destination, String causeAndFix) {
-    LOG.warn("The overwrite of {} may delete what other jobs have written since its read. It is not"
-        + " checked, because {}", destination, causeAndFix);
+    LOG.warn(NOT_CHECKED, destination, causeAndFix);
+  }
+
+  /** Says that an overwrite is not checked, if nothing shows that it rewrites any rows. */
+  public static void inform(Object destination, String cause) {
+    LOG.info(NOT_CHECKED, destination, cause);
   }
 
   /** Sets the reads, which may be null. */

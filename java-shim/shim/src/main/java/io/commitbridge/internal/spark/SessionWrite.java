@@ -100,19 +100,20 @@ final class SessionWrite implements Rerun {
         LOG.warn("Ignoring {}, because Spark has deleted the old files of {} already",
             ConfKeys.KEEP_NEW_FILES, destination);
       } else {
-        OverwriteCheck.warnIfRead(destination, conf, defersDeletions
-            ? "saveAsTable creates the table anew. Use insertInto" : KeepNewFiles.NEEDS_PROTOCOL);
+        OverwriteCheck.skip(statement.execution(), destination, conf, defersDeletions
+            ? "saveAsTable creates the table anew" : KeepNewFiles.NEEDS_PROTOCOL);
       }
       return null;
     }
     String obstacle = !defersDeletions ? KeepNewFiles.NEEDS_PROTOCOL
         : conf.get(ReplacedTable.DROP_BEFORE_COMMIT) == null ? null
-        : "saveAsTable drops the table to change its definition. Use insertInto";
+        : "saveAsTable drops the table to change its definition";
     if (replaces && obstacle != null) {
       if (keeps) {
-        throw KeepNewFiles.refusal(destination, obstacle);
+        throw KeepNewFiles.refusal(destination, defersDeletions ? obstacle + ". Use insertInto"
+            : obstacle);
       }
-      OverwriteCheck.warnIfRead(destination, conf, obstacle);
+      OverwriteCheck.skip(statement.execution(), destination, conf, obstacle);
     }
     return replaces && obstacle == null
         ? OverwriteCheck.start(session, statement.execution(), destination, conf) : null;

@@ -47,10 +47,14 @@ final class InputRelations {
    * {@code WHERE day >= (SELECT max(day) FROM t)}. No old row reaches the output of such a query.
    */
   boolean onlyFiltersByReplaced() {
-    return scansReplaced() && !anyScansReplaced(nodesOutsideFilterValues());
+    return scansReplaced() && !takesRowsFromReplaced();
   }
 
-  private List<LogicalPlan> nodesOutsideFilterValues() {
+  boolean takesRowsFromReplaced() {
+    return anyScansReplaced(nodesOutsideFilterValues());
+  }
+
+  List<LogicalPlan> nodesOutsideFilterValues() {
     Map<Long, LogicalPlan> unvisitedCtes = new HashMap<>();
     for (LogicalPlan node : Plans.nodes(query)) {
       if (node instanceof CTERelationDef) {

@@ -4,6 +4,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.ReadCheck;
 import io.commitbridge.internal.daemon.NamedReads;
+import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.settings.KeepNewFiles;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.internals.Catalogs;
@@ -25,16 +26,16 @@ import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationComm
 
 /**
  * Has the daemon check one overwrite for lost updates. If its reads cannot be named, an ordinary
- * overwrite goes on with a warning, and one that must keep new files fails. See
- * docs/decisions/0098.
+ * overwrite goes on, and one that must keep new files fails. The former gets a warning only if its
+ * own query reads files that it replaces. See docs/decisions/0098.
  */
 public final class OverwriteCheck {
   private static final String READ_IT = ". Read the table's directory, or a file source table, in"
       + " the query of the overwrite itself";
-  private static final String CHECKED_WAY = ". To have a rewrite checked, read the table's"
-      + " directory or a file source table, and overwrite it in one query. That needs no temporary"
-      + " copy or checkpoint. If the write needs no check, set " + ConfKeys.SPARK_LOST_UPDATE_CHECK
-      + "=false for it";
+  /** A write option would not do, because Spark discards the options of insertInto. */
+  private static final String ADVICE = ". Let no other job write there while this one runs. To turn"
+      + " this warning off, run SET `" + ConfKeys.SPARK_LOST_UPDATE_CHECK + "`=false before the"
+      + " write, and RESET that key after it";
 
   private final Path destination;
   private final boolean keepsNewFiles;
@@ -72,7 +73,7 @@ public final class OverwriteCheck {
         throw KeepNewFiles.refusal(destination,
             query == null ? "it has no query" + READ_IT : SparkRule.LOST_UPDATES.obstacle(conf));
       }
-      warnIfRead(destination, conf, "it has no query" + CHECKED_WAY);
+      skip(query, destination, conf, "it has no query");
       return null;
     }
     OverwriteCheck check = new OverwriteCheck(
@@ -84,11 +85,31 @@ public final class OverwriteCheck {
     return check;
   }
 
-  /** For an overwrite that gets no check. Warns if the application has read the destination. */
-  public static void warnIfRead(Path destination, Configuration conf, String causeAndFix) {
-    if (SparkRule.LOST_UPDATES.obstacle(conf) == null
-        && hasRead(destination, Collections.singleton(destination))) {
-      ReadCheck.warn(destination, causeAndFix);
+  /**
+   * Logs that an overwrite gets no check.
+   *
+   * @param query null if the write is no SQL statement
+   */
+  public static void skip(
+      QueryExecution query, Path destination, Configuration conf, String cause) {
+    if (SparkRule.LOST_UPDATES.obstacle(conf) != null) {
+      return;
+    }
+    if (query != null && scans(query, destination)) {
+      ReadCheck.warn(destination, cause + ADVICE);
+    } else if (hasRead(destination, Collections.singleton(destination))) {
+      ReadCheck.inform(destination, cause);
+    }
+  }
+
+  /** Returns true if the answer is unknown. */
+  private static boolean scans(QueryExecution query, Path destination) {
+    Places replaced = new Places(Collections.singleton(destination));
+    try {
+      return new InputRelations(query.analyzed(), Place.of(destination), replaced)
+          .takesRowsFromReplaced();
+    } catch (UnknownSparkException e) {
+      return true;
     }
   }
 
@@ -111,7 +132,7 @@ public final class OverwriteCheck {
     try {
       List<ReadDirectory> directories = reads.of(replaced);
       if (directories != null) {
-        warnOfUncheckedReads(replaced, !directories.isEmpty());
+        logUncheckedReads(replaced, !directories.isEmpty());
         return directories.isEmpty() ? null : new NamedReads(directories, keepsNewFiles);
       }
       cause = "Spark did not run its own scan of the destination. A query accelerator may have"
@@ -124,16 +145,14 @@ public final class OverwriteCheck {
     return null;
   }
 
-  /** This never refuses, because a blind overwrite after a count looks like a hidden rewrite. */
-  private void warnOfUncheckedReads(Collection<Path> replaced, boolean namesReads) {
-    String cause = reads.uncoveredScan();
-    if (cause == null && !namesReads
-        && (reads.mayScan(replaced) || hasRead(destination, replaced))) {
-      cause = "this application has read the destination, but the rows of this write do not come"
-          + " from a plain scan of the files that it replaces";
-    }
+  /** A rewrite through a copy gets no warning, because an overwrite after a count looks alike. */
+  private void logUncheckedReads(Collection<Path> replaced, boolean namesReads) {
+    String cause = reads.uncheckedRead(replaced);
     if (cause != null) {
-      ReadCheck.warn(destination, cause + CHECKED_WAY);
+      ReadCheck.warn(destination, cause + ADVICE);
+    } else if (!namesReads && hasRead(destination, replaced)) {
+      ReadCheck.inform(destination, "this application has read the destination, but the rows of"
+          + " this write do not come from a scan of the files that it replaces");
     }
   }
 

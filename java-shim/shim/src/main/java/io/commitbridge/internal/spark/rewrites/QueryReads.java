@@ -4,6 +4,7 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.history.WriteAuthor;
+import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.proto.v1.ReadDirectory;
@@ -16,14 +17,17 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.QueryPlanningTracker;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
@@ -45,6 +49,7 @@ final class QueryReads {
   private static final Logger LOG = LoggerFactory.getLogger(QueryReads.class);
   /** The most files whose dates are worth a listing, which then takes one request. */
   private static final int MAX_DATED_FILES = 1_000;
+  private static final String HIVE_SCAN = "its query reads the table through a Hive SerDe";
 
   private final SparkSession session;
   private final QueryExecution query;
@@ -71,35 +76,60 @@ final class QueryReads {
         .anyMatch(node -> node instanceof LogicalRDD || node instanceof ExternalRDD)) {
       return "its query has a checkpoint or an RDD, which may hold rows of the table";
     }
-    String uncovered = uncoveredScan();
-    if (uncovered != null) {
-      return uncovered;
+    if (hiveScans(Plans.nodes(query.analyzed())).findAny().isPresent()) {
+      return HIVE_SCAN;
     }
-    return QueryScans.of(query.executedPlan()).stream().anyMatch(this::isNear) ? null
-        : "its query has no scan of the destination";
+    List<ListedScan> scans = QueryScans.of(query.executedPlan());
+    scans.removeIf(scan -> !isNear(scan));
+    return scans.isEmpty() ? "its query has no scan of the destination" : selectionIn(scans);
   }
 
-  /** Describes a scan of the destination that would not show a new file, or returns null. */
-  String uncoveredScan() {
-    for (LogicalPlan node : Plans.nodes(query.analyzed())) {
-      if (node instanceof HiveTableRelation && isNear(((HiveTableRelation) node).tableMeta())) {
-        return "its query reads the table through a Hive SerDe";
-      }
+  /**
+   * Describes how the query takes rows from the replaced directories with a scan that would not
+   * show a new file, or returns null. Call it after the last task.
+   */
+  String uncheckedRead(Collection<Path> directories) {
+    Places replaced = new Places(directories);
+    InputRelations inputs = new InputRelations(query.analyzed(), destination, replaced);
+    if (inputs.onlyFiltersByReplaced()) {
+      return null;
     }
-    for (ListedScan scan : QueryScans.of(query.executedPlan())) {
-      if (isNear(scan)) {
-        String selection = namesFiles(scan.index) ? "names single files" : scan.selection(conf);
-        if (selection != null) {
-          return "its scan of the destination " + selection;
-        }
-      }
+    if (hiveScans(inputs.nodesOutsideFilterValues()).findAny().isPresent()
+        && !prunesHiveScans(replaced)) {
+      return HIVE_SCAN;
     }
-    return null;
+    List<ListedScan> scans = QueryScans.of(query.executedPlan());
+    scans.removeIf(scan -> !isNear(scan) && !hasRootsIn(scan, replaced));
+    if (scans.isEmpty()
+        && new InputRelations(query.optimizedPlan(), destination, replaced).scansReplaced()) {
+      return "its scan of the destination is not in Spark's physical plan, as in a recursive CTE";
+    }
+    scans.removeIf(scan -> scan.files() == null
+        || scan.files().stream().noneMatch(file -> replaced.holds(Place.around(file))));
+    return selectionIn(scans);
   }
 
-  /** Whether the query has a scan that includes these directories, even a pruned one. */
-  boolean mayScan(Collection<Path> replaced) {
-    return new InputRelations(query.analyzed(), destination, new Places(replaced)).scansReplaced();
+  private Stream<HiveTableRelation> hiveScans(List<LogicalPlan> nodes) {
+    return nodes.stream().filter(HiveTableRelation.class::isInstance)
+        .map(HiveTableRelation.class::cast).filter(scan -> isNear(scan.tableMeta()));
+  }
+
+  /** Whether the optimizer has limited each Hive scan to partitions that the write keeps. */
+  private boolean prunesHiveScans(Places replaced) {
+    List<HiveTableRelation> scans =
+        hiveScans(Plans.nodes(query.optimizedPlan())).collect(Collectors.toList());
+    // The optimized plan does not show the scans of a cached input.
+    return !scans.isEmpty() && scans.stream().allMatch(scan -> scan.prunedPartitions().isDefined()
+        && ByName.<CatalogTablePartition>list(scan.prunedPartitions().get()).stream()
+            .noneMatch(partition -> replaced.holds(Place.of(new Path(partition.location())))));
+  }
+
+  /** Describes the first of these scans that leaves files out on purpose, or returns null. */
+  private String selectionIn(List<ListedScan> scans) {
+    return scans.stream()
+        .map(scan -> namesFiles(scan.index) ? "names single files" : scan.selection(conf))
+        .filter(Objects::nonNull).findFirst()
+        .map(selection -> "its scan of the destination " + selection).orElse(null);
   }
 
   private static boolean namesFiles(FileIndex index) {
@@ -167,8 +197,11 @@ final class QueryReads {
 
   /** Leaves out the query's other tables. A catalog's partitions can be anywhere, so they count. */
   private boolean mayTouch(ListedScan scan, Places replaced) {
-    return !(scan.index instanceof InMemoryFileIndex) || isNear(scan)
-        || new Places(Plans.roots(scan.index)).overlaps(replaced);
+    return !(scan.index instanceof InMemoryFileIndex) || isNear(scan) || hasRootsIn(scan, replaced);
+  }
+
+  private static boolean hasRootsIn(ListedScan scan, Places replaced) {
+    return new Places(Plans.roots(scan.index)).overlaps(replaced);
   }
 
   private DirectoryReads readsOf(ListedScan scan, List<FileStatus> files, Places replaced,
