@@ -1,9 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { promisedRefusals, twins, wrongRows } from '../e2e/spark-matrix/histories/exceptions.js';
+import {
+  listedRefusals,
+  newRefusals,
+  promisedRefusals,
+  wrongRows,
+} from '../e2e/spark-matrix/histories/exceptions.js';
 import { generate } from '../e2e/spark-matrix/histories/generate.js';
 import type { History, Rewrite, Step } from '../e2e/spark-matrix/histories/history.js';
-import { judge, shrink, type Observation, type Player } from '../e2e/spark-matrix/histories/judge.js';
+import {
+  judge,
+  shrink,
+  type Observation,
+  type Player,
+  type Releases,
+} from '../e2e/spark-matrix/histories/judge.js';
 import { rowsOf } from '../e2e/spark-matrix/histories/lake.js';
 import { eventsOf, type Event } from '../e2e/spark-matrix/histories/model.js';
 import { historyOn } from '../e2e/spark-matrix/histories/regressions.js';
@@ -29,12 +40,20 @@ const atTheEnd = (last: Partial<Observation>): Player => product((_, isLast) => 
 const historyOf = (...nights: Step[][]): History =>
   historyOn({ kind: 'source', isPartitioned: true }, ...nights);
 
-async function verdictOf(history: History, build: Player, releases = [perfect]): Promise<string> {
+const among = (all: Player[], others: Partial<Releases> = {}): Releases => ({
+  all,
+  withListedRefusals: [],
+  withOwnDeletions: all,
+  ...others,
+});
+
+async function verdictOf(history: History, build: Player, releases = among([perfect])): Promise<string> {
   const { kind, reason } = await judge(history, build, releases);
   return `${kind}: ${reason}`;
 }
 
-const load: Step = { do: 'append', key: 'day-1', ids: [101, 111] };
+const load = { do: 'append', key: 'day-1', ids: [101, 111] } satisfies Step;
+const loadNext: Step = { do: 'append', key: 'day-2', ids: [202] };
 const truncate: Step = { do: 'truncate' };
 const overwrite = (...ids: number[]): Step => ({ do: 'overwrite', scope: 'table', ids });
 const compact: Rewrite = { do: 'rewrite', query: 'compact', via: 'scan', scope: 'days' };
@@ -64,7 +83,7 @@ describe('the model', () => {
 describe('the judge of generated histories', () => {
   const histories = Array.from({ length: 60 }, (_, seed) => generate(seed, { hasHive: true }));
   const faultsOf = async (build: Player): Promise<number> => {
-    const verdicts = await Promise.all(histories.map((history) => judge(history, build, [perfect])));
+    const verdicts = await Promise.all(histories.map((history) => judge(history, build, among([perfect]))));
     return verdicts.filter(({ kind }) => kind === 'fault').length;
   };
 
@@ -91,7 +110,7 @@ describe('the judge of generated histories', () => {
 
   it('fails if a product leaves steps out', async () => {
     const build: Player = { name: 'it', play: () => perfect.play(historyOf([load])) };
-    await expect(judge(historyOf([load, load]), build, [])).rejects.toThrow('played only 1 steps');
+    await expect(judge(historyOf([load, load]), build, among([]))).rejects.toThrow('played only 1 steps');
   });
 });
 
@@ -101,16 +120,22 @@ describe('a refusal', () => {
 
   it('is a fault if any release runs the program correctly', async () => {
     const [build, doubles] = [inDoubt(101, 111), atTheEnd({ rows: [101, 101, 111] })];
-    expect(await verdictOf(deduplication, build, [build, perfect])).toMatch(/^fault: .* the release runs/);
-    expect(await verdictOf(deduplication, build, [build, doubles])).toMatch(/^refused: no release/);
+    expect(await verdictOf(deduplication, build, among([build, perfect]))).toMatch(
+      /^fault: .* the release runs/,
+    );
+    expect(await verdictOf(deduplication, build, among([build, doubles]))).toMatch(/^refused: no release/);
   });
 
   it.each<[string, Step[][], number[]]>([
-    ['New refill', [[load], [overwrite(900), load]], [900]],
+    ['Overwrite, then append', [[load], [overwrite(900), load]], [900]],
     ['Other files', [[load], [{ ...compact, via: 'moved files', scope: 'table' }, load]], [101, 111]],
     ['Filtered rewrite', [[load], [erase, load]], [111]],
-  ])('is accepted for the twin "%s"', async (name, runs, rows) => {
-    expect(await verdictOf(historyOf(...runs), inDoubt(...rows))).toBe(`refused: ${name}`);
+  ])('is accepted for the program "%s", unless 0.3.0 runs it correctly', async (name, runs, rows) => {
+    const [history, build] = [historyOf(...runs), inDoubt(...rows)];
+    const verdictBeside = (release: Player): Promise<string> =>
+      verdictOf(history, build, among([perfect], { withListedRefusals: [release] }));
+    expect(await verdictBeside(build)).toBe(`refused: ${name}`);
+    expect(await verdictBeside(perfect)).toMatch(/^fault/);
   });
 
   it.each<[string, Step[][], number[]]>([
@@ -123,7 +148,16 @@ describe('a refusal', () => {
       [900],
     ],
     ['a directory that the application has emptied', [[load], [erase, truncate, load]], []],
-    ['a retry after a twin of an earlier driver', [[load, erase], [load]], [111]],
+    ['a compaction and an append', [[load], [compact, { do: 'append', ids: [121] }, load]], [101, 111, 121]],
+    [
+      'a truncation and its keys',
+      [
+        [load, loadNext],
+        [truncate, load, loadNext],
+      ],
+      [101, 111],
+    ],
+    ['a retry after a filtered rewrite by an earlier driver', [[load, erase], [load]], [111]],
   ])('is a fault for %s', async (_name, runs, rows) => {
     expect(await verdictOf(historyOf(...runs), inDoubt(...rows))).toMatch(/^fault: KEY_IN_DOUBT/);
   });
@@ -140,7 +174,7 @@ describe('a refusal', () => {
     const history = historyOf([load], [erase, load]);
     expect(await verdictOf(history, inDoubt())).toBe('fault: a refusal that has changed the table');
     const crash = atTheEnd({ error: 'NullPointerException' });
-    expect(await verdictOf(history, crash, [crash])).toBe('fault: an error that is no refusal');
+    expect(await verdictOf(history, crash, among([crash]))).toBe('fault: an error that is no refusal');
   });
 
   it('is accepted if a rewrite would lose an append, unless it could keep the new file', async () => {
@@ -157,7 +191,7 @@ describe('wrong rows', () => {
 
   it.each<[string, Step[][], number[]]>([
     [
-      'Grown base',
+      'Overlapping reload',
       [
         [overwrite(900), load],
         [overwrite(101, 111), load],
@@ -189,9 +223,47 @@ describe('wrong rows', () => {
   });
 });
 
+describe('a key whose rows have changed', () => {
+  const refresh: Step = { do: 'recreate', key: 'day-2', ids: [101, 111, 202] };
+  const history = historyOf([load, loadNext, refresh, load]);
+  const rows = [101, 111, 202, 101, 111];
+  const [silent, warning] = [atTheEnd({ rows }), atTheEnd({ rows, warnings: everyWarning })];
+  const refusing = atTheEnd({ error: 'KEY_IN_DOUBT' });
+
+  it('may give wrong rows without a warning only if each release does', async () => {
+    expect(await verdictOf(history, silent, among([silent, silent]))).toBe('admitted: Changed rows');
+    for (const better of [warning, refusing, perfect])
+      expect(await verdictOf(history, silent, among([silent, better]))).toMatch(
+        /^fault: surplus rows without/,
+      );
+    expect(await verdictOf(history, warning)).toBe('admitted: Changed rows');
+  });
+
+  it('must be refused if another session has created the table anew, and only then', async () => {
+    const onServer = { ...history, isServer: true };
+    expect(await verdictOf(onServer, warning)).toBe('fault: surplus rows');
+    expect(await verdictOf(onServer, refusing)).toBe('refused: Table created anew');
+    expect(await verdictOf(history, refusing)).toMatch(/^fault/);
+  });
+
+  it('excuses the loss of its new rows, and of no others', async () => {
+    const grown = historyOf([load], [{ ...load, ids: [101, 111, 121] }]);
+    const verdictWith = (...left: number[]): Promise<string> =>
+      verdictOf(grown, atTheEnd({ rows: left }), among([]));
+    expect(await verdictWith(101, 111)).toBe('admitted: Changed rows');
+    expect(await verdictWith(101, 121)).toBe('fault: lost rows');
+  });
+});
+
+it("the loss of a partition that the driver has dropped is a fault, although the key's other one is skipped", async () => {
+  const twoDays: Step = { ...load, ids: [101, 102] };
+  const history = historyOf([twoDays], [{ do: 'drop partition', day: 1 }, twoDays]);
+  expect(await verdictOf(history, atTheEnd({ rows: [102] }))).toBe('fault: lost rows');
+});
+
 it('shrink() removes the steps that a fault does not need', async () => {
   const build = product(({ step }) => (step.do === 'rewrite' ? { rows: [] } : {}));
-  const judgeOf = (history: History) => judge(history, build, []);
+  const judgeOf = (history: History) => judge(history, build, among([]));
   const fault = await judgeOf(historyOf([truncate, load], [load, compact, load]));
   expect((await shrink(fault, judgeOf)).played.runs.flatMap(({ steps }) => steps)).toEqual([load, compact]);
 });
@@ -205,7 +277,7 @@ it('rowsOf() leaves out hidden files, files next to partitions, and partitions t
   expect(await rowsOf(lake, 't', [2])).toEqual([5]);
 });
 
-it.each(Object.entries({ ...twins, ...promisedRefusals, ...wrongRows }))(
+it.each(Object.entries({ ...listedRefusals, ...newRefusals, ...promisedRefusals, ...wrongRows }))(
   'the manual names the exception "%s"',
   (_name, { manual: [page, words] }) => {
     expect(readFileSync(page, 'utf8').replaceAll('\n', ' ')).toContain(words);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { programNumbers } from './differential/generated-programs.js';
-import { faultyRelease, regressions } from './histories/regressions.js';
+import { regressions } from './histories/regressions.js';
 import { expectNoFault } from './histories/expect-no-fault.js';
 import { generateAll } from './histories/generate.js';
 import { judgeAll } from './histories/trial.js';
@@ -13,11 +13,12 @@ describe('generated histories', { timeout: 3_000_000 }, () => {
     ['on a disk', { onS3: false, hasHive: false }, byDepth(60, 600)],
     ['on S3, with a Hive metastore', { onS3: true, hasHive: true }, byDepth(15, 150)],
   ])('have no fault %s', async (name, setup, count) => {
-    await expectNoFault(generateAll(programNumbers(count, name), setup), setup);
+    const histories = generateAll(programNumbers(count, name), setup);
+    expectNoFault(await judgeAll(histories, { ...setup, shrinks: true }));
   });
 
-  it(`show the known faults of ${faultyRelease}`, async () => {
-    const verdicts = await judgeAll(regressions, { release: faultyRelease });
+  it.each(Object.entries(regressions))('show the known faults of %s', async (release, histories) => {
+    const verdicts = await judgeAll(histories, { release });
     expect([...verdicts].filter(([, { kind }]) => kind !== 'fault')).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runJob } from '../../../../src/index.js';
+import { runJob, runTask, type FileWriter } from '../../../../src/index.js';
 import { Daemon } from '../../../support/daemon/daemon.js';
 import { buildRelease, buildReleaseJar } from '../../../support/daemon/releases.js';
 import { bundleJar } from '../../../support/java/bundle-jar.js';
@@ -14,7 +14,7 @@ import { dayOf, type History, type Table } from './history.js';
 import type { Observation, Player } from './judge.js';
 import { lakeOnDisk, lakeOnS3, rowsOf, type Lake } from './lake.js';
 import { eventsOf } from './model.js';
-import { actionsOf } from './program.js';
+import { actionsOf, type OtherJob } from './program.js';
 
 /** How many histories run at once. Each has a thread of its own in each driver. */
 export const threads = 4;
@@ -149,13 +149,20 @@ export class Build {
 }
 
 /** Appends rows as another application. */
-async function append(daemon: Daemon, uri: string, table: Table, ids: number[]): Promise<void> {
-  await runJob(uri, { daemon: daemon.endpoint }, async (job) => {
+async function append(daemon: Daemon, uri: string, table: Table, { ids, key }: OtherJob): Promise<void> {
+  async function write(writer: FileWriter): Promise<void> {
     for (const id of ids) {
       const day = dayOf(id);
       const line = table.kind === 'hive' ? `${id}\u0001${day}` : JSON.stringify({ id, day });
-      await job.writeFile(`${table.isPartitioned ? `day=${day}/` : ''}${randomUUID()}`, `${line}\n`);
+      await writer.writeFile(`${table.isPartitioned ? `day=${day}/` : ''}${randomUUID()}`, `${line}\n`);
     }
+  }
+  const options = { daemon: daemon.endpoint, ...(key !== undefined && { idempotencyKey: key }) };
+  await runJob(uri, options, async (job) => {
+    if (key === undefined) return write(job);
+    job.add(await runTask(job.task(0), write));
+    const { code, output } = await daemon.command('jobs', 'commit', job.token, uri, '--yes');
+    if (code !== 0) throw new Error(output);
   });
 }
 

@@ -3,6 +3,9 @@ import {
   clears,
   dayOf,
   daysOf,
+  hasChangedRows,
+  idsOf,
+  keyOf,
   lateRowOf,
   type History,
   type Rewrite,
@@ -33,55 +36,78 @@ export interface Exception {
 
 /** What has happened to one day of a repeated keyed append. */
 interface Repetition {
+  day: number;
+  /** The write that has last published rows of the key in this day. */
+  published: Event;
   /** The deletions and rewrites of the day by the driver that published its rows, before it did so. */
   beforePublication: Step[];
   /** The deletions and rewrites of the day by this driver since then, from the last deletion on. */
   replacements: Event[];
-  /** The writes without a repeated key that have filled the replaced directory again. */
+  /** The writes that have filled the directory again since the first of those that is no compaction. */
+  writes: Event[];
+  /** Those of them whose key, if they have one, was not used before. */
   refills: Event[];
   /** Whether the day's directory has any rows. */
   hasRows: boolean;
+  /** Whether this driver has emptied the day's directory or the whole table, which has rows again. */
+  isFilledAgain: boolean;
 }
 
 function repetitions({ table, past, now }: Incident): Repetition[] {
-  if (now.step.do !== 'append' || now.step.key === undefined) return [];
-  const { key, ids } = now.step;
-  return daysOf(ids).flatMap((day): Repetition[] => {
+  const key = keyOf(now.step);
+  if (now.step.do !== 'append' || key === undefined) return [];
+  const runs = past.filter(({ step }) => keyOf(step) === key);
+  return daysOf(runs.flatMap(({ step }) => idsOf(step))).flatMap((day): Repetition[] => {
     const isInDirectory = (id: number): boolean => !table.isPartitioned || dayOf(id) === day;
     const publishes = ({ step, before, after }: Event): boolean =>
-      'key' in step && step.key === key && after.some((id) => dayOf(id) === day && !before.includes(id));
-    const published = past.findLast(publishes);
+      after.some((id) => dayOf(id) === day && (step.do === 'recreate' || !before.includes(id)));
+    const published = runs.findLast(publishes);
     if (published === undefined) return [];
     const at = past.indexOf(published);
 
     const deletes = ({ step }: Event): boolean => clears(step, day);
-    const replaces = (event: Event): boolean =>
-      deletes(event) || (event.step.do === 'rewrite' && (event.step.day ?? day) === day);
+    const replaces = (event: Event): boolean => deletes(event) || rewrites(event, day);
     const inThisDriver = past.slice(at + 1).filter(({ driver }) => driver === now.driver);
     const since = inThisDriver.slice(Math.max(0, inThisDriver.findLastIndex(deletes)));
     const replacements = since.filter(replaces);
-    const isWhole = replacements.some(({ step }) => replacesTable(step));
-    const refills = since
-      .slice(replacements.length === 0 ? Infinity : since.indexOf(replacements[0]!))
-      .filter((event) => !isRepeated(event, past) && idsOf(event).some((id) => isWhole || isInDirectory(id)));
-    const beforePublication = past
-      .slice(0, at)
-      .filter((event) => event.driver === published.driver && replaces(event))
-      .map(({ step }) => step);
-    return [{ beforePublication, replacements, refills, hasRows: now.before.some(isInDirectory) }];
+    const deletions = replacements.filter(({ step }) => !isCompaction(step));
+    const isWhole = deletions.some(({ step }) => replacesTable(step));
+    const isInEmptied = (id: number): boolean => isWhole || isInDirectory(id);
+    const writes = since
+      .slice(deletions.length === 0 ? Infinity : since.indexOf(deletions[0]!))
+      .filter(({ step }) => idsOf(step).some(isInEmptied));
+    return [
+      {
+        day,
+        published,
+        // A keyed CREATE TABLE AS SELECT follows the drop that is a part of its own step.
+        beforePublication: past
+          .slice(0, at + 1)
+          .filter((event) => event.driver === published.driver && replaces(event))
+          .map(({ step }) => step),
+        replacements,
+        writes,
+        refills: writes.filter((event) => !isRepeated(event, past)),
+        hasRows: now.before.some(isInDirectory),
+        isFilledAgain: deletions.length > 0 && now.before.some(isInEmptied),
+      },
+    ];
   });
 }
 
+/** A dynamic overwrite replaces only the days of which it has read rows. */
+function rewrites({ step, before }: Event, day: number): boolean {
+  if (step.do !== 'rewrite') return false;
+  return step.scope === 'table' || ((step.day ?? day) === day && daysOf(before).includes(day));
+}
+
 function isRepeated(event: Event, past: Event[]): boolean {
-  return keyOf(event) !== undefined && past.find((it) => keyOf(it) === keyOf(event)) !== event;
+  const key = keyOf(event.step);
+  return key !== undefined && past.find(({ step }) => keyOf(step) === key) !== event;
 }
 
-function keyOf({ step }: Event): string | undefined {
-  return 'key' in step ? step.key : undefined;
-}
-
-function idsOf({ step }: Event): number[] {
-  return 'ids' in step ? step.ids : [];
+function isCreatedByOtherSession({ writes }: Repetition, { past, now }: Incident): boolean {
+  return writes.some((it) => it.step.do === 'recreate' && isRepeated(it, past) && it.session !== now.session);
 }
 
 function replacesTable(step: Step): boolean {
@@ -93,15 +119,29 @@ function keyInDoubt(test: (repetition: Repetition, incident: Incident) => boolea
     incident.error.includes('KEY_IN_DOUBT') && repetitions(incident).some((it) => test(it, incident));
 }
 
-const reruns = 'docs/tasks/reruns.md';
+/** A directory that is still empty, or that was only compacted, is no reason for these refusals. */
+function inDoubtAfterRefill(test: Parameters<typeof keyInDoubt>[0]): Exception['applies'] {
+  return keyInDoubt((repetition, incident) => repetition.isFilledAgain && test(repetition, incident));
+}
+
+/** For a refusal whose reason is the first run of the key. */
+function inDoubtAfter(test: (firstRun: Step) => boolean): Exception['applies'] {
+  return ({ error, past, now }) => {
+    const key = keyOf(now.step);
+    const first = past.find(({ step }) => key !== undefined && keyOf(step) === key);
+    return error.includes('KEY_IN_DOUBT') && first !== undefined && test(first.step);
+  };
+}
+
+const keys = 'docs/reference/keys.md';
 const commits = 'docs/reference/commits.md';
 const upgrading = 'docs/tasks/upgrading.md';
 
 /** Programs that a release ran correctly. Each differs only in its rows from one that got wrong rows there. */
-export const twins: Record<string, Exception> = {
+export const listedRefusals: Record<string, Exception> = {
   'Filtered rewrite': {
     manual: [upgrading, '**Filtered rewrite**'],
-    applies: keyInDoubt(
+    applies: inDoubtAfterRefill(
       ({ replacements, refills }, { source, past, now }) =>
         replacements.some(({ step }) => step.do === 'rewrite' && isFilteredOrCheckpointed(step)) ||
         refills.some(({ step }) => 'isSourceNew' in step) ||
@@ -113,18 +153,25 @@ export const twins: Record<string, Exception> = {
   },
   'Other files': {
     manual: [upgrading, '**Other files**'],
-    applies: keyInDoubt(
+    applies: inDoubtAfterRefill(
       ({ replacements, refills }) =>
         replacements.some(({ step }) => step.do === 'rewrite' && step.via === 'moved files') ||
         refills.some(({ step }) => step.do === 'append' && step.by === 'application'),
     ),
   },
-  'New refill': {
-    manual: [upgrading, '**New refill**'],
-    applies: keyInDoubt(
-      ({ refills, beforePublication }) =>
-        refills.length > 0 && beforePublication.every((step) => step.do === 'rewrite'),
+  'Overwrite, then append': {
+    manual: [upgrading, '**Overwrite, then append**'],
+    applies: inDoubtAfterRefill(
+      ({ refills, beforePublication }) => refills.length > 0 && beforePublication.every(isCompaction),
     ),
+  },
+};
+
+/** The programs that only 0.3.0 runs correctly. Every other refusal must be one that 0.3.0 has too. */
+export const newRefusals: Record<string, Exception> = {
+  'Table created anew': {
+    manual: [upgrading, '**Table created anew**'],
+    applies: inDoubtAfterRefill(isCreatedByOtherSession),
   },
 };
 
@@ -147,8 +194,20 @@ function isFilteredOrCheckpointed({ query, via, day }: Rewrite): boolean {
 /** Refusals that the README's guarantees promise, so no release needs to be asked. */
 export const promisedRefusals: Record<string, Exception> = {
   'an earlier driver has emptied the directory': {
-    manual: [reruns, 'still holds a data file'],
+    manual: [keys, 'has no data file any more'],
     applies: keyInDoubt(({ hasRows, replacements }) => !hasRows && replacements.length === 0),
+  },
+  'the first run was a different write': {
+    manual: [keys, 'The first run was a different write'],
+    applies: inDoubtAfter((first) => first.do === 'append' && first.as === 'batch'),
+  },
+  'an operator committed the first run': {
+    manual: [keys, 'An operator committed the first run'],
+    applies: inDoubtAfter((first) => first.do === 'append' && first.as === 'manual commit'),
+  },
+  'the first run had no data': {
+    manual: [keys, 'used up its key without data'],
+    applies: inDoubtAfter((first) => idsOf(first).length === 0),
   },
   'the rewrite would lose an append': {
     manual: [commits, 'A data file has appeared since the read'],
@@ -165,31 +224,66 @@ function isOnly(wrong: number[], allowed: readonly number[], others: number[]): 
   return others.length === 0 && wrong.every((id) => allowed.includes(id));
 }
 
+/** Whether no row is surplus, and each missing row is one of the write's own whose day passes the test. */
+function losesOnly(incident: Incident, test: (repetition: Repetition, id: number) => boolean): boolean {
+  const { missing, surplus, now } = incident;
+  const days = repetitions(incident);
+  return (
+    isOnly(missing, idsOf(now.step), surplus) &&
+    missing.every((id) => days.some((it) => it.day === dayOf(id) && test(it, id)))
+  );
+}
+
+/** Whether the write is skipped in this day, because its directory has rows and this driver has deleted none. */
+function isSkipped({ hasRows, replacements }: Repetition): boolean {
+  return hasRows && replacements.every(({ step }) => step.do === 'rewrite' && step.query !== 'filter');
+}
+
 export const wrongRows: Record<string, Exception> = {
   'Unseen deletion': {
-    manual: [reruns, '**Unseen deletion**'],
+    manual: [keys, '**Unseen deletion**'],
     applies: (incident) =>
-      isOnly(incident.missing, idsOf(incident.now), incident.surplus) &&
-      repetitions(incident).some(
-        ({ hasRows, replacements }) =>
-          hasRows && replacements.every(({ step }) => step.do === 'rewrite' && step.query !== 'filter'),
+      losesOnly(
+        incident,
+        (it, id) =>
+          isSkipped(it) && idsOf(it.published.step).includes(id) && !incident.now.before.includes(id),
       ),
   },
-  'Grown base': {
-    manual: [reruns, '**Grown base**'],
+  'Changed rows': {
+    manual: [keys, '**Changed rows**'],
+    applies(incident) {
+      const { past, now, missing, surplus } = incident;
+      const steps = past.map(({ step }) => step);
+      const hasDoubled = ({ step }: Event): boolean =>
+        hasChangedRows(step, steps) && idsOf(step).some((id) => surplus.includes(id));
+      return (
+        // An unseen deletion may have taken the key's other rows too.
+        (hasChangedRows(now.step, steps) &&
+          losesOnly(incident, (it, id) => isSkipped(it) && !now.before.includes(id))) ||
+        (isOnly(surplus, idsOf(now.step), missing) &&
+          repetitions(incident).some(
+            (it) =>
+              !isCreatedByOtherSession(it, incident) &&
+              it.writes.some((write) => isRepeated(write, past) && hasDoubled(write)),
+          ))
+      );
+    },
+  },
+  'Overlapping reload': {
+    manual: [keys, '**Overlapping reload**'],
     applies: (incident) =>
-      isOnly(incident.surplus, idsOf(incident.now), incident.missing) &&
+      isOnly(incident.surplus, idsOf(incident.now.step), incident.missing) &&
       incident.warnings.some((warning) => warning.includes('twice')) &&
       repetitions(incident).some(
         ({ beforePublication, refills }) =>
           !beforePublication.every(isCompaction) &&
-          refills.some((refill) => idsOf(refill).some((id) => incident.surplus.includes(id))),
+          refills.some((refill) => idsOf(refill.step).some((id) => incident.surplus.includes(id))),
       ),
   },
   'Late retry': {
-    manual: [reruns, '**Late retry**'],
+    manual: [keys, '**Late retry**'],
     applies: (incident) =>
-      isOnly(incident.surplus, idsOf(incident.now), incident.missing) &&
+      isOnly(incident.surplus, idsOf(incident.now.step), incident.missing) &&
       incident.surplus.every((id) => !incident.now.after.includes(id)) &&
       incident.warnings.some((warning) => warning.includes('another session')) &&
       repetitions(incident).some(({ replacements }) =>

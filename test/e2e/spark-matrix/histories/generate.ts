@@ -1,6 +1,15 @@
 // Makes the history of a nightly job from a seed.
 import { SeededRandom } from '../../../proof/seeded-random.js';
-import { dayOf, daysOf, type History, type LateRow, type Rewrite, type Step, type Table } from './history.js';
+import {
+  dayOf,
+  daysOf,
+  keyOf,
+  type History,
+  type LateRow,
+  type Rewrite,
+  type Step,
+  type Table,
+} from './history.js';
 import { Model } from './model.js';
 
 const maxDrivers = 3;
@@ -26,6 +35,8 @@ interface Night {
   rows: readonly number[];
   /** The rows of each batch that was loaded on an earlier night. */
   earlierBatches: number[];
+  /** The rows of today's batch. */
+  batch: number[];
   /** Returns an ID that no other row has. */
   newId: (day: number) => number;
 }
@@ -115,6 +126,12 @@ const recreate: Task = (dice) => [
   dice.pick<Step>({ do: 'recreate', ids: [] }, { do: 'recreate', ids: base, key: 'base' }),
 ];
 
+/** Loads all batches under today's key, as dbt does for a model with a key. */
+const fullRefresh: Task = (dice, { today, earlierBatches, batch }) => {
+  const load = { key: `day-${today}`, ids: [...new Set([...earlierBatches, ...batch])] };
+  return dice.chance(0.75) ? [{ do: 'recreate', ...load }] : [{ do: 'truncate' }, { do: 'append', ...load }];
+};
+
 const copyBack: Task = (dice, night) => [
   rewrite(dice, night, dice.pick('compact', 'deduplicate'), ['reinsertion', 'moved files', 'moved files']),
 ];
@@ -140,7 +157,7 @@ const deleteDay: Task = (dice, { today }) => [
 function maintenanceOf({ kind, isPartitioned }: Table): Task[] {
   const tasks = [loadBase, recompute, recompute, tidy, tidy, filter, appendElsewhere];
   if (kind === 'path') return [...tasks, race];
-  tasks.push(truncate, truncate, recreate, copyBack, reloadElsewhere);
+  tasks.push(truncate, truncate, recreate, fullRefresh, fullRefresh, fullRefresh, copyBack, reloadElsewhere);
   return isPartitioned ? [...tasks, deleteDay, deleteDay] : tasks;
 }
 
@@ -155,7 +172,7 @@ export function generate(seed: number, { hasHive = false } = {}): History {
   const table: Table = { kind, isPartitioned: dice.chance(0.65) };
   const history: History = {
     table,
-    isServer: dice.chance(0.2),
+    isServer: dice.chance(0.3),
     source: dice.pick('files', 'values'),
     keyIn: kind === 'path' ? 'option' : dice.pick('session', 'session', 'session', 'hint'),
     runs: [],
@@ -163,16 +180,26 @@ export function generate(seed: number, { hasHive = false } = {}): History {
 
   // A batch may have a row of the next day, so that one key covers two partitions.
   const spills = dice.chance(0.2);
-  const batch = (day: number): number[] => [101 * day, 101 * day + 10, ...(spills ? [101 * day + 1] : [])];
+  // The input of a key may have grown since its first run.
+  const grows = dice.chance(0.1);
+  const batch = (day: number): number[] => [
+    101 * day,
+    101 * day + 10,
+    ...(spills ? [101 * day + 1] : []),
+    ...(grows && day < today ? [101 * day + 20] : []),
+  ];
   const loaded = new Set<number>();
   const model = new Model(table);
   let today = dice.pick(1, 1, 2);
   let otherRows = 0;
 
   const add = (step: Step): void => {
-    if (!model.allows(step)) return;
+    const { steps } = history.runs.at(-1)!;
+    // A session's key covers one write per destination, so a second use would be a bug of the program.
+    const isReused = keyOf(step) !== undefined && steps.some((other) => keyOf(other) === keyOf(step));
+    if (!model.allows(step) || (isReused && history.keyIn === 'session' && !history.isServer)) return;
     model.apply(step);
-    history.runs.at(-1)!.steps.push(step);
+    steps.push(step);
   };
   const maybe = (probability: number, tasks: Task[]): (() => void) => {
     const task: Task = dice.chance(probability) ? dice.pick(...tasks) : () => [];
@@ -180,7 +207,8 @@ export function generate(seed: number, { hasHive = false } = {}): History {
     return () => {
       const earlierBatches = [...loaded].filter((day) => day < Math.max(today, 2)).flatMap(batch);
       const newId = (day: number): number => 1000 + 10 * otherRows++ + day;
-      task(new Dice(taskSeed), { table, today, rows: model.rows, earlierBatches, newId }).forEach(add);
+      const night = { table, today, rows: model.rows, earlierBatches, batch: batch(today), newId };
+      task(new Dice(taskSeed), night).forEach(add);
     };
   };
 

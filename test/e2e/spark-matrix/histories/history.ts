@@ -18,9 +18,12 @@ export interface LateRow {
 
 export interface Append {
   do: 'append';
+  /** The rows of a key may differ between its runs. */
   ids: number[];
   key?: string;
   by?: OtherWriter;
+  /** Whether the write is a stream's batch, or the job of another application that an operator commits. */
+  as?: 'batch' | 'manual commit';
 }
 
 /** Replaces the table, or the days of its rows, with rows from the job's source. */
@@ -97,6 +100,20 @@ export function daysOf(ids: readonly number[]): number[] {
 
 export function lateRowOf(step: Step): LateRow | undefined {
   return 'late' in step ? step.late : undefined;
+}
+
+export function keyOf(step: Step): string | undefined {
+  return 'key' in step ? step.key : undefined;
+}
+
+export function idsOf(step: Step): number[] {
+  return 'ids' in step ? step.ids : [];
+}
+
+/** Whether another of these steps has the step's key, but other rows. */
+export function hasChangedRows(step: Step, others: Step[]): boolean {
+  const differs = (other: Step): boolean => String(idsOf(other)) !== String(idsOf(step));
+  return keyOf(step) !== undefined && others.some((other) => keyOf(other) === keyOf(step) && differs(other));
 }
 
 /** Whether the step deletes a day's rows, whatever they are. */

@@ -3,8 +3,14 @@ import type { History, LateRow, OtherWriter, Rewrite, Step } from './history.js'
 import type { Verdict } from './judge.js';
 import { eventsOf } from './model.js';
 
-/** A line of Python, or the rows that another application appends. */
-export type Action = string | number[];
+/** An append by another application. If it has a key, an operator commits it. */
+export interface OtherJob {
+  ids: number[];
+  key?: string | undefined;
+}
+
+/** A line of Python, or another application's job. */
+export type Action = string | OtherJob;
 
 const list = (ids: number[]): string => `[${ids.join(', ')}]`;
 
@@ -13,12 +19,15 @@ export function actionsOf(history: History, step: Step): Action[] {
   const key = 'key' in step ? `, key="${step.key}", key_in="${history.keyIn}"` : '';
   const appendBy = (by: OtherWriter, ids: number[]): Action[] =>
     by === 'application'
-      ? [ids, `add_partitions(${list(ids)})`]
+      ? [{ ids }, `add_partitions(${list(ids)})`]
       : [`with other_session(): append(${rows(ids)})`];
   const race = (late: LateRow | undefined): Action[] => (late ? appendBy(late.by, [late.id]) : []);
 
   switch (step.do) {
     case 'append':
+      if (step.as === 'batch') return [`append_in_stream(${list(step.ids)}, "${step.key}")`];
+      if (step.as === 'manual commit')
+        return [{ ids: step.ids, key: step.key }, `add_partitions(${list(step.ids)})`];
       return step.by ? appendBy(step.by, step.ids) : [`append(${rows(step.ids)}${key})`];
     case 'overwrite': {
       const source = `files(${list(step.ids)}${step.isSourceNew ? ', is_new=True' : ''})`;
@@ -72,7 +81,9 @@ export function formatVerdict({ reason, played, incident }: Verdict): string {
     if (session !== previous?.session)
       lines.push(`# a new ${driver === previous?.driver ? 'session' : 'driver'}`);
     for (const action of actionsOf(played, step))
-      lines.push(typeof action === 'string' ? action : `# another application appends ${list(action)}`);
+      lines.push(
+        typeof action === 'string' ? action : `# another application appends ${JSON.stringify(action)}`,
+      );
   }
   if (incident !== undefined) {
     const { missing, surplus, error, warnings } = incident;

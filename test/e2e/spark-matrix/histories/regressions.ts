@@ -1,13 +1,11 @@
 // Histories that once had a fault. They are stored whole, because a change of the generator changes a seed's history.
 import type { History, Rewrite, Step, Table } from './history.js';
 
-/** The release on which each of these histories is a fault. */
-export const faultyRelease = '26ca31e1';
-
 const byPath: Table = { kind: 'path', isPartitioned: true };
-const byName: Table = { kind: 'source', isPartitioned: false };
+export const byName: Table = { kind: 'source', isPartitioned: false };
 
-const load: Step = { do: 'append', key: 'day-1', ids: [101, 111] };
+export const load = { do: 'append', key: 'day-1', ids: [101, 111] } satisfies Step;
+export const loadNext: Step = { do: 'append', key: 'day-2', ids: [202] };
 const compact: Rewrite = { do: 'rewrite', query: 'compact', via: 'scan', scope: 'table' };
 const late = { id: 1001, by: 'application' } as const;
 
@@ -23,7 +21,7 @@ export function historyOn(table: Table, ...nights: Step[][]): History {
   };
 }
 
-export const regressions: Record<string, History> = {
+const faultsOf020: Record<string, History> = {
   'a backfill before the loop': historyOn(
     byPath,
     [load],
@@ -51,3 +49,6 @@ export const regressions: Record<string, History> = {
     { do: 'overwrite', scope: 'days', ids: [101, 111, 1001], late },
   ]),
 };
+
+/** By the release on which each history is a fault. */
+export const regressions = { '26ca31e1': faultsOf020 };

@@ -129,6 +129,13 @@ def append(frame: DataFrame, key: str = "", key_in: str = "") -> None:
         sql("insert into {t} " + query)
 
 
+def append_in_stream(ids: list[int], key: str) -> None:
+    source = spark.readStream.schema(SCHEMA).json(os.path.dirname(files(ids).inputFiles()[0]))
+    writer = source.writeStream.foreachBatch(lambda batch, _: batch.write.insertInto(t.name))
+    with setting(KEY, key):
+        writer.trigger(once=True).start().awaitTermination()
+
+
 def overwrite(frame: DataFrame, scope: str, keeps_new_files: bool = False, changes_layout: bool = False) -> None:
     mode = setting("spark.sql.sources.partitionOverwriteMode", "dynamic" if scope == "days" else "static")
     with mode, setting("commitbridge.keep-new-files", "true") if keeps_new_files else nullcontext():

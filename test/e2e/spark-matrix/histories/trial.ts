@@ -5,16 +5,22 @@ import {
 } from '../../../support/daemon/releases.js';
 import { Build, threads, type Setup } from './build.js';
 import type { History } from './history.js';
-import { judge, shrink, type Verdict } from './judge.js';
+import { judge, shrink, type Player, type Verdict } from './judge.js';
 
+/** Version 0.3.0, after which the rules for an application's own deletions are frozen. */
+const releaseWithKeyEvidence = '75e23d6a';
 /** The releases that have idempotency keys, from the newest to the oldest. */
-const releases = [lastRelease, releaseWithoutKeyEvidence, releaseWithoutReadChecks];
+const releases = [
+  ...new Set([lastRelease, releaseWithKeyEvidence, releaseWithoutKeyEvidence, releaseWithoutReadChecks]),
+];
 
 export interface Trial extends Setup {
   /** The commit to judge instead of this checkout. */
   release?: string | undefined;
   /** Whether to remove the steps that a fault does not need. */
   shrinks?: boolean;
+  /** Whether to trust the shape of a listed refusal. Otherwise 0.3.0 must not run that history correctly. */
+  trustsListedRefusals?: boolean;
   onVerdict?: (name: string, verdict: Verdict) => void;
 }
 
@@ -29,7 +35,14 @@ export async function judgeAll(
   const waiting = Object.entries(histories);
 
   async function work(thread: number): Promise<void> {
-    const references = earlier.map((release) => release.on(thread));
+    const all = earlier.map((release) => release.on(thread));
+    const since = (oldest: string): Player[] =>
+      all.filter(({ name }) => releases.indexOf(name) <= releases.indexOf(oldest));
+    const references = {
+      all,
+      withListedRefusals: trial.trustsListedRefusals ? [] : since(releaseWithKeyEvidence),
+      withOwnDeletions: since(releaseWithoutKeyEvidence),
+    };
     const judgeOf = (history: History): Promise<Verdict> => judge(history, build.on(thread), references);
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [name, history] = next;
