@@ -195,10 +195,10 @@ export const guarantees: readonly Guarantee[] = [
     promise:
       'For 30 days, further runs with that key and destination change nothing. They fail if a directory of the first run has lost all its data, ' +
       'or if their own Spark application has rewritten it in a way that may have kept the rows, such as with a filter. ' +
-      'A Spark application that has deleted the rows itself [publishes them again](../tasks/reruns.md#what-a-used-key-does).',
+      'A Spark application that has deleted the rows itself [publishes them again](keys.md#what-a-used-key-does).',
     assumptions: [
-      'Each run of a key has the same rows, and no other program has deleted them. A key does not compare data, so [a few cases give wrong rows](../tasks/reruns.md#cases-that-give-wrong-rows).',
-      'The runs are within [the limits of a key](../tasks/reruns.md#what-is-not-covered).',
+      'Each run of a key has the same rows, and no other program has deleted them. A key does not compare data, so [a few cases give wrong rows](keys.md#cases-that-give-wrong-rows).',
+      'The runs are within [the limits of a key](keys.md#what-is-not-covered).',
     ],
     weakenedBy: ['stateOnDisk', 'noFsync', 'stateExpires', 'otherStaging'],
   },
@@ -209,7 +209,7 @@ export const guarantees: readonly Guarantee[] = [
       'If another job has changed the files that a checked rewrite has read, the rewrite [fails and changes nothing](commits.md#lost-updates). A compaction can keep the appended files instead.',
     assumptions: [
       'One Spark query scans a directory and overwrites it, or a Python job [reads through `job.filesystem`](../../clients/python/README.md#reads-that-are-not-checked).',
-      'The rows do not come through a temporary path, a staging table, a checkpoint or a glob. [Such rewrites](spark.md#overwrites-of-their-own-input) are not checked. They get a warning if the jar or the Python package has seen the read.',
+      'The rows do not come through a temporary path, a staging table, a checkpoint or a glob. [Such rewrites](spark.md#overwrites-of-their-own-input) are not checked. Spark warns only if the query of the overwrite itself reads the files that it replaces.',
     ],
     weakenedBy: ['otherStaging'],
   },

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { usedKeyRules } from '../../../src/core/job/used-key-rules.js';
 
-const page = readFileSync(new URL('../../../docs/tasks/reruns.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/reference/keys.md', import.meta.url), 'utf8');
 
 const words = {
   skip: 'is skipped',
@@ -11,7 +11,7 @@ const words = {
   refuse: 'is refused',
 };
 
-it('docs/tasks/reruns.md shows exactly the rules for a used key, in their order', () => {
+it('docs/reference/keys.md shows exactly the rules for a used key, in their order', () => {
   const section = /\n## What a used key does\n(.*?)\n#/s.exec(page)?.[1] ?? '';
   const rows = [...section.matchAll(/\|---\|\n((?:\|.*\n)+)/g)].flatMap(([, table = '']) =>
     table.trimEnd().split('\n'),

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ManagedChild } from '../../../support/servers/index.js';
 import { Gate } from '../../spark/gate.js';
 import { Notebook, range, withHive } from '../pyspark/notebook.js';
-import { blocksOfSqlPage } from '../pyspark/sql-page.js';
+import { blocksOfSqlPage, keyedModel } from '../pyspark/sql-page.js';
 import { pipVersions } from '../versions.js';
 import { installDbt } from './install.js';
 
@@ -16,11 +16,9 @@ const tables = ['raw_orders', 'orders', 'more_orders', 'by_day', 'all_orders'];
 const project = {
   'dbt_project.yml': `{name: shop, profile: shop, seeds: {+file_format: parquet}, models: {+file_format: parquet}}`,
   'profiles.yml': `shop: {target: test, outputs: {test: {type: spark, method: session, host: localhost, schema: shop}}}`,
-  'models/orders.sql': model,
-  'models/more_orders.sql': model,
-  'models/by_day.sql': `
-    {{ config(materialized='incremental', incremental_strategy='insert_overwrite', partition_by=['day']) }}
-    select * from {{ ref('raw_orders') }} {% if is_incremental() %} where day = '{{ var("day") }}' {% endif %}`,
+  'models/orders.sql': keyedModel,
+  'models/more_orders.sql': keyedModel,
+  'models/by_day.sql': model,
   'models/all_orders.sql': `{{ config(materialized='table') }} select * from {{ ref('orders') }}`,
   // The build fails unless Spark finds each row of the seed once in each table.
   'tests/each_row_once.sql': `

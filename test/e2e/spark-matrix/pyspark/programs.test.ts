@@ -6,6 +6,7 @@ import { killedWrites } from './killed-writes.js';
 import { lostUpdates } from './lost-updates.js';
 import { Notebook } from './notebook.js';
 import { ownDeletions } from './own-deletions.js';
+import { rerunRecipes } from './rerun-recipes.js';
 import { rewriteHistory } from './rewrite-history.js';
 import { statementOptions } from './statement-options.js';
 
@@ -16,6 +17,7 @@ describe.each(pipVersions())('PySpark %s', (_name, version) => {
 
   describe('consistent reads', () => consistentReads(notebook));
   describe('idempotency keys', () => idempotencyKeys(notebook, version));
+  describe("the manual's recipes for reruns", () => rerunRecipes(notebook));
   describe("an application's own deletions", () => ownDeletions(notebook));
   describe('the options of a statement', () => statementOptions(notebook, version));
   describe('lost updates', () => lostUpdates(notebook));

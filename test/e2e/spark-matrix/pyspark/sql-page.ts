@@ -9,3 +9,10 @@ export function blocksOfSqlPage(language: string): string[] {
     .filter(([, name]) => name === language)
     .map(([, , text = '']) => text);
 }
+
+/** The dbt model that the manuals of 0.2.0 and 0.3.0 advised, which must keep working. */
+export const keyedModel = `{{ config(materialized='incremental', incremental_strategy='append', file_format='parquet') }}
+
+select /*+ COMMITBRIDGE_KEY('{{ var("day") }}') */ * from {{ ref('raw_orders') }}
+{% if is_incremental() %} where day = '{{ var("day") }}' {% endif %}
+`;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { SparkVersion } from '../../../support/spark/index.js';
 import type { Notebook } from './notebook.js';
-import { blocksOfSqlPage } from './sql-page.js';
+import { blocksOfSqlPage, keyedModel } from './sql-page.js';
 
 export function statementOptions(notebook: Notebook, version: SparkVersion): void {
   const hasWith = !version.spark.startsWith('3.');
@@ -24,9 +24,9 @@ export function statementOptions(notebook: Notebook, version: SparkVersion): voi
     }
   });
 
-  it("the manual's dbt model is retried on two threads of one session", async () => {
+  it('a dbt model with a key is retried on two threads of one session', async () => {
     const model = (day: string, isIncremental: boolean): string =>
-      blocksOfSqlPage('jinja')[0]!
+      keyedModel
         .replace(/{{ config.*/, '')
         .replaceAll('{{ var("day") }}', day)
         .replace(
