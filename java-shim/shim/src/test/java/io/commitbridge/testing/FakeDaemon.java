@@ -51,6 +51,8 @@ public final class FakeDaemon implements AutoCloseable {
   /** From the next restart on. */
   public volatile ServerCredentials credentials = InsecureServerCredentials.create();
   public volatile long partBytes = 8 * 1024 * 1024;
+  /** If true, a client that uploads in parallel gets doubled parts after the fourth. */
+  public volatile boolean knowsParallelParts;
   public volatile List<DataPlane> planes = Arrays.asList(DataPlane.DATA_PLANE_DIRECT);
   public volatile int minVersion = 1;
   public volatile int maxVersion = 1;
@@ -196,7 +198,8 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   private SignedPart sign(PendingFile file, int part) {
-    return SignedPart.newBuilder().setPartNumber(part).setSizeBytes(partBytes)
+    return SignedPart.newBuilder().setPartNumber(part)
+        .setSizeBytes(file.getParallelParts() && part > 4 ? 2 * partBytes : partBytes)
         .setUrl(store.url(file.getUploadId(), part))
         .putHeaders("x-test", "sent").setNeedsContentMd5(store.wantsMd5)
         .setExpireTime(com.google.protobuf.Timestamp.newBuilder()
@@ -238,6 +241,7 @@ public final class FakeDaemon implements AutoCloseable {
       PendingFile file = PendingFile.newBuilder().setUri(uri)
           .setUploadId("u" + uploads.incrementAndGet()).setHandle(ByteString.copyFromUtf8("h"))
           .setPartChecksumValue(q.getSendsChecksums() ? partChecksum.getNumber() : 0)
+          .setParallelParts(knowsParallelParts && q.getParallelParts())
           .setStreamed(q.getDataPlanesList().equals(Arrays.asList(DataPlane.DATA_PLANE_STREAM)))
           .build();
       uploadIds.put(file.getUri(), file.getUploadId());

@@ -25,7 +25,9 @@ final class AttemptUploads {
   /** A larger part counts as several. */
   private static final long PART_BYTES = 16 * 1024 * 1024;
   private static final long SMALL_FILE_BYTES = 1024 * 1024;
-  /** More than a JVM has threads for, and its square is an int. */
+  /** Each upload holds a share of these permits. */
+  private static final int ALL = 1 << 30;
+  /** More than a JVM has threads for. Up to this number, exactly n shares of ALL / n fit. */
   private static final int MAX_PARALLELISM = Short.MAX_VALUE;
   private static final long POLL_MS = 200;
   /** An OpenFile takes longer only where the daemon or the store is away. */
@@ -35,20 +37,21 @@ final class AttemptUploads {
 
   final SharedOpens opens;
   private final int parts;
+  private final int parallelParts;
   private final int smallFiles;
-  /** As many as the product of the two, so that a part and a small file each take whole ones. */
-  private final Semaphore permits;
+  /** Fair, or what needs many permits waits for ever beside what needs few. */
+  private final Semaphore permits = new Semaphore(ALL, true);
   private final Executor threads;
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
 
-  AttemptUploads(int parallelism, int smallFileParallelism, SharedOpens opens, Executor threads) {
+  AttemptUploads(int parallelism, int parallelParts, int smallFileParallelism, SharedOpens opens,
+      Executor threads) {
     this.opens = opens;
     this.threads = threads;
     parts = Math.min(parallelism, MAX_PARALLELISM);
+    this.parallelParts = Math.min(parallelParts, MAX_PARALLELISM);
     smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
-    // Fair, or what needs several permits waits for ever beside what needs one.
-    permits = new Semaphore(parts * smallFiles, true);
   }
 
   /** Threads for any number of attempts, each of which bounds its own. They end by themselves. */
@@ -67,19 +70,20 @@ final class AttemptUploads {
    * Sends bytes of a file by another thread.
    *
    * @param bytes that the upload holds in memory
+   * @param isParallel whether the file has several parts that are sized for parallel uploads
    * @param progress is told while this waits
    * @param upload returns what it stored
    */
-  void begin(OutputFile file, long bytes, Progress progress, Callable<List<UploadedPart>> upload)
-      throws IOException {
-    int held = permitsFor(file, bytes);
+  void begin(OutputFile file, long bytes, boolean isParallel, Progress progress,
+      Callable<List<UploadedPart>> upload) throws IOException {
+    int held = permitsFor(file, bytes, isParallel ? parallelParts : parts);
     acquire(held, progress, "Writing " + file.uri);
     start(file, held, upload);
   }
 
   /** Opens the upload in the background. Returns false instead of making the writer wait. */
   boolean tryOpenAhead(OutputFile file, UploadSession session) {
-    int held = permitsFor(file, 0);
+    int held = permitsFor(file, 0, parts);
     if (permits.hasQueuedThreads() || !permits.tryAcquire(held)) {
       return false;
     }
@@ -131,8 +135,8 @@ final class AttemptUploads {
 
   /** Waits until nothing is under way; says what failed as soon as that's known. */
   void await(Progress progress) throws IOException {
-    acquire(parts * smallFiles, progress, "Waiting for uploads");
-    permits.release(parts * smallFiles);
+    acquire(ALL, progress, "Waiting for uploads");
+    permits.release(ALL);
     requireNotFailed();
   }
 
@@ -140,8 +144,8 @@ final class AttemptUploads {
   void awaitStopped() {
     opens.somebodyWaits();
     try {
-      if (permits.tryAcquire(parts * smallFiles, STOP_MS, TimeUnit.MILLISECONDS)) {
-        permits.release(parts * smallFiles);
+      if (permits.tryAcquire(ALL, STOP_MS, TimeUnit.MILLISECONDS)) {
+        permits.release(ALL);
       }
     } catch (InterruptedException e) {
       // Uploads that are opened later are aborted by who opens them.
@@ -155,12 +159,12 @@ final class AttemptUploads {
     return file.length() <= SMALL_FILE_BYTES;
   }
 
-  private int permitsFor(OutputFile file, long bytes) {
+  private int permitsFor(OutputFile file, long bytes, int partsAtOnce) {
     if (isSmall(file)) {
-      return parts;
+      return ALL / smallFiles;
     }
     long counted = (bytes + PART_BYTES - 1) / PART_BYTES;
-    return (int) Math.min(parts, counted) * smallFiles;
+    return (int) Math.min(partsAtOnce, counted) * (ALL / partsAtOnce);
   }
 
   private void acquire(int count, Progress progress, String what) throws IOException {

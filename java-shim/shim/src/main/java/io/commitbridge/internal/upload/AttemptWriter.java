@@ -63,7 +63,8 @@ public final class AttemptWriter {
         settings.uniqueFilenames ? location.uniqueUri() : location.finalUri());
     Progress progress = Progress.of(progressable);
     UploadSession session = new UploadSession(
-        new DaemonClient(settings, progress), location.work.job(), attempt(location), file);
+        new DaemonClient(settings, progress), location.work.job(), attempt(location), file,
+        settings.largeFileParallelism > 1);
     PartUploader uploader = new PartUploader(settings, session);
     file.sentBy(uploader);
     OutputFile before = attempt.put(file);

@@ -12,6 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,11 @@ final class PartUploader {
   private final CountDownLatch stopped = new CountDownLatch(1);
   /** Calls that take parts through the daemon, by the number of the part. */
   private final Map<Integer, Future<?>> streams = new ConcurrentHashMap<>();
+  /**
+   * The first tries of a file's parts share this lock, and a part that is retried holds it alone.
+   * On a slow link or a throttling store, the other parts could otherwise fail each of its retries.
+   */
+  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
 
   PartUploader(Settings settings, UploadSession session) {
     this.settings = settings;
@@ -59,24 +67,60 @@ final class PartUploader {
   }
 
   private UploadedPart put(int number, PartBuffer buffer) throws IOException {
-    SignedPart signed = session.part(number, buffer);
-    long firstFailure = -1;
+    SignedPart signed;
+    PartPut.Answer answer;
+    Lock shared = take(turns.readLock());
+    try {
+      signed = session.part(number, buffer);
+      answer = send(signed, buffer, settings.uploadReadTimeoutMs);
+    } finally {
+      shared.unlock();
+    }
+    if (answer.isStored()) {
+      return stored(number, buffer, answer);
+    }
+    if (!answer.mayRepeat() && !answer.isSignatureRefused()) {
+      throw failed(number, answer.text, answer.advice());
+    }
+    Lock alone = take(turns.writeLock());
+    try {
+      return stored(number, buffer, retry(number, buffer, signed, answer));
+    } finally {
+      alone.unlock();
+    }
+  }
+
+  private Lock take(Lock lock) throws IOException {
+    try {
+      lock.lockInterruptibly();
+      return lock;
+    } catch (InterruptedException e) {
+      throw Retry.interrupted("Uploading " + session.uri());
+    }
+  }
+
+  private UploadedPart stored(int number, PartBuffer buffer, PartPut.Answer answer)
+      throws IOException {
+    session.done(number);
+    if (answer.etag == null) {
+      throw failed(number, "the store's response has no ETag header", "");
+    }
+    return UploadedPart.newBuilder().setPartNumber(number).setEtag(answer.etag)
+        .setSizeBytes(buffer.length()).build();
+  }
+
+  /** Returns the response that stored the part. The retry window starts with this call. */
+  private PartPut.Answer retry(int number, PartBuffer buffer, SignedPart firstUrl,
+      PartPut.Answer firstAnswer) throws IOException {
+    SignedPart signed = firstUrl;
+    long firstFailure = Retry.nowMs();
     int failures = 0;
     int refused = 0;
     long timeoutMs = settings.uploadReadTimeoutMs;
     long windowMs = settings.uploadRetryTimeoutMs;
-    while (true) {
-      PartPut.Answer answer = send(signed, buffer, timeoutMs);
-      if (answer.isStored()) {
-        session.done(number);
-        if (answer.etag == null) {
-          throw failed(number, "the store's response has no ETag header", "");
-        }
-        return UploadedPart.newBuilder().setPartNumber(number).setEtag(answer.etag)
-            .setSizeBytes(buffer.length()).build();
-      }
+    PartPut.Answer answer = firstAnswer;
+    for (; !answer.isStored(); answer = send(signed, buffer, timeoutMs)) {
       long now = Retry.nowMs();
-      firstFailure = firstFailure < 0 ? now : firstFailure;
       failures++;
       LOG.debug("A part was not stored: uri={} part={} failures={} answer={}", session.uri(),
           number, failures, answer.text);
@@ -107,6 +151,7 @@ final class PartUploader {
       signed = answer.status < 0 && failures > 1
           ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
     }
+    return answer;
   }
 
   private PartPut.Answer send(SignedPart part, PartBuffer buffer, long timeoutMs)

@@ -16,7 +16,7 @@ import org.apache.hadoop.io.IOUtils;
  * it is open, so the operating system frees its space even if the JVM is killed. Not thread-safe.
  */
 final class SpillFile {
-  /** The largest part with the daemon's default settings. */
+  /** The largest part of an ordinary file with the daemon's default settings. */
   private static final long WANTED_FREE_BYTES = 64 * 1024 * 1024;
 
   private final File path;

@@ -37,10 +37,13 @@ final class UploadSession {
   private final JobRef job;
   private final TaskAttemptRef attempt;
   private final OutputFile file;
+  private final boolean sendsInParallel;
   private final Map<Integer, SignedPart> signed = new ConcurrentHashMap<>();
   private volatile PendingFile pending;
 
-  UploadSession(DaemonClient client, JobRef job, TaskAttemptRef attempt, OutputFile file) {
+  UploadSession(DaemonClient client, JobRef job, TaskAttemptRef attempt, OutputFile file,
+      boolean sendsInParallel) {
+    this.sendsInParallel = sendsInParallel;
     this.client = client;
     this.job = job;
     this.attempt = attempt;
@@ -81,7 +84,7 @@ final class UploadSession {
 
   private OpenFileRequest.Builder request(int partsToSign) {
     return OpenFileRequest.newBuilder().setJob(job).setAttempt(attempt).setUri(file.uri)
-        .setPartsToSign(partsToSign).setSendsChecksums(true);
+        .setPartsToSign(partsToSign).setSendsChecksums(true).setParallelParts(sendsInParallel);
   }
 
   private void take(OpenFileResponse opened) throws IOException {
@@ -97,6 +100,11 @@ final class UploadSession {
   /** Whether its parts go through the daemon; once it's open. */
   boolean isStreamed() {
     return pending.getStreamed();
+  }
+
+  /** Whether the daemon has sized the parts for parallel uploads. The upload must be open. */
+  boolean isParallel() {
+    return pending.getParallelParts();
   }
 
   /** See {@link DaemonClient#uploadPart}. Several at a time. */
@@ -129,7 +137,7 @@ final class UploadSession {
   /** Bytes that the part must have, unless it's the last one. */
   long sizeOf(int number) throws IOException {
     SignedPart known = signed.get(number);
-    long size = (known == null ? sign(signRequest(number)) : known).getSizeBytes();
+    long size = (known == null ? sign(signRequest(number, SIGN_AHEAD)) : known).getSizeBytes();
     if (size <= 0) {
       throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
           "The daemon returned no size for part " + number + " of " + file.uri + ". Use a jar and a"
@@ -143,18 +151,21 @@ final class UploadSession {
   }
 
   /** If the daemon signs checksums, it returns only sizes for the parts that follow. */
-  private SignPartsRequest.Builder signRequest(int number) {
-    int count = Math.max(1, Math.min(SIGN_AHEAD, USUAL_MAX_PARTS + 1 - number));
+  private SignPartsRequest.Builder signRequest(int number, int wanted) {
+    int count = Math.max(1, Math.min(wanted, USUAL_MAX_PARTS + 1 - number));
     return SignPartsRequest.newBuilder().setJob(job).setAttempt(attempt).setFile(pending)
         .setFirstPartNumber(number).setCount(count);
   }
 
   private SignedPart sign(int number, PartBuffer bytes) throws IOException {
-    SignPartsRequest.Builder request = signRequest(number);
-    if (signsChecksums()) {
-      request.addChecksums(PartChecksums.of(pending.getPartChecksum(), bytes));
+    if (!signsChecksums()) {
+      return sign(signRequest(number, SIGN_AHEAD));
     }
-    return sign(request);
+    // Each part needs its own call. Only every eighth call asks for the next sizes, to save the
+    // daemon's CPU time. It asks for enough of them that the writer never waits for a size.
+    boolean needsSizes = number % SIGN_AHEAD == 1 && bytes.length() == sizeOf(number);
+    return sign(signRequest(number, needsSizes ? 2 * SIGN_AHEAD : 1)
+        .addChecksums(PartChecksums.of(pending.getPartChecksum(), bytes)));
   }
 
   private SignedPart sign(SignPartsRequest.Builder request) throws IOException {

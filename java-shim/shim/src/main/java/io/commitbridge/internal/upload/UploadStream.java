@@ -150,7 +150,8 @@ final class UploadStream extends OutputStream {
       return;
     }
     if (rest.length() > 0 || total == 0) {
-      uploads.begin(file, rest.length(), progress, () -> sendRest(rest));
+      boolean isParallel = nextPart > 1 && session.isParallel();
+      uploads.begin(file, rest.length(), isParallel, progress, () -> sendRest(rest));
     } else {
       file.buffers.release(rest);
     }
@@ -172,7 +173,8 @@ final class UploadStream extends OutputStream {
       current = copy(whole, target, whole.length() - target);
       PartBuffer part = truncate(whole, target);
       int number = nextPart++;
-      uploads.begin(file, target, progress, () -> Collections.singletonList(send(number, part)));
+      uploads.begin(file, target, session.isParallel(), progress,
+          () -> Collections.singletonList(send(number, part)));
     }
   }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SharedOpensTest extends UploadFixture {
   private final AttemptUploads uploads = new AttemptUploads(
-      2, 8, new SharedOpens(8, TimeUnit.HOURS.toMillis(1)), AttemptUploads.newThreads());
+      2, 2, 8, new SharedOpens(8, TimeUnit.HOURS.toMillis(1)), AttemptUploads.newThreads());
   /** The upload that each file was given. */
   private final Map<String, String> given = new ConcurrentHashMap<>();
 
@@ -46,7 +46,7 @@ class SharedOpensTest extends UploadFixture {
     OutputFile file = new OutputFile(name, name);
     DaemonClient client = new DaemonClient(new Settings(conf), Progress.NONE);
     CompletableFuture<Thread> sender = new CompletableFuture<>();
-    uploads.begin(file, 0, Progress.NONE, () -> {
+    uploads.begin(file, 0, false, Progress.NONE, () -> {
       sender.complete(Thread.currentThread());
       given.put(name, uploads.opens.open(client, OpenFileRequest.newBuilder().setUri(name), file)
           .getFile().getUploadId());
@@ -98,7 +98,7 @@ class SharedOpensTest extends UploadFixture {
     closeAll("a", "b");
     OutputFile large = new OutputFile("large", "large");
     large.grew(64 * MIB);
-    uploads.begin(large, large.length(), Progress.NONE, Collections::emptyList);
+    uploads.begin(large, large.length(), false, Progress.NONE, Collections::emptyList);
     assertCalls("ab", "ab");
   }
 

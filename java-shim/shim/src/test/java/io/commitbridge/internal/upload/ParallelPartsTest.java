@@ -1,0 +1,111 @@
+package io.commitbridge.internal.upload;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.proto.v1.ChecksumAlgorithm;
+import io.commitbridge.proto.v1.OpenFileRequest;
+import io.commitbridge.proto.v1.SignPartsRequest;
+import io.commitbridge.testing.Await;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** How many parts of one large file are in flight. */
+@Timeout(120)
+class ParallelPartsTest extends UploadFixture {
+  @BeforeEach
+  void signChecksums() {
+    daemon.knowsParallelParts = true;
+    daemon.partChecksum = ChecksumAlgorithm.CHECKSUM_ALGORITHM_CRC32;
+  }
+
+  @Test
+  void sevenPartsAreInFlightByDefault() throws IOException {
+    assertEquals(Arrays.asList(8, 8, 8, 8, 16, 16, 16), mebibytesInFlight(100, 7));
+  }
+
+  @Test
+  void explicitParallelismIsTheNumberOfParts() throws IOException {
+    reopen(ConfKeys.UPLOAD_PARALLELISM, "4");
+    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(50, 4));
+  }
+
+  @Test
+  void daemonThatDoesNotSizePartsForItGetsFourAtOnce() throws IOException {
+    daemon.knowsParallelParts = false;
+    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(50, 4));
+  }
+
+  @Test
+  void parallelismOfOneKeepsTheLargeParts() throws IOException {
+    reopen(ConfKeys.UPLOAD_PARALLELISM, "1");
+    write(work, "x", bytes(9 * MIB));
+    committed();
+    assertFalse(daemon.calls(OpenFileRequest.class).get(0).getParallelParts());
+  }
+
+  @Test
+  void failedPartsAreRetriedOneAtATime() throws Exception {
+    daemon.partBytes = MIB;
+    store.gate = new Semaphore(0);
+    store.statuses.addAll(Collections.nCopies(7, 503));
+    write(work, "x", bytes(10 * MIB));
+    store.awaitPuts(7);
+    store.gate.release(7);
+    for (int retried = 1; retried <= 7; retried++) {
+      store.awaitPuts(7 + retried);
+      if (retried == 1) {
+        store.maxInFlight.set(1);
+      }
+      Await.until(store.gate::hasQueuedThreads);
+      assertEquals(7 + retried, store.puts.size());
+      store.gate.release();
+    }
+    assertEquals(7, committed().getPartsCount());
+    assertEquals(1, store.maxInFlight.get());
+    assertArrayEquals(bytes(10 * MIB), store.bytes("u1"));
+  }
+
+  @Test
+  void onlyEveryEighthCallAsksForMoreSizes() throws IOException {
+    daemon.partBytes = MIB;
+    write(work, "x", bytes(20 * MIB + 1));
+    assertEquals(13, committed().getPartsCount());
+    assertEquals(Arrays.asList(1, 9), daemon.calls(SignPartsRequest.class).stream()
+        .filter(call -> call.getChecksumsCount() > 0 && call.getCount() > 1)
+        .map(SignPartsRequest::getFirstPartNumber).sorted().collect(Collectors.toList()));
+  }
+
+  /** Returns the sizes of the parts that the store holds back when the writer first has to wait. */
+  private List<Integer> mebibytesInFlight(int fileMebibytes, int atLeast) throws IOException {
+    store.gate = new Semaphore(0);
+    List<String> held = new ArrayList<>();
+    byte[] content = bytes(fileMebibytes * MIB);
+    Path path = new Path(work, "x");
+    try (OutputStream out = fileSystem(path).create(path, () -> {
+      if (held.isEmpty()) {
+        store.awaitPuts(atLeast);
+        held.addAll(store.puts);
+        store.gate.release(1_000);
+      }
+    })) {
+      out.write(content);
+    }
+    committed();
+    assertArrayEquals(content, store.bytes("u1"));
+    return held.stream().map(put -> Integer.parseInt(put.replaceAll(".* ", "")) / MIB).sorted()
+        .collect(Collectors.toList());
+  }
+}
