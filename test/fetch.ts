@@ -83,7 +83,7 @@ const fetchers: Record<string, () => Promise<unknown>> = {
   jobs: () => buildSparkJobs(defaultSpark, bundleJar),
   classes: archiveSparkClasses,
   'bench-spark': async () => {
-    await buildSparkJobs(benchSpark, bundleJar);
+    await buildSparkJobs(benchSpark);
     await installPeerJars();
   },
   hadoop: async () => {

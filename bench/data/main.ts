@@ -10,6 +10,7 @@ import { options } from '../lib/options.js';
 import { cpuSeconds, rssMb } from '../lib/process-usage.js';
 import { median, report, rounded, say } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
+import { defaultProfile, profileOf } from '../lib/store-profiles.js';
 import { runExecutor } from './executor.js';
 import { planes, type Plane } from './planes.js';
 
@@ -37,8 +38,9 @@ const chosen = options({
   'small-kib': 16,
   writers: 2,
   rounds: 3,
-  'latency-ms': 0,
-  parallelism: 4,
+  store: defaultProfile,
+  /** A value for commitbridge.upload.parallelism. */
+  parallelism: '',
   'cpu-prof': '',
   planes: Object.keys(planes).join(','),
 });
@@ -60,7 +62,7 @@ try {
   await mkdir(disk);
   for (const name of names)
     if (plane(name).writer === 'commitbridge') daemons.set(name, await startDaemon(plane(name)));
-  await sink.set({ latency_ms: chosen['latency-ms'] });
+  await sink.set(profileOf(chosen.store));
   const runs = new Map<string, Run[]>(names.map((name) => [name, []]));
   for (let round = 0; round < chosen.rounds; round++)
     for (const name of names) {
@@ -129,7 +131,7 @@ async function write(program: readonly string[], name: string, round: number): P
     ),
     'hadoop.tmp.dir': home,
     ...(daemon && { 'commitbridge.endpoints': daemon.endpoint }),
-    'commitbridge.upload.parallelism': String(chosen.parallelism),
+    ...(chosen.parallelism !== '' && { 'commitbridge.upload.parallelism': chosen.parallelism }),
     ...settings,
   };
   const folder = `${name}-${round}`;
@@ -209,7 +211,7 @@ function conclude(runs: ReadonlyMap<string, readonly Run[]>): void {
     [
       `Large files: ${chosen.mib} MiB in files of ${chosen['file-mib']} MiB.`,
       `Small files: ${chosen['small-mib']} MiB in files of ${smallBytes} bytes.`,
-      `${chosen.writers} writers each upload ${chosen.parallelism} parts at a time, at ${chosen['latency-ms']} ms per request.`,
+      `${chosen.writers} writers upload to a store with the profile '${chosen.store}'.`,
       `The figures are medians of ${chosen.rounds} rounds. A GB is 10^9 bytes.`,
     ].join('\n'),
   );

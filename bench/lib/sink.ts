@@ -41,6 +41,8 @@ export interface Span {
 
 export interface TracedRequest extends Span {
   readonly kind: string;
+  /** When the request took effect. */
+  readonly applied: number;
   /** The object's key, or the prefix of a listing. */
   readonly key: string;
 }

@@ -143,6 +143,6 @@ function isPart(key: string, directory: string): boolean {
 function windowOf(requests: readonly Request[], directory: string): number {
   const times = requests
     .filter(({ kind, key }) => ['complete', 'copy', 'put'].includes(kind) && isPart(key, directory))
-    .map(({ start }) => start);
+    .map(({ applied }) => applied);
   return (Math.max(...times) - Math.min(...times)) / 1_000;
 }

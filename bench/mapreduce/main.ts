@@ -13,8 +13,6 @@ const chosen = options({
   slots: 4,
   's3-peers': 'magic,foc_v2,foc_v1',
   'oss-peers': 'foc_v2,foc_v1',
-  'latency-ms': 100,
-  sigma: 0.5,
   rounds: 3,
   'slow-rounds': 1,
 });
@@ -30,7 +28,7 @@ try {
   for (const store of new Set(contenders.map((contender) => contender.store))) await jobs.writeInput(store);
   // FileOutputCommitter has already written the input.
   for (const result of results) if (!isSlow(result.committer)) await jobs.run(result.job, result);
-  for (const store of Object.values(jobs.stores)) await store.setLatency(chosen['latency-ms'], chosen.sigma);
+  for (const store of Object.values(jobs.stores)) await store.slowDown();
   for (let round = 0; round < chosen.rounds; round++) await runRound(round);
   const load_average = rounded(median(loads), 1);
   report(chosen.json, tableOf(results), { hadoop: defaultHadoop, options: chosen, load_average, results });

@@ -2,17 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { OssDouble, OssReader } from '../../test/support/oss-double/index.js';
 import type { S3Access } from '../../test/support/servers/index.js';
 import { Sink, type TracedRequest } from '../lib/sink.js';
+import { profileOf } from '../lib/store-profiles.js';
 
 export const bucket = 'bench';
 
-/** A request took effect at its `start`. */
-export type Request = Omit<TracedRequest, 'end'>;
+export type Request = Omit<TracedRequest, 'start' | 'end'>;
 
-/** A fake server that applies a request at once, and responds after a log-normal latency. */
+/** A fake server. It takes no time until `slowDown` gives it the profile of its cloud. */
 export interface Store {
   readonly uri: string;
   readonly access: S3Access;
-  setLatency(medianMs: number, sigma: number): Promise<void>;
+  slowDown(): Promise<void>;
   /** Waits until the server has been idle for `quietMs`, and returns the requests since the last call. */
   takeRequests(quietMs: number): Promise<Request[]>;
   objects(prefix: string): Promise<{ key: string; bytes: number }[]>;
@@ -25,7 +25,7 @@ export async function startS3(): Promise<Store> {
   return {
     uri: `s3a://${bucket}`,
     access: sink.access,
-    setLatency: (latency_ms, sigma) => sink.set({ latency_ms, sigma }),
+    slowDown: () => sink.set(profileOf('s3')),
     async takeRequests(quietMs) {
       await sink.quiet(quietMs);
       const requests = await sink.trace();
@@ -37,7 +37,7 @@ export async function startS3(): Promise<Store> {
   };
 }
 
-/** The sink does not speak OSS's dialect, so this is the fake OSS server of the tests. */
+/** The sink does not speak OSS's dialect, so this is the fake OSS server of the tests. It has only the latency. */
 export async function startOss(): Promise<Store> {
   const server = await OssDouble.start({ buckets: [bucket] });
   const reader = new OssReader(server.access, bucket);
@@ -45,14 +45,14 @@ export async function startOss(): Promise<Store> {
   return {
     uri: `oss://${bucket}`,
     access: server.access,
-    setLatency(medianMs, sigma) {
-      server.clearRules();
+    slowDown() {
+      const { latency_ms: medianMs, sigma } = profileOf('oss');
       server.on({}, { after: () => sleep(medianMs * Math.exp(sigma * standardNormal()), undefined) });
       return Promise.resolve();
     },
     async takeRequests(quietMs) {
       await server.idle(quietMs);
-      const requests = server.select({}, taken).map(({ kind, key, at }) => ({ kind, key, start: at }));
+      const requests = server.select({}, taken).map(({ kind, key, at }) => ({ kind, key, applied: at }));
       taken = server.lastSeq;
       return requests;
     },

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Daemon } from '../../test/support/daemon/daemon.js';
 import { StoreReader } from '../../test/support/observer/index.js';
 import { startVersityGw } from '../../test/support/servers/index.js';
-import type { SparkRun } from '../../test/support/spark/index.js';
+import { s3aConf, type SparkRun } from '../../test/support/spark/index.js';
 import { options } from '../lib/options.js';
 import { report, say } from '../lib/report.js';
 import { committerNames, committerOf, overwriterOf, type Committer } from '../spark/committers.js';
@@ -27,7 +27,7 @@ try {
   await reader.createBucket().finally(() => reader.close());
   const daemon = await Daemon.start({ store: server, bucket });
   stops.push(() => daemon.stop());
-  const spark = await startSpark(server, home, 2);
+  const spark = await startSpark(s3aConf(server), home, 2);
   stops.push(() => {
     spark.kill();
     return spark.result;

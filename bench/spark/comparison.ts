@@ -2,14 +2,15 @@ import { median, rounded, withSpread } from '../lib/report.js';
 import type { Run } from './application.js';
 
 export const ours = 'commitbridge';
+export const release = 'release';
 export const ramDisk = 'RAM disk';
 
-/** The runs of one shape at one latency, by contender and in the order of the rounds. */
+/** The runs of one shape on one store, by contender and in the order of the rounds. */
 export type Runs = ReadonlyMap<string, readonly Run[]>;
 
 export interface Comparison {
   readonly job: string;
-  readonly latency_ms: number;
+  readonly store: string;
   readonly best_peer: string;
   /** Commitbridge's median time divided by that of the best peer. */
   readonly ratio: number;
@@ -31,10 +32,10 @@ export function bestPeer(runs: Runs): string {
     .reduce((a, b) => (medianWall(runs, b) < medianWall(runs, a) ? b : a));
 }
 
-export function compare(job: string, latencyMs: number, runs: Runs): Comparison {
+export function compare(job: string, store: string, runs: Runs): Comparison {
   return {
     job,
-    latency_ms: latencyMs,
+    store,
     best_peer: bestPeer(runs),
     ratio: rounded(medianWall(runs, ours) / medianWall(runs, bestPeer(runs))),
     contenders: Object.fromEntries([...runs].map(([name, list]) => [name, figuresOf(list)])),
@@ -49,26 +50,28 @@ function figuresOf(runs: readonly Run[]): Figures {
     setup: of('setup'),
     tasks: of('tasks'),
     commit: of('commit'),
+    window: of('window'),
     cpu: of('cpu'),
     requests: of('requests'),
   };
 }
 
 export function tableOf(comparisons: readonly Comparison[], names: readonly string[]): string[][] {
-  const rows = comparisons.map(({ job, latency_ms, best_peer, ratio, contenders }) => {
+  const isObserved = comparisons.some(({ contenders }) => Number.isFinite(contenders[ours]?.requests));
+  const pairs = isObserved ? (['window', 'requests'] as const) : [];
+  const rows = comparisons.map(({ job, store, best_peer, ratio, contenders }) => {
     const wallOf = (name: string): readonly number[] => contenders[name]?.wall ?? [];
     const ratios = wallOf(best_peer).map((peer, round) => (wallOf(ours)[round] ?? NaN) / peer);
     return [
       job,
-      `${latency_ms} ms`,
+      store,
       withSpread(ratio, ratios, 2),
       ...names.map((name) => withSpread(median(wallOf(name)), wallOf(name), 1)),
-      [ours, best_peer].map((name) => contenders[name]?.requests).join(' / '),
+      ...pairs.map((measure) => [ours, best_peer].map((name) => contenders[name]?.[measure]).join(' / ')),
     ];
   });
   const times = names.map((name) => `${name}, s`);
-  return [
-    ['job', 'latency', 'Commitbridge ÷ best peer', ...times, 'requests, Commitbridge / best peer'],
-    ...rows,
-  ];
+  const titles = { window: 'window in s', requests: 'requests' };
+  const paired = pairs.map((measure) => `${titles[measure]}, Commitbridge / best peer`);
+  return [['job', 'store', 'Commitbridge ÷ best peer', ...times, ...paired], ...rows];
 }

@@ -6,6 +6,8 @@ export type TimedStep = WriteStep | TimedSaveStep;
 export interface Job {
   /** The number of Parquet files in the table afterwards. */
   readonly files: number;
+  /** About how much the job writes. */
+  readonly mib: number;
   readonly stepAt: (path: string) => TimedStep;
 }
 
@@ -20,6 +22,7 @@ export function sampleJob(files: number, fileMib?: number): Job {
       : { rows: files * fileMib * rowsPerMib, value_bytes: valueBytes };
   return {
     files,
+    mib: files * (fileMib ?? 1 / 1024),
     stepAt: (path) => ({ do: 'write', format: 'parquet', path, tasks: files, times: true, ...size }),
   };
 }

@@ -1,113 +1,118 @@
 import { availableParallelism } from 'node:os';
 import { benchSpark } from '../lib/bench-spark.js';
+import { buildOf, thisCheckout } from '../lib/builds.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { options } from '../lib/options.js';
 import { printJson, report, say } from '../lib/report.js';
+import { defaultProfile, profileOf } from '../lib/store-profiles.js';
 import { Application, type Run, type Table } from './application.js';
-import { committerOf, isSlow, overwriterOf, s3aSettings, type Committer } from './committers.js';
-import { bestPeer, compare, ours, ramDisk, tableOf, type Comparison, type Runs } from './comparison.js';
-import { shapeOf, type Shape } from './shapes.js';
-
-interface Contender {
-  readonly name: string;
-  readonly committer: Committer;
-}
+import { committerOf, s3aSettings } from './committers.js';
+import { bestPeer, compare, ours, ramDisk, release, tableOf, type Comparison } from './comparison.js';
+import { OwnBucket } from './own-bucket.js';
+import { gibibytesOf, planOf, warmUpsOf, type Write } from './plan.js';
+import { shapeOf } from './shapes.js';
+import { SimulatedStore } from './simulated-store.js';
 
 const chosen = options({
-  shapes: 'table,medium,large,tiny,small',
+  shapes: 'table,overwrite,medium,sizable,large,huge,tiny',
   peers: 'partitioned,magic',
-  'latency-ms': '100,30',
-  sigma: '0.5',
-  rounds: 5,
+  /** Profiles of the simulated store. */
+  store: defaultProfile,
+  /** An S3 URI. The jobs then write below it, instead of to the simulated store. */
+  bucket: '',
+  /** A commit, whose jar and daemon then run as another peer. */
+  release: '',
+  rounds: 3,
   slots: availableParallelism(),
   'cpu-prof': '',
 });
-const peers = chosen.peers.split(',');
-const names = [ours, ...peers, ramDisk];
-const latencies = chosen['latency-ms'].split(',').map(Number);
-const sigma = Number(chosen.sigma);
-if (![...latencies, sigma].every((number) => number >= 0))
-  throw new Error('--latency-ms and --sigma take numbers that are at least 0.');
-const planned = chosen.shapes
-  .split(',')
-  .map(shapeOf)
-  .map((shape) => ({ shape, contenders: contendersFor(shape) }));
 const { rounds, slots } = chosen;
-const committers = Object.fromEntries([ours, ...peers].map((name) => [name, committerOf(name)]));
-const method = { ...benchSpark, rounds, slots, sigma, s3a: s3aSettings, committers };
-let tables = 0;
+const isSimulated = chosen.bucket === '';
+const peers = chosen.peers.split(',').filter((name) => name !== '');
+const contenders = [ours, ...(chosen.release === '' ? [] : [release]), ...peers];
+const names = [...contenders, ramDisk];
+const profiles = isSimulated ? chosen.store.split(',') : [chosen.bucket];
+const shapes = chosen.shapes.split(',').map(shapeOf);
+const warmUps = warmUpsOf(shapes, contenders);
+const planned = profiles.flatMap((profile) =>
+  shapes.map((shape) => ({ profile, shape, writes: planOf(shape, contenders, rounds) })),
+);
+const method = {
+  ...benchSpark,
+  rounds,
+  slots,
+  release: chosen.release,
+  stores: isSimulated ? Object.fromEntries(profiles.map((name) => [name, profileOf(name)])) : {},
+  s3a: s3aSettings,
+  committers: Object.fromEntries([ours, ...peers].map((name) => [name, committerOf(name)])),
+};
+const builds = new Map([[ours, thisCheckout]]);
+if (chosen.release !== '') builds.set(release, await buildOf(chosen.release));
 
-const application = await Application.start(slots, cpuProfile(chosen['cpu-prof']));
+const store = isSimulated ? await SimulatedStore.start() : await OwnBucket.below(chosen.bucket);
+const applications = new Map<string, Application>();
+const interruption = new AbortController();
+let tables = 0;
+// The default handler would end this process before it has deleted its files.
+for (const signal of ['SIGINT', 'SIGTERM']) {
+  process.on(signal, () => {
+    interruption.abort();
+    for (const application of applications.values()) application.interrupt();
+  });
+}
 try {
-  say('Each committer first writes each shape without latency, to warm up the JIT compiler.');
-  for (const { shape, contenders } of planned)
-    for (const contender of contenders) await run(shape, contender, 0);
+  if (!isSimulated) announce();
+  for (const [name, build] of builds)
+    applications.set(name, await Application.start(store, build, slots, cpuProfile(chosen['cpu-prof'])));
+  say('Each committer first writes without being timed, to warm up the JIT compiler.');
+  for (const write of warmUps) await run(write, 'instant');
+  await measure();
+} catch (error) {
+  if (!interruption.signal.aborted) throw error;
+  process.exitCode = 1;
+} finally {
+  for (const application of applications.values()) await application.stop();
+  await store.stop();
+}
+
+function announce(): void {
+  const size = gibibytesOf([...warmUps, ...planned.flatMap(({ writes }) => writes)]).toPrecision(2);
+  say(`This run will write about ${Number(size)} GiB below the new prefix ${store.uri}/.`);
+  say('It deletes each table after its job, and the whole prefix at the end. Press Ctrl-C to stop it.');
+  say('A versioned bucket keeps the deleted objects until its lifecycle rules remove them.');
+}
+
+async function measure(): Promise<void> {
   const comparisons: Comparison[] = [];
   const timelines: Record<string, readonly string[]> = {};
-  for (const latencyMs of latencies) {
-    for (const { shape, contenders } of planned) {
-      const runs = await measure(shape, contenders, latencyMs);
-      comparisons.push(compare(shape.title, latencyMs, runs));
-      for (const name of [ours, bestPeer(runs)]) {
-        const title = `${shape.title}, ${latencyMs} ms, ${name}`;
-        const timeline = medianTimeline(runs.get(name) ?? []);
-        say(['', title, ...timeline, ''].join('\n'));
-        if (name === ours && latencyMs === latencies[0]) timelines[title] = timeline;
-      }
-      const missing_rows = latencies.length * planned.length - comparisons.length;
-      if (chosen.json && missing_rows > 0)
-        printJson(tableOf(comparisons, names), { ...method, comparisons, timelines, missing_rows });
+  for (const { profile, shape, writes } of planned) {
+    const runs = new Map<string, Run[]>();
+    for (const write of writes) {
+      const done = await run(write, profile);
+      runs.set(write.name, [...(runs.get(write.name) ?? []), done]);
+      say(`${shape.title}, ${profile}: ${write.name} ${done.wall.toFixed(1)} s`);
     }
+    comparisons.push(compare(shape.title, profile, runs));
+    for (const name of isSimulated ? [ours, bestPeer(runs)] : []) {
+      const title = `${shape.title}, ${profile}, ${name}`;
+      const timeline = medianTimeline(runs.get(name) ?? []);
+      say(['', title, ...timeline, ''].join('\n'));
+      if (name === ours && profile === profiles[0]) timelines[title] = timeline;
+    }
+    const missing_rows = planned.length - comparisons.length;
+    if (chosen.json && missing_rows > 0)
+      printJson(tableOf(comparisons, names), { ...method, comparisons, timelines, missing_rows });
   }
   report(chosen.json, tableOf(comparisons, names), { ...method, comparisons, timelines });
-} finally {
-  await application.stop();
 }
 
-function committerFor({ existing }: Shape, name: string): Committer | undefined {
-  return existing === undefined ? committerOf(name) : overwriterOf(name);
-}
-
-function contendersFor(shape: Shape): Contender[] {
-  const contenders = [ours, ...peers].flatMap((name) => {
-    const committer = committerFor(shape, name);
-    return committer === undefined ? [] : [{ name, committer }];
-  });
-  if (contenders.every(({ name }) => name === ours))
-    throw new Error(`None of --peers can run the job '${shape.title}'. Add partitioned.`);
-  return contenders;
-}
-
-async function measure(shape: Shape, contenders: readonly Contender[], latencyMs: number): Promise<Runs> {
-  const runs = new Map<string, Run[]>(contenders.map(({ name }) => [name, []]));
-  for (let round = 0; round < rounds; round++) {
-    const due = contenders.filter(({ name }) => round === 0 || !isSlow(name));
-    // Rotate the order, so that a different committer runs first in each round.
-    const first = round % due.length;
-    for (const contender of [...due.slice(first), ...due.slice(0, first)]) {
-      const done = await run(shape, contender, latencyMs);
-      runs.get(contender.name)?.push(done);
-      say(`${shape.title}, ${latencyMs} ms, round ${round + 1}: ${contender.name} ${done.wall.toFixed(1)} s`);
-    }
-  }
-  // No ratio depends on the RAM disk, so it runs once, when the JVM is warmest.
-  const committer = committerFor(shape, 'foc_v1');
-  if (committer !== undefined) runs.set(ramDisk, [await run(shape, { name: ramDisk, committer }, 0)]);
-  return runs;
-}
-
-async function run(
-  { job, existing }: Shape,
-  { name, committer }: Contender,
-  latencyMs: number,
-): Promise<Run> {
+async function run({ shape: { job, existing }, name, committer }: Write, profile: string): Promise<Run> {
+  interruption.signal.throwIfAborted();
+  const application = applications.get(name === release ? release : ours);
+  if (application === undefined) throw new Error(`No application was started for ${name}.`);
   const table: Table = { directory: `table-${tables++}`, isOnRamDisk: name === ramDisk };
-  if (existing !== undefined) {
-    await application.sink.set({ latency_ms: 0 });
-    await application.write(committer, existing, table);
-  }
-  await application.sink.set({ latency_ms: latencyMs, sigma });
-  const done = await application.write(committer, job, table);
+  if (existing !== undefined) await application.write(committer, existing, table, 'instant');
+  const done = await application.write(committer, job, table, profile);
   await application.discard(table);
   return done;
 }

@@ -1,12 +1,16 @@
 import { bundleJar } from '../../test/support/java/bundle-jar.js';
-import type { S3Access } from '../../test/support/servers/index.js';
 import { SparkRun, type SparkStep, type StepResult } from '../../test/support/spark/index.js';
 import { benchSpark, installPeerJars } from '../lib/bench-spark.js';
 import { s3aSettings, type Committer } from './committers.js';
 import type { TimedStep } from './job.js';
 
 /** Starts a Spark application with all committers on its class path. */
-export async function startSpark(s3: S3Access, home: string, cores: number): Promise<SparkRun> {
+export async function startSpark(
+  storeConf: Readonly<Record<string, string>>,
+  home: string,
+  cores: number,
+  jar = bundleJar,
+): Promise<SparkRun> {
   const hadoop = {
     ...s3aSettings,
     'fs.s3a.committer.staging.tmp.path': `file://${home}/staging`,
@@ -15,17 +19,18 @@ export async function startSpark(s3: S3Access, home: string, cores: number): Pro
   return SparkRun.start({
     steps: [],
     follow: true,
-    s3,
-    bundleJar,
     version: benchSpark,
     master: `local[${cores}]`,
     // Drop the tests' JVM options, so that the JIT compiler works as in production.
     jvm: [],
     driverOptions: ['-Xmx4g'],
-    jars: await installPeerJars(),
-    conf: Object.fromEntries(
-      Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
-    ),
+    jars: [jar, ...(await installPeerJars())],
+    conf: {
+      ...storeConf,
+      ...Object.fromEntries(
+        Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
+      ),
+    },
   });
 }
 

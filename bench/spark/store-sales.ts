@@ -2,6 +2,7 @@ import type { Job } from './job.js';
 
 /** TPC-DS at scale factor 1 has about this many sales per day. */
 const rowsPerDay = 1_600;
+const mibPerDay = 0.15;
 /** Each task writes whole days, as after `DISTRIBUTE BY`. A shuffle would cost every committer the same. */
 export const daysPerTask = 10;
 const firstDateKey = 2_450_816;
@@ -58,6 +59,7 @@ export function queryOf({ from, to, revision }: Sales): string {
 export function jobOf(sales: Sales, filesAfter: number): Job {
   return {
     files: filesAfter,
+    mib: (sales.to - sales.from) * mibPerDay,
     stepAt: (path) => ({
       do: 'timed-save',
       query: queryOf(sales),

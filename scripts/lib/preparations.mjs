@@ -49,6 +49,7 @@ export const preparations = {
   'azure-connector': fetching(maven, 'azure-connector'),
   'oss-clients': fetching([...maven, 'python', 'go'], 'oss-clients'),
   'spark-jobs': withJar('spark', 'jobs'),
+  'bench-spark': withJar('bench-spark'),
   // The class archive takes more CPU time to build than it saves in one short suite.
   spark: { ...fetching(['java'], 'classes'), after: ['spark-jobs'] },
   matrix: { ...withJar('matrix'), isPerVersion: true },

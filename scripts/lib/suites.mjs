@@ -143,6 +143,7 @@ const table = [
   ['release', 'servers/others',       ['servers/'],                                [...spark, 's3-servers']],
   ['release', 'differential/oldest',  inMatrix('differential.'),                   hive, oldest],
   ['release', 'differential/hive4',   inMatrix('differential.'),                   hive, hive4],
+  ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
   ['release', 'e2e/rolling-upgrade',  ['e2e/spark/rolling-restart.'],              [...spark, 'releases']],
   ['release', 'pyspark/newest',       inMatrix('settings/ servers. pyspark/'),     pyspark, newestPip],

@@ -8,6 +8,7 @@ import {
   HeadObjectCommand,
   ListMultipartUploadsCommand,
   ListObjectsV2Command,
+  PutObjectCommand,
   type ListMultipartUploadsCommandOutput,
   type S3Client,
 } from '@aws-sdk/client-s3';
@@ -28,6 +29,11 @@ export class StoreReader extends TableReader {
 
   async createBucket(): Promise<void> {
     await this.client.send(new CreateBucketCommand({ Bucket: this.bucket }));
+  }
+
+  /** Writes an object, as other software would. */
+  async putObject(key: string): Promise<void> {
+    await this.client.send(new PutObjectCommand({ Bucket: this.bucket, Key: key, Body: key }));
   }
 
   /** Opens an upload, as other software would. */

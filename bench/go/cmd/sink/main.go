@@ -51,10 +51,11 @@ func main() {
 			return
 		}
 		answer := call.run()
+		applied := time.Now()
 		b.listed.Add(int64(call.listed))
 		call.delay()
 		if b.settings.Load().Trace {
-			b.trace.add(call, started)
+			b.trace.add(call, started, applied)
 		}
 		answer()
 	})}

@@ -12,7 +12,9 @@ type span struct {
 	Kind  string `json:"kind"`
 	Key   string `json:"key"`
 	Start int64  `json:"start"`
-	End   int64  `json:"end"`
+	// Applied is when the request took effect.
+	Applied int64 `json:"applied"`
+	End     int64 `json:"end"`
 }
 
 // trace holds the requests since the counts were reset, if the setting Trace is on.
@@ -21,10 +23,10 @@ type trace struct {
 	spans []span
 }
 
-func (t *trace) add(c *call, started time.Time) {
+func (t *trace) add(c *call, started, applied time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.spans = append(t.spans, span{c.kind, c.key + c.query.Get("prefix"), started.UnixMilli(), time.Now().UnixMilli()})
+	t.spans = append(t.spans, span{c.kind, c.key + c.query.Get("prefix"), started.UnixMilli(), applied.UnixMilli(), time.Now().UnixMilli()})
 }
 
 func (t *trace) reset() {
