@@ -22,6 +22,7 @@ const benchmarks = {
   window: { tools: [], make: () => undefined },
   network: { tools: java, make: () => undefined },
   rewrite: { tools: [], make: () => undefined },
+  tasks: { tools: [], make: () => undefined },
   scale: { tools: [], make: () => undefined },
   spark: { tools: java, make: withSpark },
   mapreduce: { tools: java, make: buildBundle },
@@ -39,7 +40,9 @@ if (benchmark === undefined) {
   process.exit(2);
 }
 stopOnSignals();
-requireTools(['node', 'go', ...benchmark.tools], `npm run bench:${name}`);
+// Go builds the simulated store, which a run on a user's bucket does not need.
+const go = args.some((each) => each.startsWith('--bucket')) ? [] : ['go'];
+requireTools(['node', ...go, ...benchmark.tools], `npm run bench:${name}`);
 const wantsHelp = args.some((each) => each === '--help' || each === '-h');
 try {
   await installDependencies();
