@@ -1,13 +1,18 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { Transform } from 'node:stream';
 
 export interface TcpRouter {
   readonly address: string;
   stop(): Promise<void>;
 }
 
-/** Imitates a Kubernetes Service. It chooses a backend for each new connection, and never moves an open one. */
-export async function startTcpRouter(choose: () => string): Promise<TcpRouter> {
+/**
+ * Imitates a Kubernetes Service. It chooses a backend for each new connection, and never moves an open one.
+ * @param bytesPerSecond a rate that all connections share on the way to their backends
+ */
+export async function startTcpRouter(choose: () => string, bytesPerSecond?: number): Promise<TcpRouter> {
+  const slowed = bytesPerSecond === undefined ? undefined : sharedLink(bytesPerSecond);
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (client) => {
     const { hostname: host, port } = new URL(`http://${choose()}`);
@@ -17,7 +22,7 @@ export async function startTcpRouter(choose: () => string): Promise<TcpRouter> {
       [backend, client],
     ] as const) {
       sockets.add(from);
-      from.pipe(to);
+      (slowed !== undefined && from === client ? from.pipe(slowed()) : from).pipe(to);
       from.on('error', () => to.destroy());
       from.on('close', () => sockets.delete(from));
     }
@@ -30,4 +35,16 @@ export async function startTcpRouter(choose: () => string): Promise<TcpRouter> {
       await once(server.close(), 'close');
     },
   };
+}
+
+/** Returns a factory of streams, whose chunks cross one link in turn. */
+function sharedLink(bytesPerSecond: number): () => Transform {
+  let freeAt = 0;
+  return () =>
+    new Transform({
+      transform(chunk: Buffer, _encoding, done) {
+        freeAt = Math.max(freeAt, performance.now()) + (1_000 * chunk.length) / bytesPerSecond;
+        setTimeout(() => done(null, chunk), freeAt - performance.now());
+      },
+    });
 }
