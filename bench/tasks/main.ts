@@ -15,17 +15,25 @@ interface Run {
   /** The daemon's CPU time per task, including the job's commit. */
   readonly cpuMs: number;
   readonly parts: number;
+  readonly calls: number;
   readonly recordBytes: number;
   readonly peakMb: number;
 }
 
+interface Contender {
+  readonly main?: string;
+  readonly writerMbS: number;
+}
+
 const bucket = 'bench';
 const chosen = options({
-  tasks: 6_000,
+  tasks: 4_000,
   'at-once': 2_000,
   /** Each executor has its own connection to the daemon. */
   executors: 500,
   'file-mib': 128,
+  /** Parquet writes a row group from memory, at about the speed of a copy. */
+  'writer-mb-s': 1_000,
   store: defaultProfile,
   /** A commit, whose daemon then runs too. */
   release: '',
@@ -34,16 +42,23 @@ const chosen = options({
 });
 const fileBytes = chosen['file-mib'] * 2 ** 20;
 const pendingsetsPerMessage = 200;
-const daemons = new Map<string, string | undefined>([['commitbridge', undefined]]);
-if (chosen.release !== '') daemons.set(`release ${chosen.release}`, await buildRelease(chosen.release));
+const contenders = new Map<string, Contender>([
+  ['commitbridge', { writerMbS: chosen['writer-mb-s'] }],
+  ['commitbridge, one call per part', { writerMbS: 0 }],
+]);
+if (chosen.release !== '')
+  contenders.set(`release ${chosen.release}`, {
+    writerMbS: chosen['writer-mb-s'],
+    main: await buildRelease(chosen.release),
+  });
 
 const sink = await Sink.start();
 try {
   await sink.set(profileOf(chosen.store));
-  const runs = new Map<string, Run[]>([...daemons.keys()].map((name) => [name, []]));
+  const runs = new Map<string, Run[]>([...contenders.keys()].map((name) => [name, []]));
   for (let round = 0; round < chosen.rounds; round++) {
-    for (const [index, [name, main]] of [...daemons].entries()) {
-      const run = await measure(main, `job-${round}-${index}`);
+    for (const [index, [name, contender]] of [...contenders].entries()) {
+      const run = await measure(contender, `job-${round}-${index}`);
       runs.get(name)?.push(run);
       say(`round ${round + 1}: ${name} ${run.cpuMs.toFixed(2)} ms per task`);
     }
@@ -53,7 +68,7 @@ try {
   await sink.stop();
 }
 
-async function measure(main: string | undefined, token: string): Promise<Run> {
+async function measure({ main, writerMbS }: Contender, token: string): Promise<Run> {
   const nodeArgs = cpuProfile(chosen['cpu-prof']);
   const daemon = await Daemon.start({ store: sink.access, bucket, main, nodeArgs });
   const driver = new DaemonClient(daemon.endpoint);
@@ -64,7 +79,7 @@ async function measure(main: string | undefined, token: string): Promise<Run> {
     const cpuBefore = cpuSeconds(daemon.pid);
     const numbers = Array.from({ length: chosen.tasks }, (_, number) => number);
     const tasks = await mapLimit(numbers, chosen['at-once'], (number) =>
-      runTask(executors[number % executors.length] ?? driver, { job, number, fileBytes }),
+      runTask(executors[number % executors.length] ?? driver, { job, number, fileBytes, writerMbS }),
     );
     const pendingsets = tasks.map(({ pendingset }) => pendingset);
     const messages = Array.from({ length: Math.ceil(tasks.length / pendingsetsPerMessage) }, (_, index) =>
@@ -75,7 +90,8 @@ async function measure(main: string | undefined, token: string): Promise<Run> {
     const files = (await sink.objects(bucket, `${token}/part-`)).length;
     if (files !== tasks.length) throw new Error(`${tasks.length} tasks have published ${files} files.`);
     const recordBytes = median(pendingsets.map(({ length }) => length));
-    return { cpuMs, parts: tasks[0]?.parts ?? NaN, recordBytes, peakMb: rssMb(daemon.pid, 'peak') };
+    const calls = tasks.reduce((sum, task) => sum + task.calls, 0) / tasks.length;
+    return { cpuMs, calls, parts: tasks[0]?.parts ?? NaN, recordBytes, peakMb: rssMb(daemon.pid, 'peak') };
   } finally {
     for (const client of [driver, ...executors]) client.close();
     await daemon.stop();
@@ -89,7 +105,8 @@ function tableOf(results: readonly (readonly [string, readonly Run[]])[]): strin
     'CPU ms per task',
     '÷ last row',
     'output per core, GB/s',
-    'parts per file',
+    'parts',
+    'calls',
     'task record, bytes',
   ];
   return [
@@ -103,7 +120,7 @@ function tableOf(results: readonly (readonly [string, readonly Run[]])[]): strin
       ),
       (of(runs, 'cpuMs') / lastCpuMs).toFixed(2),
       (fileBytes / 1e6 / of(runs, 'cpuMs')).toFixed(0),
-      ...(['parts', 'recordBytes', 'peakMb'] as const).map((field) => of(runs, field).toFixed(0)),
+      ...(['parts', 'calls', 'recordBytes', 'peakMb'] as const).map((field) => of(runs, field).toFixed(0)),
     ]),
   ];
 }

@@ -152,10 +152,10 @@ func TestPartsThatTheStoreRefusesAtFirst(t *testing.T) {
 	}
 }
 
-func TestTenPartsOfALargeFileAreInFlight(t *testing.T) {
+func TestSixteenPartsOfALargeFileAreInFlight(t *testing.T) {
 	key, destination := folder(t)
-	lake(t, "watch/"+key+"/file?parts=10")
-	expectPeak(t, key, destination, 145<<20, "parts: 10, MiB: 128")
+	lake(t, "watch/"+key+"/file?parts=16")
+	expectPeak(t, key, destination, 145<<20, "parts: 16, MiB: 128")
 }
 
 func TestPartsThatFailedTogetherAreRetriedOneAtATime(t *testing.T) {

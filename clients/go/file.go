@@ -16,7 +16,7 @@ const smallFileBytes = 5 << 20
 type FileOptions struct {
 	ContentType string
 	// PartBytes is the size of the upload's parts. An open file buffers one part. By default parts have 8 MiB at first,
-	// then 16 MiB, and more after gigabytes, so that a file can have any length. Set a smaller size to save memory with many
+	// and more after gigabytes, so that a file can have any length. Set a smaller size to save memory with many
 	// open files. The file is then limited to the store's maximum number of parts (10,000 on S3).
 	PartBytes int64
 }

@@ -69,10 +69,10 @@ type OpenFileRequest struct {
 	// ignored if the file needs another algorithm or none.
 	FirstPartChecksums []*PartChecksum `protobuf:"bytes,10,rep,name=first_part_checksums,json=firstPartChecksums,proto3" json:"first_part_checksums,omitempty"`
 	// OPTIONAL. True if the client uploads several parts of one file at once. The
-	// first four parts then have 8 MiB, and the following ones 16 MiB, so that
-	// more of them fit into the client's memory. Parts grow again after several
-	// GiB. The field has no effect on equal parts, or if the daemon's
-	// upload.partSize was changed. PendingFile.parallel_parts reports the choice.
+	// parts then stay at 8 MiB for at least 2 GiB, so that more of them fit into
+	// the client's memory. The field has no effect on equal parts, or if the
+	// daemon's upload.partSize was changed. PendingFile.parallel_parts reports
+	// the choice.
 	ParallelParts bool `protobuf:"varint,11,opt,name=parallel_parts,json=parallelParts,proto3" json:"parallel_parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

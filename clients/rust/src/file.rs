@@ -24,7 +24,7 @@ const BUFFER_BYTES: usize = 1 << 20;
 #[derive(Clone, Debug, Default)]
 pub struct FileOptions {
     pub content_type: String,
-    /// The size of the upload's parts. An open file buffers one part. With 0, parts have 8 MiB at first, then 16 MiB,
+    /// The size of the upload's parts. An open file buffers one part. With 0, parts have 8 MiB at first,
     /// and more after gigabytes, so that a file can have any length. Set a smaller size to save memory with many open
     /// files. The file is then limited to the store's maximum number of parts (10,000 on S3).
     pub part_bytes: u64,

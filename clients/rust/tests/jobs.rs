@@ -105,9 +105,9 @@ async fn parts_that_the_store_refuses_at_first() {
 }
 
 #[tokio::test]
-async fn ten_parts_of_a_large_file_are_in_flight() {
-    ask("watch/in-flight/file?parts=10");
-    assert_eq!(peak_of_upload("in-flight", 145 << 20).await, "parts: 10, MiB: 128");
+async fn sixteen_parts_of_a_large_file_are_in_flight() {
+    ask("watch/in-flight/file?parts=16");
+    assert_eq!(peak_of_upload("in-flight", 145 << 20).await, "parts: 16, MiB: 128");
 }
 
 #[tokio::test]

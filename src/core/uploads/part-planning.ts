@@ -22,10 +22,10 @@ const serialStart = [1, 2, 4, 8];
 const largestSerialMultiple = 8;
 
 /**
- * A store limits the rate of each request, so a fast client needs many parts in flight in little memory. The
- * smallest parts end a file of up to 32 MiB soonest. After that, larger ones halve the number of requests.
+ * A store limits the rate of each request, so a fast client needs many parts in flight in little memory. A
+ * small part also frees its memory sooner, for a writer that waits with the rest of a Parquet row group.
  */
-const parallelStart = [1, 1, 1, 1, 2];
+const parallelStart = [1];
 
 /**
  * Chooses part sizes for a file whose final length is unknown.
@@ -76,7 +76,7 @@ export class PartPlan {
   /** Smaller parts must not reduce the largest file, so their runs may have to be shorter. */
   #parallelGrowth(serial: Growth): Growth | undefined {
     const wantedBytes = Math.min(this.limits.maxObjectBytes, this.#maxFileBytes(serial));
-    const lengths = [10, 7, 5, 2].map((tenths) => Math.ceil((serial.runLength * tenths) / 10));
+    const lengths = [10, 6, 3, 1].map((tenths) => Math.ceil((serial.runLength * tenths) / 10));
     return this.#slowestGrowth(parallelStart, lengths, wantedBytes);
   }
 

@@ -58,16 +58,16 @@ it('a Parquet file of 1 GiB has the rows of its query, although parts in its mid
       times: 1,
     }) as const;
   const faults = [
-    observer.respond(firstTryOf(20), 503, errorBody('SlowDown', 'Please reduce your request rate.')),
-    observer.dropRequest(firstTryOf(33)),
-    observer.dropReply(firstTryOf(34)),
+    observer.respond(firstTryOf(40), 503, errorBody('SlowDown', 'Please reduce your request rate.')),
+    observer.dropRequest(firstTryOf(65)),
+    observer.dropReply(firstTryOf(66)),
   ];
 
   await writeAndVerify(observer.endpoint, 'huge', 1, 1024);
 
   expect(faults.map(({ applied }) => applied)).toEqual([1, 1, 1]);
-  // Four parts of 8 MiB, 62 of 16 MiB, the rest, and the three retries.
-  expect(observer.select({ kind: 'part', key: /^huge\// })).toHaveLength(4 + 62 + 1 + 3);
+  // 128 parts of 8 MiB, the rest, and the three retries.
+  expect(observer.select({ kind: 'part', key: /^huge\// })).toHaveLength(128 + 1 + 3);
 });
 
 it('two tasks write 32 MiB each over a shared link of 10 Mbit/s', async () => {

@@ -40,7 +40,7 @@ it('part sizes are clamped to the store’s limits', async () => {
 });
 
 it.each([
-  [{ parallelParts: true }, true, [8, 8, 8, 8, 16, 16]],
+  [{ parallelParts: true }, true, [8, 8, 8, 8, 8, 8]],
   [{ parallelParts: false }, false, [8, 16, 32, 64, 64, 64]],
   [{ parallelParts: true, partBytes: 5 * mebibyte }, false, [5, 5, 5, 5, 5, 5]],
   [{ parallelParts: true, dataPlanes: ['DATA_PLANE_STREAM' as const] }, false, [8, 8, 8, 8, 8, 8]],

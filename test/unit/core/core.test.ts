@@ -239,10 +239,10 @@ describe('PartPlan', () => {
     ['S3', S3_CAPABILITIES],
     ['Cloud Storage', GCS_CAPABILITIES],
     ['OSS', OSS_CAPABILITIES],
-  ])('parallel parts on %s have 8 MiB and then 16 MiB, and allow as large a file', (_, limits) => {
+  ])('parallel parts on %s have 8 MiB for over 2 GiB, and allow as large a file', (_, limits) => {
     const plan = new PartPlan(limits, 8 * MiB, 0, true);
     expect(plan.isParallel).toBe(true);
-    expect([1, 2, 3, 4, 5, 350].map((part) => plan.sizeOf(part) / MiB)).toEqual([8, 8, 8, 8, 16, 16]);
+    expect([1, 2, 3, 4, 5, 300].map((part) => plan.sizeOf(part) / MiB)).toEqual([8, 8, 8, 8, 8, 8]);
     expect(reach(plan)).toBeGreaterThanOrEqual(Math.min(limits.maxObjectBytes, reach(new PartPlan(limits))));
   });
 

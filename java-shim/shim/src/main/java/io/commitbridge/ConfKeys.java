@@ -203,7 +203,7 @@ public final class ConfKeys {
    * Parts that a task attempt uploads at once, from 1 on, those of files that it has closed too. A part
    * of more than 16 MiB counts as several, so that the attempt buffers 16 MiB times this at
    * most, or one part where that is larger, and the part that each open file is filling. Default
-   * {@value #UPLOAD_PARALLELISM_DEFAULT}, or 7 for a file whose parts the daemon keeps at 16 MiB.
+   * {@value #UPLOAD_PARALLELISM_DEFAULT}, or 15 for a file whose parts the daemon keeps at 8 MiB.
    */
   public static final String UPLOAD_PARALLELISM = "commitbridge.upload.parallelism";
 

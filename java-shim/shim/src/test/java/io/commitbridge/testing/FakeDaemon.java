@@ -51,7 +51,7 @@ public final class FakeDaemon implements AutoCloseable {
   /** From the next restart on. */
   public volatile ServerCredentials credentials = InsecureServerCredentials.create();
   public volatile long partBytes = 8 * 1024 * 1024;
-  /** If true, a client that uploads in parallel gets doubled parts after the fourth. */
+  /** False imitates a daemon of 0.3.0. */
   public volatile boolean knowsParallelParts;
   public volatile List<DataPlane> planes = Arrays.asList(DataPlane.DATA_PLANE_DIRECT);
   public volatile int minVersion = 1;
@@ -198,8 +198,7 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   private SignedPart sign(PendingFile file, int part) {
-    return SignedPart.newBuilder().setPartNumber(part)
-        .setSizeBytes(file.getParallelParts() && part > 4 ? 2 * partBytes : partBytes)
+    return SignedPart.newBuilder().setPartNumber(part).setSizeBytes(partBytes)
         .setUrl(store.url(file.getUploadId(), part))
         .putHeaders("x-test", "sent").setNeedsContentMd5(store.wantsMd5)
         .setExpireTime(com.google.protobuf.Timestamp.newBuilder()

@@ -23,9 +23,6 @@ import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
  * FileSystem cache never serves a job with the settings of another.
  */
 public final class Settings {
-  /** Seven parts of 16 MiB and the one being filled take as much memory as two parts of 64 MiB. */
-  private static final int LARGE_FILE_PARALLELISM = 7;
-
   public final List<String> endpoints;
   /** Who the calls are made for; the channels of two users are never shared. */
   public final String user;
@@ -49,8 +46,7 @@ public final class Settings {
   /** The ways that parts may take. */
   public final List<DataPlane> dataPlanes;
   public final int uploadParallelism;
-  /** Applies instead if the daemon has sized a file's parts for parallel uploads. */
-  public final int largeFileParallelism;
+  public final boolean isUploadParallelismSet;
   public final int smallFileParallelism;
   /** Empty for the default, which depends on the JVM's heap and so must not enter the hash. */
   public final OptionalLong uploadMemoryBytes;
@@ -96,7 +92,7 @@ public final class Settings {
     dataPlanes = dataPlanes(conf);
     uploadParallelism =
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
-    largeFileParallelism = Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, LARGE_FILE_PARALLELISM);
+    isUploadParallelismSet = !conf.getTrimmed(ConfKeys.UPLOAD_PARALLELISM, "").isEmpty();
     smallFileParallelism = Values.count(conf, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM,
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_SMALL_FILE_PARALLELISM_DEFAULT));
     uploadMemoryBytes = conf.getTrimmed(ConfKeys.UPLOAD_MEMORY, "").isEmpty()
@@ -181,7 +177,7 @@ public final class Settings {
         Long.toString(rpcTimeoutMs), Long.toString(rpcRetryTimeoutMs),
         Long.toString(commitJobTimeoutMs), Long.toString(inlineLimitBytes),
         Boolean.toString(uniqueFilenames), Integer.toString(uploadParallelism),
-        Integer.toString(largeFileParallelism),
+        Boolean.toString(isUploadParallelismSet),
         Integer.toString(smallFileParallelism), uploadMemoryBytes.toString(), uploadLocalDirs,
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
         Integer.toString(uploadReadTimeoutMs), dataPlanes.toString(),

@@ -55,9 +55,8 @@ public final class AttemptRegistry {
     AttemptSetup unknown = new AttemptSetup(settings, SetupTaskResponse.getDefaultInstance());
     return ATTEMPTS.computeIfAbsent(key, attempt ->
         new AttemptFiles(attempt, SETUPS.getOrDefault(attempt, unknown),
-            new AttemptUploads(settings.uploadParallelism, settings.largeFileParallelism,
-                settings.smallFileParallelism, new SharedOpens(settings.smallFileParallelism),
-                threads)));
+            new AttemptUploads(settings.uploadParallelism, settings.smallFileParallelism,
+                new SharedOpens(settings.smallFileParallelism), threads)));
   }
 
   /** The attempt's files, or null where it has none in this JVM. */

@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
 final class AttemptUploads {
   /** A larger part counts as several. */
   private static final long PART_BYTES = 16 * 1024 * 1024;
+  /** Fifteen such parts and the one being filled take as much memory as two parts of 64 MiB. */
+  private static final int WIDE_PARTS = 15;
+  private static final long WIDE_PART_BYTES = 8 * 1024 * 1024;
   private static final long SMALL_FILE_BYTES = 1024 * 1024;
   /** Each upload holds a share of these permits. */
   private static final int ALL = 1 << 30;
@@ -37,7 +40,6 @@ final class AttemptUploads {
 
   final SharedOpens opens;
   private final int parts;
-  private final int parallelParts;
   private final int smallFiles;
   /** Fair, or what needs many permits waits for ever beside what needs few. */
   private final Semaphore permits = new Semaphore(ALL, true);
@@ -45,12 +47,10 @@ final class AttemptUploads {
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
 
-  AttemptUploads(int parallelism, int parallelParts, int smallFileParallelism, SharedOpens opens,
-      Executor threads) {
+  AttemptUploads(int parallelism, int smallFileParallelism, SharedOpens opens, Executor threads) {
     this.opens = opens;
     this.threads = threads;
     parts = Math.min(parallelism, MAX_PARALLELISM);
-    this.parallelParts = Math.min(parallelParts, MAX_PARALLELISM);
     smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
   }
 
@@ -70,20 +70,20 @@ final class AttemptUploads {
    * Sends bytes of a file by another thread.
    *
    * @param bytes that the upload holds in memory
-   * @param isParallel whether the file has several parts that are sized for parallel uploads
+   * @param isWide see {@link UploadSession#isWide}
    * @param progress is told while this waits
    * @param upload returns what it stored
    */
-  void begin(OutputFile file, long bytes, boolean isParallel, Progress progress,
+  void begin(OutputFile file, long bytes, boolean isWide, Progress progress,
       Callable<List<UploadedPart>> upload) throws IOException {
-    int held = permitsFor(file, bytes, isParallel ? parallelParts : parts);
+    int held = isWide ? shareOf(bytes, WIDE_PART_BYTES, WIDE_PARTS) : permitsFor(file, bytes);
     acquire(held, progress, "Writing " + file.uri);
     start(file, held, upload);
   }
 
   /** Opens the upload in the background. Returns false instead of making the writer wait. */
   boolean tryOpenAhead(OutputFile file, UploadSession session) {
-    int held = permitsFor(file, 0, parts);
+    int held = permitsFor(file, 0);
     if (permits.hasQueuedThreads() || !permits.tryAcquire(held)) {
       return false;
     }
@@ -159,11 +159,12 @@ final class AttemptUploads {
     return file.length() <= SMALL_FILE_BYTES;
   }
 
-  private int permitsFor(OutputFile file, long bytes, int partsAtOnce) {
-    if (isSmall(file)) {
-      return ALL / smallFiles;
-    }
-    long counted = (bytes + PART_BYTES - 1) / PART_BYTES;
+  private int permitsFor(OutputFile file, long bytes) {
+    return isSmall(file) ? ALL / smallFiles : shareOf(bytes, PART_BYTES, parts);
+  }
+
+  private static int shareOf(long bytes, long partBytes, int partsAtOnce) {
+    long counted = (bytes + partBytes - 1) / partBytes;
     return (int) Math.min(partsAtOnce, counted) * (ALL / partsAtOnce);
   }
 

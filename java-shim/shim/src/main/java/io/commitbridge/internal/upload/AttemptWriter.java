@@ -64,7 +64,7 @@ public final class AttemptWriter {
     Progress progress = Progress.of(progressable);
     UploadSession session = new UploadSession(
         new DaemonClient(settings, progress), location.work.job(), attempt(location), file,
-        settings.largeFileParallelism > 1);
+        settings);
     PartUploader uploader = new PartUploader(settings, session);
     file.sentBy(uploader);
     OutputFile before = attempt.put(file);

@@ -35,6 +35,8 @@ final class PartUploader {
    * On a slow link or a throttling store, the other parts could otherwise fail each of its retries.
    */
   private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
+  /** After a stall, each part is sent alone. On a slow link, all first tries would stall again. */
+  private volatile boolean hasStalled;
 
   PartUploader(Settings settings, UploadSession session) {
     this.settings = settings;
@@ -69,18 +71,21 @@ final class PartUploader {
   private UploadedPart put(int number, PartBuffer buffer) throws IOException {
     SignedPart signed;
     PartPut.Answer answer;
-    Lock shared = take(turns.readLock());
+    Lock first = take(hasStalled ? turns.writeLock() : turns.readLock());
     try {
       signed = session.part(number, buffer);
       answer = send(signed, buffer, settings.uploadReadTimeoutMs);
     } finally {
-      shared.unlock();
+      first.unlock();
     }
     if (answer.isStored()) {
       return stored(number, buffer, answer);
     }
     if (!answer.mayRepeat() && !answer.isSignatureRefused()) {
       throw failed(number, answer.text, answer.advice());
+    }
+    if (answer.isStalled()) {
+      hasStalled = true;
     }
     Lock alone = take(turns.writeLock());
     try {

@@ -3,6 +3,7 @@ package io.commitbridge.internal.upload;
 import com.google.protobuf.ByteString;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.DaemonClient;
+import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
@@ -16,7 +17,11 @@ import io.commitbridge.proto.v1.UploadedPart;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -24,11 +29,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What the daemon knows of one file: its upload, and URLs that its parts may be sent to. One thread
- * opens it. After that no lock is held, so that parts are checksummed and signed concurrently.
+ * opens it. After that, its parts are checksummed concurrently.
  */
 final class UploadSession {
   private static final Logger LOG = LoggerFactory.getLogger(UploadSession.class);
   private static final int SIGN_AHEAD = 8;
+  /** Without its checksum, a part gets only its size, which costs the daemon little. */
+  private static final int SIZES_AHEAD = 16;
+  private static final int MOST_SIGNED_AT_ONCE = 64;
   private static final int USUAL_MAX_PARTS = 10_000;
   /** A URL that is about to expire isn't worth a try. */
   private static final long EXPIRY_MARGIN_MS = 10_000;
@@ -37,13 +45,17 @@ final class UploadSession {
   private final JobRef job;
   private final TaskAttemptRef attempt;
   private final OutputFile file;
-  private final boolean sendsInParallel;
+  private final Settings settings;
   private final Map<Integer, SignedPart> signed = new ConcurrentHashMap<>();
+  /** The checksums of the parts that wait for a URL. */
+  private final ConcurrentNavigableMap<Integer, PartChecksum> unsigned =
+      new ConcurrentSkipListMap<>();
+  private final Object signing = new Object();
   private volatile PendingFile pending;
 
   UploadSession(DaemonClient client, JobRef job, TaskAttemptRef attempt, OutputFile file,
-      boolean sendsInParallel) {
-    this.sendsInParallel = sendsInParallel;
+      Settings settings) {
+    this.settings = settings;
     this.client = client;
     this.job = job;
     this.attempt = attempt;
@@ -84,7 +96,8 @@ final class UploadSession {
 
   private OpenFileRequest.Builder request(int partsToSign) {
     return OpenFileRequest.newBuilder().setJob(job).setAttempt(attempt).setUri(file.uri)
-        .setPartsToSign(partsToSign).setSendsChecksums(true).setParallelParts(sendsInParallel);
+        .setPartsToSign(partsToSign).setSendsChecksums(true)
+        .setParallelParts(settings.uploadParallelism > 1);
   }
 
   private void take(OpenFileResponse opened) throws IOException {
@@ -102,9 +115,12 @@ final class UploadSession {
     return pending.getStreamed();
   }
 
-  /** Whether the daemon has sized the parts for parallel uploads. The upload must be open. */
-  boolean isParallel() {
-    return pending.getParallelParts();
+  /**
+   * Whether more parts may be in flight than usual, because the daemon keeps them small and the
+   * user has not set their number. The upload must be open.
+   */
+  boolean isWide() {
+    return pending.getParallelParts() && !settings.isUploadParallelismSet;
   }
 
   /** See {@link DaemonClient#uploadPart}. Several at a time. */
@@ -137,7 +153,8 @@ final class UploadSession {
   /** Bytes that the part must have, unless it's the last one. */
   long sizeOf(int number) throws IOException {
     SignedPart known = signed.get(number);
-    long size = (known == null ? sign(signRequest(number, SIGN_AHEAD)) : known).getSizeBytes();
+    int ahead = signsChecksums() ? SIZES_AHEAD : SIGN_AHEAD;
+    long size = (known == null ? sign(signRequest(number, ahead)) : known).getSizeBytes();
     if (size <= 0) {
       throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,
           "The daemon returned no size for part " + number + " of " + file.uri + ". Use a jar and a"
@@ -150,7 +167,6 @@ final class UploadSession {
     signed.remove(number);
   }
 
-  /** If the daemon signs checksums, it returns only sizes for the parts that follow. */
   private SignPartsRequest.Builder signRequest(int number, int wanted) {
     int count = Math.max(1, Math.min(wanted, USUAL_MAX_PARTS + 1 - number));
     return SignPartsRequest.newBuilder().setJob(job).setAttempt(attempt).setFile(pending)
@@ -161,16 +177,36 @@ final class UploadSession {
     if (!signsChecksums()) {
       return sign(signRequest(number, SIGN_AHEAD));
     }
-    // Each part needs its own call. Only every eighth call asks for the next sizes, to save the
-    // daemon's CPU time. It asks for enough of them that the writer never waits for a size.
-    boolean needsSizes = number % SIGN_AHEAD == 1 && bytes.length() == sizeOf(number);
-    return sign(signRequest(number, needsSizes ? 2 * SIGN_AHEAD : 1)
-        .addChecksums(PartChecksums.of(pending.getPartChecksum(), bytes)));
+    unsigned.put(number, PartChecksums.of(pending.getPartChecksum(), bytes));
+    // The parts that fill up during one call share the next one. A busy daemon thus gets fewer
+    // calls, and no part waits for another one to fill.
+    synchronized (signing) {
+      while (unsigned.containsKey(number)) {
+        file.requireWritable();
+        int first = unsigned.firstKey();
+        signTogether(new TreeMap<>(unsigned.subMap(first, first + MOST_SIGNED_AT_ONCE)));
+      }
+    }
+    return requireSigned(number);
+  }
+
+  private void signTogether(SortedMap<Integer, PartChecksum> checksums) throws IOException {
+    int first = checksums.firstKey();
+    int last = checksums.lastKey();
+    SignPartsRequest.Builder request = signRequest(first, 1).setCount(last - first + 1);
+    for (int number = first; number <= last; number++) {
+      request.addChecksums(checksums.getOrDefault(number, PartChecksum.getDefaultInstance()));
+    }
+    sign(request);
+    unsigned.keySet().removeAll(checksums.keySet());
   }
 
   private SignedPart sign(SignPartsRequest.Builder request) throws IOException {
-    int number = request.getFirstPartNumber();
     keep(client.signParts(request.build()).getSignedPartsList());
+    return requireSigned(request.getFirstPartNumber());
+  }
+
+  private SignedPart requireSigned(int number) throws IOException {
     SignedPart part = signed.get(number);
     if (part == null) {
       throw new CommitbridgeException(CommitbridgeException.UPLOAD_FAILED,

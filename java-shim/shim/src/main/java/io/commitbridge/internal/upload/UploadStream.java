@@ -150,8 +150,8 @@ final class UploadStream extends OutputStream {
       return;
     }
     if (rest.length() > 0 || total == 0) {
-      boolean isParallel = nextPart > 1 && session.isParallel();
-      uploads.begin(file, rest.length(), isParallel, progress, () -> sendRest(rest));
+      boolean isWide = nextPart > 1 && session.isWide();
+      uploads.begin(file, rest.length(), isWide, progress, () -> sendRest(rest));
     } else {
       file.buffers.release(rest);
     }
@@ -173,7 +173,7 @@ final class UploadStream extends OutputStream {
       current = copy(whole, target, whole.length() - target);
       PartBuffer part = truncate(whole, target);
       int number = nextPart++;
-      uploads.begin(file, target, session.isParallel(), progress,
+      uploads.begin(file, target, session.isWide(), progress,
           () -> Collections.singletonList(send(number, part)));
     }
   }

@@ -3,6 +3,7 @@ package io.commitbridge.internal.upload;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.proto.v1.ChecksumAlgorithm;
@@ -32,8 +33,14 @@ class ParallelPartsTest extends UploadFixture {
   }
 
   @Test
-  void sevenPartsAreInFlightByDefault() throws IOException {
-    assertEquals(Arrays.asList(8, 8, 8, 8, 16, 16, 16), mebibytesInFlight(100, 7));
+  void fifteenPartsAreInFlightByDefault() throws IOException {
+    assertEquals(Collections.nCopies(15, 8), mebibytesInFlight(130, 15));
+  }
+
+  @Test
+  void partsThatHaveGrownTakeNoMoreMemory() throws IOException {
+    daemon.partBytes = 32 * MIB;
+    assertEquals(Collections.nCopies(3, 32), mebibytesInFlight(130, 3));
   }
 
   @Test
@@ -60,32 +67,55 @@ class ParallelPartsTest extends UploadFixture {
   void failedPartsAreRetriedOneAtATime() throws Exception {
     daemon.partBytes = MIB;
     store.gate = new Semaphore(0);
-    store.statuses.addAll(Collections.nCopies(7, 503));
-    write(work, "x", bytes(10 * MIB));
-    store.awaitPuts(7);
-    store.gate.release(7);
-    for (int retried = 1; retried <= 7; retried++) {
-      store.awaitPuts(7 + retried);
+    store.statuses.addAll(Collections.nCopies(8, 503));
+    write(work, "x", bytes(8 * MIB));
+    store.awaitPuts(8);
+    store.gate.release(8);
+    for (int retried = 1; retried <= 8; retried++) {
+      store.awaitPuts(8 + retried);
       if (retried == 1) {
         store.maxInFlight.set(1);
       }
       Await.until(store.gate::hasQueuedThreads);
-      assertEquals(7 + retried, store.puts.size());
+      assertEquals(8 + retried, store.puts.size());
       store.gate.release();
     }
-    assertEquals(7, committed().getPartsCount());
+    assertEquals(8, committed().getPartsCount());
     assertEquals(1, store.maxInFlight.get());
-    assertArrayEquals(bytes(10 * MIB), store.bytes("u1"));
+    assertArrayEquals(bytes(8 * MIB), store.bytes("u1"));
   }
 
   @Test
-  void onlyEveryEighthCallAsksForMoreSizes() throws IOException {
+  void partsAreSentAloneAfterOneHasStalled() throws Exception {
+    reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "2s");
+    store.gate = new Semaphore(0);
+    Path path = new Path(work, "x");
+    try (OutputStream out = fileSystem(path).create(path)) {
+      out.write(bytes(8 * MIB));
+      store.awaitPuts(2);
+      store.gate.release(1_000);
+      Await.until(() -> store.inFlight.get() == 0);
+      store.maxInFlight.set(0);
+      out.write(bytes(40 * MIB));
+    }
+    assertEquals(6, committed().getPartsCount());
+    assertEquals(1, store.maxInFlight.get());
+  }
+
+  @Test
+  void partsThatFillDuringACallShareTheNextOne() throws IOException {
     daemon.partBytes = MIB;
-    write(work, "x", bytes(20 * MIB + 1));
-    assertEquals(13, committed().getPartsCount());
-    assertEquals(Arrays.asList(1, 9), daemon.calls(SignPartsRequest.class).stream()
-        .filter(call -> call.getChecksumsCount() > 0 && call.getCount() > 1)
-        .map(SignPartsRequest::getFirstPartNumber).sorted().collect(Collectors.toList()));
+    daemon.onNext("SignParts", request -> Await.until(() -> blockedUploadThreads() == 7));
+    write(work, "x", bytes(8 * MIB));
+    assertEquals(8, committed().getPartsCount());
+    assertArrayEquals(bytes(8 * MIB), store.bytes("u1"));
+    assertTrue(daemon.calls(SignPartsRequest.class).size() <= 2);
+  }
+
+  private static long blockedUploadThreads() {
+    return Thread.getAllStackTraces().keySet().stream().filter(thread ->
+        thread.getName().equals("commitbridge-upload") && thread.getState() == Thread.State.BLOCKED)
+        .count();
   }
 
   /** Returns the sizes of the parts that the store holds back when the writer first has to wait. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SharedOpensTest extends UploadFixture {
   private final AttemptUploads uploads = new AttemptUploads(
-      2, 2, 8, new SharedOpens(8, TimeUnit.HOURS.toMillis(1)), AttemptUploads.newThreads());
+      2, 8, new SharedOpens(8, TimeUnit.HOURS.toMillis(1)), AttemptUploads.newThreads());
   /** The upload that each file was given. */
   private final Map<String, String> given = new ConcurrentHashMap<>();
 

@@ -59,7 +59,9 @@ class SignedChecksumsTest extends UploadFixture {
     write(work, "x", bytes(size));
     committed();
     assertArrayEquals(bytes(size), store.bytes("u1"));
+    // A call for several parts has an empty entry for each part in between.
     assertEquals(signedLater, daemon.calls(SignPartsRequest.class).stream()
-        .mapToInt(SignPartsRequest::getChecksumsCount).sum());
+        .flatMap(call -> call.getChecksumsList().stream())
+        .filter(checksum -> !checksum.getValue().isEmpty()).count());
   }
 }
