@@ -66,8 +66,9 @@ it('a Parquet file of 1 GiB has the rows of its query, although parts in its mid
   await writeAndVerify(observer.endpoint, 'huge', 1, 1024);
 
   expect(faults.map(({ applied }) => applied)).toEqual([1, 1, 1]);
-  // 128 parts of 8 MiB, the rest, and the three retries.
-  expect(observer.select({ kind: 'part', key: /^huge\// })).toHaveLength(128 + 1 + 3);
+  const [file] = await reader.listObjects('huge/part-');
+  const parts = Math.ceil(file!.sizeBytes / (8 * mebibyte));
+  expect(observer.select({ kind: 'part', key: /^huge\// })).toHaveLength(parts + faults.length);
 });
 
 it('two tasks write 32 MiB each over a shared link of 10 Mbit/s', async () => {
