@@ -6,7 +6,7 @@ const peers = { foc_v1: "Spark's default", magic: 'S3A magic', partitioned: 'S3A
 
 /** Summarizes the Spark benchmark at its first latency. */
 export function sparkSummary(result: unknown): string {
-  const { comparisons } = result as { comparisons: readonly Comparison[] };
+  const { comparisons } = result as { comparisons: readonly (Comparison & { latency_ms: number })[] };
   const latencyMs = comparisons[0]?.latency_ms ?? NaN;
   const rows = comparisons
     .filter(({ latency_ms }) => latency_ms === latencyMs)
