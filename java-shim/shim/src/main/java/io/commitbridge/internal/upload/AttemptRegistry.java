@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * The attempts of this JVM that have written files. FileSystem.create fills it, commitTask and
@@ -43,6 +45,11 @@ public final class AttemptRegistry {
   /** Returns whether the attempt was set up, has written, or has ended in this JVM. */
   public static synchronized boolean knows(WorkPath key) {
     return SETUPS.containsKey(key) || ATTEMPTS.containsKey(key) || ENDED.containsKey(key);
+  }
+
+  /** Returns the destinations of the attempts that are set up and have not ended. */
+  static synchronized Set<String> destinations() {
+    return SETUPS.keySet().stream().map(work -> work.destination).collect(Collectors.toSet());
   }
 
   /** The attempt's files, to add one. */

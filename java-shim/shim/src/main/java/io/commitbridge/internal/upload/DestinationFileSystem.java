@@ -22,7 +22,7 @@ import org.apache.hadoop.security.token.Token;
  * {@code getWorkOutputPath} by the FileSystem that the engine hands them, or that of the output path:
  * with Hadoop's own committers it's the same one.
  */
-public final class DestinationFileSystem extends RoutingFileSystem {
+public final class DestinationFileSystem extends OutputDirectoryFileSystem {
   /** Before the keys that this class took the place of. */
   private static final String BEFORE = Mounts.WRAPPED;
 
@@ -137,6 +137,10 @@ public final class DestinationFileSystem extends RoutingFileSystem {
    */
   @Override
   void beforeMoveTo(Path target) throws IOException {
+    if (isShown(target)) {
+      fs.mkdirs(target);
+      return;
+    }
     String configured = task.get(FileOutputFormat.OUTDIR);
     if (configured == null || of(target) != fs) {
       return;

@@ -26,8 +26,11 @@ import org.apache.hadoop.util.Progressable;
  */
 @SuppressWarnings({"deprecation", "rawtypes"}) // The signatures are those of FileSystem.
 abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
-  /** Called before a file is renamed or copied to a path, which may name a directory. */
+  /** Called before an operation that needs its target, or the target's parent, to exist. */
   abstract void beforeMoveTo(Path target) throws IOException;
+
+  /** Called before a file is created. */
+  abstract void beforeCreate(Path file) throws IOException;
 
   @Override
   public Path makeQualified(Path path) {
@@ -42,6 +45,7 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   @Override
   public FSDataOutputStream create(Path path, FsPermission permission, boolean overwrite,
       int bufferSize, short replication, long blockSize, Progressable progress) throws IOException {
+    beforeCreate(path);
     return of(path).create(at(path), permission, overwrite, bufferSize, replication, blockSize,
         progress);
   }
@@ -50,6 +54,7 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   public FSDataOutputStream create(Path path, FsPermission permission, EnumSet<CreateFlag> flags,
       int bufferSize, short replication, long blockSize, Progressable progress,
       Options.ChecksumOpt checksum) throws IOException {
+    beforeCreate(path);
     return of(path).create(at(path), permission, flags, bufferSize, replication, blockSize,
         progress, checksum);
   }
@@ -58,6 +63,8 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   public FSDataOutputStream createNonRecursive(Path path, FsPermission permission,
       EnumSet<CreateFlag> flags, int bufferSize, short replication, long blockSize,
       Progressable progress) throws IOException {
+    beforeCreate(path);
+    beforeMoveTo(path);
     return of(path).createNonRecursive(at(path), permission, flags, bufferSize, replication,
         blockSize, progress);
   }

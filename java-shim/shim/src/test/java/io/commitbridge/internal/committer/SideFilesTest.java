@@ -162,7 +162,7 @@ class SideFilesTest extends Fixture {
     FileSystem destination = DESTINATION.getFileSystem(conf);
     Path scratch = write(new Path("s3a://bucket/scratch"), "a", bytes(5));
     assertTrue(destination.rename(scratch, new Path(scratch.getParent(), "own")));
-    assertFalse(destination.exists(DESTINATION), "an empty directory would block a retry");
+    assertFalse(cached.exists(DESTINATION), "an empty directory would block a retry");
     for (Path target : Arrays.asList(new Path(DESTINATION, "a"), DESTINATION)) {
       assertTrue(destination.rename(write(scratch.getParent(), "a", bytes(5)), target));
       assertEquals(5, destination.getFileStatus(new Path(DESTINATION, "a")).getLen());
