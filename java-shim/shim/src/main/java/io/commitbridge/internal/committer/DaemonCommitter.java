@@ -103,11 +103,15 @@ public final class DaemonCommitter extends OutputCommitter {
 
   public Path getTaskAttemptPath(TaskAttemptContext context) throws IOException {
     WorkPath work = work(context);
-    if (hadoopWorkPaths != null
-        && (hadoopWorkPaths.isChosenBy(context) || OtherCommitter.commits(work, context))) {
+    // The instance that has set the job up knows who commits it, although LocalJobRunner creates it
+    // with a configuration that gives another token. Crunch commits only one of the outputs whose
+    // work paths have the same parent, as Hadoop's do.
+    if (hadoopWorkPaths != null && (hadoopWorkPaths.isChosenBy(context)
+        || (token() == null && OtherCommitter.commits(work, context)))) {
       return hadoopWorkPaths.of(context);
     }
-    return work.path(new Settings(context.getConfiguration()));
+    Path workPath = work.path(new Settings(context.getConfiguration()));
+    return hadoopWorkPaths == null ? workPath : hadoopWorkPaths.forFormat(work, workPath, context);
   }
 
   /** Where the given attempt writes what goes into another directory than the destination. */
@@ -376,7 +380,7 @@ public final class DaemonCommitter extends OutputCommitter {
     }
     committedTask = null;
     if (hadoopWorkPaths != null) {
-      hadoopWorkPaths.setupTask(context);
+      hadoopWorkPaths.setupTask(work, context);
       scriptFiles.setupTask(context.getConfiguration());
     }
     AttemptRegistry.begin(work, new AttemptSetup(settings, response));
@@ -421,7 +425,7 @@ public final class DaemonCommitter extends OutputCommitter {
     }
     if (hadoopWorkPaths != null) {
       Path workPath = work.path(new Settings(context.getConfiguration()));
-      hadoopWorkPaths.moveInto(workPath, context);
+      hadoopWorkPaths.moveInto(work, workPath, context);
       scriptFiles.moveInto(workPath, context);
     }
     AttemptFiles written = written(work, context);

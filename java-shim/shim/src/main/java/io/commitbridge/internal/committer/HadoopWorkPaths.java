@@ -1,10 +1,15 @@
 package io.commitbridge.internal.committer;
 
+import static io.commitbridge.internal.upload.WorkDirectories.configured;
+import static io.commitbridge.internal.upload.WorkDirectories.isWithin;
+
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Attempts;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.SparkApplication;
 import io.commitbridge.internal.engine.Threads;
+import io.commitbridge.internal.upload.WorkDirectories;
+import io.commitbridge.internal.upload.WorkPath;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -42,6 +47,8 @@ public final class HadoopWorkPaths {
   private final Path destination;
   /** Hadoop's committer of the mapred API follows {@code mapreduce.task.output.dir}. */
   private final boolean isOldApi;
+  /** The attempt that was set up. {@link WorkDirectories} knows it only while it is held. */
+  private WorkPath task;
   private volatile long writesBeforeTask;
   private volatile boolean taskWasAborted;
 
@@ -56,20 +63,19 @@ public final class HadoopWorkPaths {
 
   /** Returns the directory that FileOutputCommitter of the job's API gives to the attempt. */
   public Path of(TaskAttemptContext context) {
-    Path configured = isOldApi ? configured(context) : null;
+    Path configured = isOldApi ? configured(context.getConfiguration()) : null;
     return configured != null
         ? configured : FileOutputCommitter.getTaskAttemptPath(context, destination);
   }
 
-  private static Path configured(TaskAttemptContext context) {
-    String configured = context.getConfiguration().get(MRJobConfig.TASK_OUTPUT_DIR, "");
-    return configured.isEmpty()
-        ? null : Destination.qualify(new Path(configured), context.getConfiguration());
+  /** Returns the directory for a format that writes to Commitbridge's work path by default. */
+  Path forFormat(WorkPath work, Path workPath, TaskAttemptContext context) {
+    return isOldApi ? WorkDirectories.forFormat(work, workPath, context) : workPath;
   }
 
   /** Returns the work directory that the program has set in the destination's bucket, or null. */
   private Path setByProgram(TaskAttemptContext context) {
-    Path directory = configured(context);
+    Path directory = configured(context.getConfiguration());
     if (directory == null || isWithin(directory, destination)) {
       return null;
     }
@@ -92,24 +98,28 @@ public final class HadoopWorkPaths {
         .matcher(directory.toString()).find();
   }
 
-  private static boolean isWithin(Path parent, Path path) {
-    return path != null && (path.equals(parent) || isWithin(parent, path.getParent()));
-  }
-
   /**
    * Spark sets a task up before the task writes, so earlier writes of the executor belong to other
    * tasks. Other engines make no such promise.
    */
-  void setupTask(TaskAttemptContext context) {
+  void setupTask(WorkPath work, TaskAttemptContext context) {
+    if (isOldApi) {
+      task = work;
+      WorkDirectories.begin(task, context.getConfiguration());
+    }
     if (!SparkApplication.id(context.getConfiguration()).isEmpty()) {
       writesBeforeTask = StoreWrites.count();
     }
   }
 
   /** Moves the attempt's files into its Commitbridge work path, so that they are committed too. */
-  void moveInto(Path workPath, TaskAttemptContext context) throws IOException {
+  void moveInto(WorkPath work, Path workPath, TaskAttemptContext context) throws IOException {
+    Path top = WorkDirectories.forCommit(work, workPath, context);
     if (StoreWrites.arePossible(destination, context.getConfiguration(), writesBeforeTask)) {
       refuseSharedDirectory(context);
+      if (top != null) {
+        move(Collections.singleton(top), workPath, context);
+      }
       move(workPath, context);
     }
   }
@@ -129,8 +139,13 @@ public final class HadoopWorkPaths {
 
   /** As {@link #moveInto}, for a caller that has its own reason to expect files. */
   public void move(Path workPath, TaskAttemptContext context) throws IOException {
+    move(directories(context), workPath, context);
+  }
+
+  private void move(Set<Path> directories, Path workPath, TaskAttemptContext context)
+      throws IOException {
     FileSystem fs = destination.getFileSystem(context.getConfiguration());
-    for (Path directory : directories(context)) {
+    for (Path directory : directories) {
       FileStatus[] children = list(fs, directory);
       if (children == null) {
         continue;

@@ -61,7 +61,7 @@ public final class JobTokens {
         if (!run.isEmpty()) {
           addEngineToken(names, run, destination);
         }
-      } else if (jobId.toString().startsWith("job_local")) {
+      } else if (isLocal(jobId)) {
         names.add(localRunner(conf, jobId, destination));
       } else {
         addEngineToken(names, clean(jobId.toString()), destination);
@@ -131,6 +131,11 @@ public final class JobTokens {
               + ". Set " + ConfKeys.JOB_TOKEN + " to a unique value for each job");
     }
     return names;
+  }
+
+  /** Whether LocalJobRunner runs the job. */
+  static boolean isLocal(JobID jobId) {
+    return jobId != null && jobId.toString().startsWith("job_local");
   }
 
   /** LocalJobRunner numbers its jobs from a small random number: add what is the job's own. */

@@ -7,6 +7,7 @@ import io.commitbridge.proto.v1.SetupJobRequest;
 import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.MRJobConfig;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputFormat;
 import org.apache.hadoop.mapreduce.lib.output.LazyOutputFormat;
@@ -14,6 +15,9 @@ import org.apache.hadoop.mapreduce.lib.output.TextOutputFormat;
 
 /** Facts about a job that MapReduce itself runs, on YARN or in LocalJobRunner. */
 final class MapReduceJobs {
+  private static final String NEW_MAPPER = "mapred.mapper.new-api";
+  private static final String NEW_REDUCER = "mapred.reducer.new-api";
+
   private MapReduceJobs() {}
 
   /** Adds the facts that the daemon needs. A job of another engine has none. */
@@ -35,6 +39,19 @@ final class MapReduceJobs {
         && isMapReduce(conf);
   }
 
+  /**
+   * Whether the job mixes the two APIs, and gets the committer of the mapreduce API. LocalJobRunner
+   * chooses the job's committer by the mapper, and an application master by the reducer.
+   */
+  static boolean commitsOldTasksWithNewApi(JobContext job) {
+    Configuration conf = job.getConfiguration();
+    boolean isNewMapper = conf.getBoolean(NEW_MAPPER, false);
+    boolean isNewReducer = conf.getBoolean(NEW_REDUCER, false);
+    return isMapReduce(conf) && conf.getInt(MRJobConfig.NUM_REDUCES, 1) > 0
+        && isNewMapper != isNewReducer
+        && (JobTokens.isLocal(job.getJobID()) ? isNewMapper : isNewReducer);
+  }
+
   /** Another engine inherits the job directory if a MapReduce task launches it, as in Oozie. */
   private static boolean isMapReduce(Configuration conf) {
     return conf.get(MRJobConfig.MAPREDUCE_JOB_DIR) != null && SparkApplication.id(conf).isEmpty()
@@ -52,8 +69,8 @@ final class MapReduceJobs {
       return false;
     }
     // JobSubmitter chooses the API in the same way.
-    boolean isNewApi = conf.getBoolean(conf.getInt(MRJobConfig.NUM_REDUCES, 1) == 0
-        ? "mapred.mapper.new-api" : "mapred.reducer.new-api", false);
+    boolean isNewApi = conf.getBoolean(
+        conf.getInt(MRJobConfig.NUM_REDUCES, 1) == 0 ? NEW_MAPPER : NEW_REDUCER, false);
     if (isNewApi) {
       String format =
           conf.getTrimmed(MRJobConfig.OUTPUT_FORMAT_CLASS_ATTR, TextOutputFormat.class.getName());

@@ -14,13 +14,19 @@ import org.apache.hadoop.mapred.TaskAttemptContextImpl;
 import org.apache.hadoop.mapred.TaskAttemptID;
 import org.apache.hadoop.mapred.TaskID;
 
-/** Hadoop's own committer of the {@code mapred} API, with algorithm 1. */
+/**
+ * Hadoop's own committer of the {@code mapred} API, with algorithm 1. If the other API's committer
+ * commits the job, this one keeps the job's algorithm, because a commit with algorithm 2 would
+ * delete the files of tasks that have used algorithm 1.
+ */
 public final class MapredPassThrough extends FileOutputCommitter {
   /** Makes the committer of the context's output directory. */
   public MapredPassThrough(org.apache.hadoop.mapreduce.JobContext context) throws IOException {
-    // Hadoop's committer keeps the algorithm of its first call. Later calls get the job's context.
-    isCommitJobRepeatable(
-        new JobContextImpl(VersionOne.of(context.getConfiguration()), context.getJobID()));
+    if (!MapReduceJobs.commitsOldTasksWithNewApi(context)) {
+      // Hadoop's committer keeps the algorithm of its first call. Later ones get the job's context.
+      isCommitJobRepeatable(
+          new JobContextImpl(VersionOne.of(context.getConfiguration()), context.getJobID()));
+    }
   }
 
   @Override

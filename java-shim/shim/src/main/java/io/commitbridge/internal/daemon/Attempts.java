@@ -25,17 +25,26 @@ public final class Attempts {
 
   public static TaskAttemptRef attempt(TaskAttemptID id) {
     TaskID task = id.getTaskID();
-    String number = Integer.toString(task.getId());
-    return TaskAttemptRef.newBuilder()
-        .setTask(TaskID.getRepresentingCharacter(task.getTaskType()) + "-"
-            + Strings.padStart(number, 6, '0'))
-        .setAttemptNumber(id.getId())
-        .setAttemptId(id.toString())
-        .build();
+    return attempt(String.valueOf(TaskID.getRepresentingCharacter(task.getTaskType())),
+        task.getId(), id.getId(), id.toString());
   }
 
-  /** From a work path, which carries only the attempt's id. */
+  /**
+   * From a work path, which carries only the attempt's id. The id is read from its end, because
+   * TaskAttemptID.forName rejects a job identifier that contains an underscore, as Crunch's do.
+   */
   public static TaskAttemptRef attempt(String attemptId) {
-    return attempt(TaskAttemptID.forName(attemptId));
+    String[] fields = attemptId.split("_");
+    int last = fields.length - 1;
+    return attempt(fields[last - 2], Integer.parseInt(fields[last - 1]),
+        Integer.parseInt(fields[last]), attemptId);
+  }
+
+  private static TaskAttemptRef attempt(String type, int task, int number, String attemptId) {
+    return TaskAttemptRef.newBuilder()
+        .setTask(type + "-" + Strings.padStart(Integer.toString(task), 6, '0'))
+        .setAttemptNumber(number)
+        .setAttemptId(attemptId)
+        .build();
   }
 }

@@ -26,6 +26,7 @@ import org.apache.hadoop.mapred.TaskAttemptContext;
 import org.apache.hadoop.mapred.TaskAttemptContextImpl;
 import org.apache.hadoop.mapred.TaskAttemptID;
 import org.apache.hadoop.mapreduce.MRJobConfig;
+import org.apache.hadoop.mapreduce.OutputCommitter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,23 @@ class MapredProgramsTest extends Fixture {
     /** Writes as an output format does. */
     Attempt writeOutput(String name, int size) throws IOException {
       write(FileOutputFormat.getTaskOutputPath(own, name).getParent(), name, bytes(size));
+      return this;
+    }
+
+    /** Writes as an output format does that gets a copy of the JobConf with this work directory. */
+    Attempt writeWithCopy(Path directory, String name) throws IOException {
+      JobConf copy = new JobConf(own);
+      FileOutputFormat.setWorkOutputPath(copy, directory);
+      write(FileOutputFormat.getTaskOutputPath(copy, name).getParent(), name, bytes(1));
+      return this;
+    }
+
+    Path work() {
+      return FileOutputFormat.getWorkOutputPath(own);
+    }
+
+    Attempt pointAt(Path directory) {
+      FileOutputFormat.setWorkOutputPath(own, directory);
       return this;
     }
 
@@ -148,6 +166,74 @@ class MapredProgramsTest extends Fixture {
     assertTrue(error.getMessage().contains("Put the attempt's ID into"), error.getMessage());
     attempt.committer.abortTask(attempt.context);
     assertTrue(new File(folder, "scratch/side").exists());
+  }
+
+  private List<String> published() {
+    return daemon.openedUris().stream().map(uri -> uri.replace(DESTINATION + "/", "")).sorted()
+        .collect(Collectors.toList());
+  }
+
+  @Test
+  void copyOfTheJobConfMovesFilesToItsWorkDirectory() throws Exception {
+    setUpJob(DESTINATION);
+    Attempt attempt = new Attempt(0, 0).writeOutput("part", 1);
+    Path work = attempt.work();
+    attempt.writeWithCopy(new Path(work, "_rejects"), "bad")
+        .writeWithCopy(new Path(work.toUri().getPath(), "_bare"), "bad")
+        .writeWithCopy(new Path("s3a://bucket/rejects"), "outside").commit();
+    assertEquals(Arrays.asList("_bare/bad", "_rejects/bad", "part"), published());
+    assertEquals(Collections.singletonList("rejects"), Arrays.asList(folder.list()));
+    assertTrue(new File(folder, "rejects/outside").isFile());
+  }
+
+  @Test
+  void subdirectoryInTheTasksOwnJobConfCountsOnlyIfTheChangeIsUndone() throws Exception {
+    setUpJob(DESTINATION);
+    Attempt undone = new Attempt(0, 0);
+    Path work = undone.work();
+    undone.pointAt(new Path(work, "_rejects")).writeOutput("bad", 1).pointAt(work).commit();
+    Attempt kept = new Attempt(1, 0);
+    kept.pointAt(new Path(kept.work(), "sub")).writeOutput("part", 1).commit();
+    assertEquals(Arrays.asList("_rejects/bad", "part"), published());
+    assertFalse(new File(folder, "table/_temporary").exists());
+  }
+
+  @Test
+  void sharedDirectoryInTheTasksOwnJobConfFailsTheTaskIfTheChangeIsUndone() throws Exception {
+    setUpJob(DESTINATION);
+    Path shared = new Path("s3a://bucket/rejects");
+    new Attempt(0, 0).pointAt(shared).writeOutput("part", 1).commit();
+    assertEquals(Collections.singletonList("part"), published());
+    Attempt undone = new Attempt(1, 0);
+    Path work = undone.work();
+    undone.pointAt(shared).writeOutput("bad", 1).pointAt(work);
+    IOException error = assertThrows(IOException.class, undone::commit);
+    assertTrue(error.getMessage().contains("in a copy of the JobConf"), error.getMessage());
+    undone.committer.abortTask(undone.context);
+  }
+
+  /** On YARN, the reducer's API selects the job's committer. */
+  @Test
+  void filesOfOldMappersSurviveTheCommitOfTheNewApiOnDisk() throws Exception {
+    job.setNumReduceTasks(1);
+    job.setUseNewReducer(true);
+    job.setInt("mapreduce.fileoutputcommitter.algorithm.version", 2);
+    FileOutputFormat.setOutputPath(job, disk);
+    OutputCommitter master =
+        new org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter(disk, task(0, 0));
+    master.setupJob(jobContext());
+    new Attempt(0, 0).writeOutput("side", 1).commit();
+    master.commitJob(jobContext());
+    assertEquals(Arrays.asList("_SUCCESS:0", "side:1"), filesOnDisk());
+  }
+
+  @Test
+  void mixedJobKeepsAlgorithmOneIfTheOldApiCommitsIt() throws Exception {
+    job.setNumReduceTasks(1);
+    job.setUseNewMapper(true);
+    setUpJob(disk);
+    new Attempt(0, 0).writeOutput("part", 1).commit();
+    assertEquals(Collections.singletonList("_temporary"), filesOnDisk());
   }
 
   @Test
