@@ -47,6 +47,7 @@ async function compare(site: Site, name: ProgramName, store: Store): Promise<voi
     const stable = program.varies === undefined ? stdout : stdout.replaceAll(program.varies, '');
     return { exitCodes, files: JSON.parse(stable) as Outcome['files'], log };
   };
+  const jobsBefore = await site.endedJobs(store);
   const [stock, bridged] = await Promise.all([run('stock'), run('bridged')]);
 
   expect(stock.exitCodes, stock.log).toEqual(program.exitCodes ?? stock.exitCodes.map(() => 0));
@@ -54,7 +55,9 @@ async function compare(site: Site, name: ProgramName, store: Store): Promise<voi
   expect(bridged.exitCodes, bridged.log).toEqual(stock.exitCodes);
   // The marker is the only intended difference. It also proves that the daemon has committed the job.
   const usesDaemon = store !== 'HDFS' && program.hasOwnCommitter !== true;
-  const markers = Object.keys(stock.files).filter((file) => usesDaemon && file.endsWith('_SUCCESS'));
+  const hasSummary = usesDaemon && program.movesItsOutput !== true;
+  const markers = Object.keys(stock.files).filter((file) => hasSummary && file.endsWith('_SUCCESS'));
+  if (usesDaemon && !hasSummary) expect(await site.endedJobs(store)).toBeGreaterThan(jobsBefore);
   const summaries = markers.map((file) => [file, expect.stringContaining('commitbridge')] as const);
   expect(bridged.files, bridged.log).toEqual({ ...stock.files, ...Object.fromEntries(summaries) });
   await expect.poll(() => site.openUploads(store)).toEqual([]);

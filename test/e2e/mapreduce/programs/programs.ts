@@ -12,6 +12,8 @@ export interface Program {
   readonly exitCodes?: readonly number[];
   /** The program selects a committer itself, so the site file does not apply. */
   readonly hasOwnCommitter?: true;
+  /** The program moves the committed files elsewhere, without the job's `_SUCCESS`. */
+  readonly movesItsOutput?: true;
   /** The program works only if its output is on the default file system. */
   readonly needsDefaultFs?: true;
   /** Matches the text in its files that differs from run to run. */
@@ -56,12 +58,20 @@ function convert(api: 'mapreduce' | 'mapred', rows: string, format: string, file
   return { commands: (input, output) => [[tool, rows, format, input, output]], files };
 }
 
+function habit(name: string, files: readonly string[]): Program {
+  return { commands: (input, output) => [[`${ownTools}.Habit`, name, `${input}/b`, output]], files };
+}
+
+function sqoop(output: string, ...options: string[]): Command {
+  return [`${ownTools}.SqoopImport`, output, ...options];
+}
+
 const oneReducer = ['_SUCCESS', 'part-r-00000'];
 const upperCase = ['-mapper', 'tr a-z A-Z'];
 const mapOnly = ['-numReduceTasks', '0'];
 const distCp = `${hadoop}.tools.DistCp`;
 
-/** Programs and output formats from Maven. Only the jobs that feed rows to a format are this project's. */
+/** Programs and output formats from Maven. Only the jobs in `ownTools` are this project's. */
 export const programs = {
   'TeraGen, TeraSort and TeraValidate': {
     commands: (_input, output) => [
@@ -187,6 +197,39 @@ export const programs = {
     'org.apache.parquet.hadoop.mapred.DeprecatedParquetOutputFormat',
     twoOf('part-#-m-#.parquet'),
   ),
+
+  'Crunch with three targets': {
+    commands: (input, output) => [[`${ownTools}.CrunchPipeline`, input, output]],
+    files: [
+      ...below('copy', ['_SUCCESS', 'part-m-00000']),
+      ...below('sequence', oneReducer),
+      ...below('text', oneReducer),
+    ],
+    movesItsOutput: true,
+    needsDefaultFs: true,
+  },
+  // Sqoop runs only one map under LocalJobRunner.
+  Sqoop: { commands: (_input, output) => [sqoop(output)], files: ['_SUCCESS', 'part-m-00000'] },
+  'Sqoop with --delete-target-dir and compression': {
+    commands: (_input, output) => [sqoop(output), sqoop(output, '--delete-target-dir', '--compress')],
+    files: ['_SUCCESS', 'part-m-00000.gz'],
+    needsDefaultFs: true,
+  },
+  'Sqoop with --append': {
+    commands: (_input, output) => [sqoop(output, '--append'), sqoop(output, '--append')],
+    files: ['part-m-00000', 'part-m-00001'],
+    movesItsOutput: true,
+    needsDefaultFs: true,
+  },
+
+  'a task that copies a file to the output directory': habit('copy', ['_SUCCESS', 'model', 'part-00000']),
+  'a task with a work directory for rejected rows': habit('rejects', [
+    '_SUCCESS',
+    ...below('_rejects', ['by-copy', 'by-own']),
+    'part-00000',
+  ]),
+  'a new mapper and an old reducer': habit('old-reducer', ['_SUCCESS', 'part-00000']),
+  'an old mapper with a side file, and a new reducer': habit('old-mapper', [...oneReducer, 'side']),
 } satisfies Record<string, Program>;
 
 export type ProgramName = keyof typeof programs;

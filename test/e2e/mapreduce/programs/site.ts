@@ -70,6 +70,19 @@ export class Site {
     return ((await this.readers.get(store)?.listUploads()) ?? []).map(({ key }) => key);
   }
 
+  /** Counts the jobs that the daemon has ended on a store. */
+  async endedJobs(store: Store): Promise<number> {
+    const objects = (await this.readers.get(store)?.listObjects('.commitbridge/jobs/')) ?? [];
+    return objects.filter(({ key }) => key.endsWith('/outcome.json')).length;
+  }
+
+  /** Adds a gateway for local jobs whose default file system is the store. */
+  addGatewayOn(store: Store, isStock: boolean): Promise<Gateway> {
+    const coreConf = { ...this.gatewayOptions.coreConf, 'fs.defaultFS': this.uri(store, '') };
+    const conf = isStock ? {} : { 'commitbridge.endpoints': this.daemon.endpoint };
+    return this.addGateway({ isStock, coreConf, conf });
+  }
+
   /** Adds a gateway that knows the stores and the cluster, but not Commitbridge. */
   async addStockGateway(): Promise<Gateway> {
     const gateway = await this.addGateway({ isStock: true });

@@ -9,4 +9,7 @@ export const tour: readonly Case[] = [
   ['Avro with a named output', 'S3'],
   ['Parquet with the mapred API', 'S3'],
   ['ORC', 'HDFS'],
+  ['Crunch with three targets', 'OSS'],
+  ['a task that copies a file to the output directory', 'S3'],
+  ['a new mapper and an old reducer', 'HDFS'],
 ];
