@@ -10,6 +10,8 @@ from collections.abc import Mapping
 from dataclasses import astuple, dataclass
 from pathlib import Path
 
+from commitbridge._secrets import hiding_secrets, without_credentials
+
 ENDPOINTS = "COMMITBRIDGE_ENDPOINTS"
 VARIABLES = (
     ENDPOINTS,
@@ -19,7 +21,7 @@ VARIABLES = (
     "COMMITBRIDGE_TLS_CERT_FILE",
     "COMMITBRIDGE_TLS_KEY_FILE",
 )
-_ADDRESS = re.compile(r"unix:///\S+|[^/\s]+:\d{1,5}")
+_ADDRESS = re.compile(r"unix:///\S+|[^/@\s]+:\d{1,5}")
 _PRIVATE_SOCKET = re.compile(r"/commitbridge-[\da-f]{16}/daemon\.sock$")
 
 
@@ -47,7 +49,8 @@ class Daemon:
         for address in self.addresses or ("",):
             if not _ADDRESS.fullmatch(address):
                 raise ValueError(
-                    f"{address!r} is not a valid daemon endpoint: write host:port or unix:///path"
+                    f"{without_credentials(address)!r} is not a valid daemon endpoint: write"
+                    " host:port or unix:///path"
                 )
 
     @property
@@ -55,8 +58,14 @@ class Daemon:
         return tuple(filter(None, (part.strip() for part in self.endpoints.split(","))))
 
     @staticmethod
-    def from_environment(variables: Mapping[str, str] = os.environ) -> Daemon | None:
-        """Reads the `COMMITBRIDGE_` variables. Returns None if no endpoint is set."""
+    @hiding_secrets
+    def from_environment(variables: Mapping[str, str] | None = None) -> Daemon | None:
+        """Reads the `COMMITBRIDGE_` variables, by default from the environment.
+
+        Returns None if no endpoint is set.
+        """
+        if variables is None:  # `help` prints a parameter's default, with any secrets in it.
+            variables = os.environ
         endpoints = variables.get(ENDPOINTS, "").strip()
         if not endpoints:
             return None

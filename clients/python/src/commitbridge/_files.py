@@ -16,6 +16,7 @@ from commitbridge._connection.client import FIRST_PATIENCE_SECONDS
 from commitbridge._connection.rpc import Metadata, call
 from commitbridge._daemon import Daemon
 from commitbridge._private.root import list_without_daemon, refuse_private_settings
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.known_reads import note_read
 from commitbridge.v1.job_service_pb2 import ListCommittedFilesRequest, ListCommittedFilesResponse
 
@@ -23,6 +24,7 @@ _LISTING_SECONDS = 660.0
 """The daemon itself gives a listing up after ten minutes, and says why."""
 
 
+@hiding_secrets
 def files(
     directory: StrPath,
     *,

@@ -31,6 +31,7 @@ from commitbridge._outcome import Ending, Outcome, Published
 from commitbridge._private.daemon import lease
 from commitbridge._private.root import find_root, refuse_private_settings
 from commitbridge._receipt import Receipt
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.commit_checks import (
     SUMMARY,
     check_other_writers,
@@ -71,6 +72,7 @@ _OWN_TASK = "d-000000"
 _log = logging.getLogger("commitbridge")
 
 
+@hiding_secrets
 def job(
     destination: StrPath,
     *,

@@ -18,6 +18,7 @@ from commitbridge._arguments.paths import StrPath
 from commitbridge._dask_engine import JobEngine, Written
 from commitbridge._files import committed_files
 from commitbridge._outcome import Published
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.commit_checks import SUMMARY
 from commitbridge._writers.dask_table import DASK_INDEX, ExistingTable
 from commitbridge._writers.options import WriterOptions, split_options
@@ -34,6 +35,7 @@ _CANNOT_WRITE_SUMMARY = (
 _log = logging.getLogger("commitbridge")
 
 
+@hiding_secrets
 def to_parquet(
     frame: DataFrame,
     destination: StrPath,

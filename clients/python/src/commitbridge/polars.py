@@ -19,6 +19,7 @@ from commitbridge._arguments.paths import StrPath
 from commitbridge._file import OutputFile
 from commitbridge._job import Job
 from commitbridge._outcome import Published
+from commitbridge._secrets import hiding_secrets
 from commitbridge._writers.options import WriterOptions, split_options
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ _UNSUPPORTED = {
 }
 
 
+@hiding_secrets
 def sink_parquet(
     frame: pl.LazyFrame | pl.DataFrame,
     destination: StrPath,

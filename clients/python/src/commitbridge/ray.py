@@ -13,6 +13,7 @@ from commitbridge._arguments.paths import StrPath
 from commitbridge._job import Job
 from commitbridge._outcome import Outcome, Published
 from commitbridge._receipt import Receipt
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.commit_checks import warn_of_kept_summary
 from commitbridge._task import Task
 from commitbridge._writers.options import WriterOptions, split_options
@@ -37,6 +38,7 @@ class ParquetDatasink(Datasink):  # type: ignore[misc]  # Ray has no types
     The output of each task is published once, even if Ray runs the task several times.
     """
 
+    @hiding_secrets
     def __init__(
         self,
         destination: StrPath,

@@ -12,6 +12,7 @@ from commitbridge._arguments.stores import Options
 from commitbridge._daemon import ENDPOINTS, Daemon
 from commitbridge._private.daemon import Lease, lease
 from commitbridge._private.root import find_root, refuse_private_settings
+from commitbridge._secrets import hiding_secrets
 
 if TYPE_CHECKING:
     from pyspark.sql import SparkSession
@@ -24,6 +25,7 @@ _leases: list[Lease] = []
 """These leases last until the exit, because a session may write at any time."""
 
 
+@hiding_secrets
 def configure(
     builder: SparkSession.Builder,
     *destinations: str,

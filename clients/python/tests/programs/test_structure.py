@@ -29,7 +29,7 @@ LAYERS = (
     ("_connection",),
     ("_arguments", "_base"),
     ("_daemon", "_daemon_process", "_dask_partitions", "_receipt", "_root"),
-    ("_errors", "v1"),
+    ("_errors", "_secrets", "v1"),
 )
 """A module or subpackage may import only from the lines below its own."""
 

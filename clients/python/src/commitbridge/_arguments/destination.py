@@ -10,6 +10,7 @@ from typing import Any
 from commitbridge._arguments.paths import split_uri
 from commitbridge._arguments.stores import azure_host
 from commitbridge._daemon import Daemon
+from commitbridge._secrets import without_credentials
 
 # A client of a shared daemon may have no Node.js to ask. Both this pattern and the daemon's are
 # tested against test/clients/plain-paths.json.
@@ -27,8 +28,9 @@ def is_plain_path(text: str) -> bool:
         raise ValueError('the destination is empty: write "." for the current directory')
     if _MISTYPED_URI.search(text):
         raise ValueError(
-            f"{text!r} looks like a URI with a typing error. Because pathlib.Path drops one of its"
-            " slashes, pass a URI as a string. For a local directory, pass its absolute path"
+            f"{without_credentials(text)!r} looks like a URI with a typing error. Because"
+            " pathlib.Path drops one of its slashes, pass a URI as a string. For a local directory,"
+            " pass its absolute path"
         )
     return True
 

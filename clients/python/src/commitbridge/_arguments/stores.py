@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from commitbridge._arguments.paths import split_uri
+from commitbridge._secrets import without_credentials
 
 Options = Mapping[str, Any]
 
@@ -109,7 +110,8 @@ def _translate(destination: str, storage_options: Options) -> StoreSettings:
         case "abfss":
             return _azure(options, names_account="@" in place.partition("/")[0])
     raise ValueError(
-        f"cannot write to {destination}: use a local path, s3://, gs://, abfs:// or oss://"
+        f"cannot write to {without_credentials(destination)}: use a local path, s3://, gs://,"
+        " abfs:// or oss://"
     )
 
 

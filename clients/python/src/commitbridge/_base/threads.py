@@ -27,6 +27,7 @@ from commitbridge._base.concurrency import (
     start_restricted_thread,
     thread_body,
 )
+from commitbridge._secrets import clear_variables
 
 _POLL_SECONDS = 0.2
 """An exception that another thread sends, as Dramatiq's time limit does, ends no blocking wait."""
@@ -81,6 +82,8 @@ class Work(Generic[_Result]):
             # The function is not kept, because it may refer to the buffer of a part.
             self._result = self._functions.pop()()
         except BaseException as error:
+            # Calls, uploads and the daemon's start all run here, and each handles secrets.
+            clear_variables(error)
             self._error = error
         finally:
             # This frees a gRPC call here, where no signal can interrupt its finalizer.

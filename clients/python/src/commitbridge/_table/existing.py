@@ -13,6 +13,7 @@ from commitbridge._base.concurrency import new_lock
 from commitbridge._base.threads import Work
 from commitbridge._connection.client import JobClient
 from commitbridge._errors import CommitbridgeError, DestinationExistsError
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.known_reads import note_read, take_reads
 from commitbridge._table.lookups import files_among, first_entry
 from commitbridge._table.overwrite import OverwriteWatch, Snapshot, has_rows, listing_threads
@@ -194,6 +195,7 @@ class ExistingFiles:
         self.reads.add_file(file.path, Version(file.size_bytes, etag))
         return reader
 
+    @hiding_secrets
     def _open(self, file: ListedFile) -> BinaryIO:
         uri = f"{self._destination}/{file.path}"
         scheme, place = split_uri(uri) or ("file", uri)
