@@ -42,3 +42,10 @@ func TestDeadlineAfterAFailure(t *testing.T) {
 		})
 	}
 }
+
+func TestInvalidEndpointShowsNoPassword(t *testing.T) {
+	_, err := Daemon{Endpoints: "http://user:hunter2@127.0.0.1:1"}.open()
+	if err == nil || !strings.HasPrefix(err.Error(), `"…@127.0.0.1:1" is not a valid daemon endpoint`) {
+		t.Fatalf("got %v", err)
+	}
+}

@@ -84,6 +84,9 @@ func (d Daemon) open() (*connection, error) {
 			continue
 		}
 		if !endpointPattern.MatchString(endpoint) {
+			if at := strings.LastIndex(endpoint, "@"); at >= 0 {
+				endpoint = "…" + endpoint[at:] // A URL may have a password before its host.
+			}
 			return nil, fmt.Errorf("%q is not a valid daemon endpoint: write host:port or unix:///path", endpoint)
 		}
 		security := insecure.NewCredentials()

@@ -13,6 +13,11 @@ const secretParameter = new RegExp(
   'i',
 );
 
+/** Shortens a rejected address for a message. A secret key may contain `/` and `@`. */
+export function withoutCredentials(address: string): string {
+  return address.replace(/^(\w+:\/+)?.*@/s, '$1…@').replace(/\?.*/s, '?…');
+}
+
 /** Names the part of a URL or of a store's URI that may be a secret. */
 export function secretInAddress(text: string, isUrl = /https?:\/\//i.test(text)): string | undefined {
   if (/^(?:file|unix):\//i.test(text)) return undefined;

@@ -52,8 +52,10 @@ impl Channel {
     pub fn new(daemon: &Daemon, endpoint: &str) -> Result<Self, Error> {
         let is_unix = endpoint.starts_with("unix:///");
         let port = endpoint.rsplit_once(':').map(|(_, port)| port.parse::<u16>());
-        if !is_unix && !matches!(port, Some(Ok(_))) {
-            let text = format!("{endpoint:?} is not a valid daemon endpoint: write host:port or unix:///path");
+        if !is_unix && (endpoint.contains('@') || !matches!(port, Some(Ok(_)))) {
+            // A URL may have a password before its host.
+            let shown = endpoint.rsplit_once('@').map_or(endpoint.to_owned(), |(_, host)| format!("…@{host}"));
+            let text = format!("{shown:?} is not a valid daemon endpoint: write host:port or unix:///path");
             return Err(Error::new(text));
         }
         let tls = match daemon.tls && !is_unix {
@@ -162,4 +164,10 @@ fn certificates(file: &str) -> Result<Vec<CertificateDer<'static>>, BoxError> {
         return Err(io::Error::other(format!("{file} contains no PEM certificate")).into());
     }
     Ok(found)
+}
+
+#[test]
+fn an_invalid_endpoint_shows_no_password() {
+    let error = Channel::new(&Daemon::default(), "http://user:hunter2@127.0.0.1:1").err().unwrap().to_string();
+    assert!(error.starts_with("\"…@127.0.0.1:1\" is not a valid daemon endpoint"), "{error}");
 }

@@ -1,5 +1,6 @@
 import type { Environment } from '../../config/credentials.js';
 import { isPlainPath } from '../../config/destination/destination.js';
+import { withoutCredentials } from '../../config/secret-in-address.js';
 import { quote } from '../../core/uri.js';
 import type { Daemon } from '../api.js';
 import { failure } from '../errors.js';
@@ -32,6 +33,6 @@ export function addressesOf({ endpoints }: Daemon): string[] {
   if (wrong === undefined) return addresses;
   throw failure(
     'INVALID_FIELD',
-    `${quote(wrong)} is not a daemon's address: write host:port or unix:///path`,
+    `${quote(withoutCredentials(wrong))} is not a daemon's address: write host:port or unix:///path`,
   );
 }

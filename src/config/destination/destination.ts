@@ -3,7 +3,7 @@ import { isCommitterError } from '../../core/errors.js';
 import { canonicalScheme, formatUri, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
-import { secretInAddress } from '../secret-in-address.js';
+import { secretInAddress, withoutCredentials } from '../secret-in-address.js';
 import { searchedStaging } from '../staging.js';
 import { azureAccountOf, azureCloudOf } from './cloud-stores.js';
 import { realPathOf } from './local-paths.js';
@@ -99,7 +99,7 @@ function parsePath(path: string): StoreUri {
     )
   ) {
     throw new ConfigError([
-      `${quote(path)} looks like a mistyped URI. A URI starts with a scheme, a colon and two slashes, as in s3://my-bucket. For a local directory, put ./ before its name.`,
+      `${quote(withoutCredentials(path))} looks like a mistyped URI. A URI starts with a scheme, a colon and two slashes, as in s3://my-bucket. For a local directory, put ./ before its name.`,
     ]);
   }
   const expanded = path.replace(/^~(?=\/|$)/, () => homedir());

@@ -217,8 +217,10 @@ public final class Channels {
     boolean unix = endpoint.startsWith("unix:");
     String target = unix ? endpoint : "dns:///" + endpoint;
     if (!unix && !endpoint.matches("[^/\\s]+:[0-9]+")) {
+      // A URL may have a password before its host.
+      String shown = endpoint.replaceFirst("(?s).*@", "...@");
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-          ConfKeys.ENDPOINTS + " has the invalid entry '" + endpoint + "': write host:port or"
+          ConfKeys.ENDPOINTS + " has the invalid entry '" + shown + "': write host:port or"
           + " unix:///path");
     }
     ManagedChannelBuilder<?> builder;

@@ -182,6 +182,7 @@ class LifecycleTest extends Fixture {
     refusedSetup(ConfKeys.DATA_PLANE, "pigeon", ConfKeys.DATA_PLANE);
     refusedSetup(ConfKeys.ENDPOINTS, "", ConfKeys.ENDPOINTS);
     refusedSetup(ConfKeys.ENDPOINTS, "http://host/", ConfKeys.ENDPOINTS);
+    refusedSetup(ConfKeys.ENDPOINTS, "http://user:hunter2@host/", "entry '...@host/'");
     refusedSetup("mapreduce.output.fileoutputformat.outputdir",
         "s3a://bucket/table/.spark-staging-1234", "spark.sql.sources.commitProtocolClass");
     assertEquals(Collections.emptyList(), daemon.calls(SetupJobRequest.class));
