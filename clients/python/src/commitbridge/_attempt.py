@@ -179,6 +179,7 @@ class TaskAttempt(OpensFiles):
             if self._sealed is None:
                 if self.has_ended:
                     raise CommitbridgeError("cannot commit an aborted attempt: begin a new attempt")
+                self._view.hidden.require_no_refusal()
                 files = self.files.values()
                 for file in files:
                     file.require_closed()

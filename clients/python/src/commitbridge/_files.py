@@ -17,7 +17,7 @@ from commitbridge._connection.rpc import Metadata, call
 from commitbridge._daemon import Daemon
 from commitbridge._private.root import list_without_daemon, refuse_private_settings
 from commitbridge._secrets import hiding_secrets
-from commitbridge._table.known_reads import note_read
+from commitbridge._table.known_reads import note_listing
 from commitbridge.v1.job_service_pb2 import ListCommittedFilesRequest, ListCommittedFilesResponse
 
 _LISTING_SECONDS = 660.0
@@ -47,7 +47,7 @@ def files(
         store: keys of `stores.NAME`, as for `job`.
     """
     found = committed_files(directory, daemon, storage_options, staging, store)
-    note_read(os.fspath(directory))
+    note_listing(os.fspath(directory))
     return found
 
 

@@ -39,7 +39,7 @@ from commitbridge._table.commit_checks import (
     warn_of_kept_summary,
 )
 from commitbridge._table.existing import Deletions, RemovableFiles
-from commitbridge._table.known_reads import take_reads
+from commitbridge._table.known_reads import note_overwrite, take_reads
 from commitbridge._table.read_check import NamedReads, ReadCheck
 from commitbridge._table.reads import Reads
 from commitbridge._table.unchecked import CHECKED_WAY, Unchecked
@@ -270,6 +270,8 @@ class Job(OpensFiles):
         self._has_ended = False
         self._has_no_rows = False
         """A writer sets this if its files hold only a schema. They then do not use up the key."""
+        self._scanned: set[str] = set()
+        """A writer sets this to the parts of the destination that its library reads by itself."""
         self._cancel_warning: Callable[[], object] = _nothing
         version = _protocol_version(options)
         self._check_daemon(version)
@@ -312,6 +314,7 @@ class Job(OpensFiles):
             task_name(number),
             self._spellings,
             self.already_committed,
+            self._unchecked.is_wanted,
         )
         if self._owner.is_current:
             with self._lock:
@@ -383,20 +386,29 @@ class Job(OpensFiles):
         is_empty = published.files == 0 and not published.already_committed
         if is_empty and self._existing.deletions.replaces_all:
             _log.warning("The job wrote no file, so the overwrite left %s empty", self.destination)
-        if take_reads(self.destination, self._replaced(published)) and self._named_reads is None:
-            self._unchecked.warn("the program has read the old files without this job")
+        self._warn_of_outside_reads(published)
         return self._finish(published)
+
+    def _warn_of_outside_reads(self, published: Published) -> None:
+        is_overwrite, changes = self._existing.deletions.is_destructive, published.changes
+        has_replaced = is_overwrite if changes is None else changes.deleted + changes.replaced > 0
+        if not (is_overwrite or has_replaced):
+            return
+        replaced = self._replaced(published)
+        was_read = has_replaced and take_reads(self.destination, replaced, self._scanned)
+        if was_read and self._named_reads is None:
+            self._unchecked.warn("the program has read the old files without this job")
+        note_overwrite(self.destination, replaced)
 
     def _replaced(self, published: Published) -> set[str]:
         """The files and directories in which the commit may have deleted or replaced data."""
-        deletions, changes = self._existing.deletions, published.changes
-        if not (
-            deletions.is_destructive if changes is None else changes.deleted + changes.replaced
-        ):
-            return set()
-        if deletions.replaces_all or self._receipts:  # The paths of tasks are unknown here.
+        deletions = self._existing.deletions
+        if deletions.replaces_all or (self._receipts and published.paths is None):
             return {""}
-        written = self._own.files if self._own else ()
+        written = [*(self._own.files if self._own else ())]
+        if self._receipts:
+            base = self.destination.removeprefix("file://").removeprefix("localhost")
+            written = [path.removeprefix(f"{base}/") for path in published.paths or ()]
         return (
             deletions.files | deletions.directories | deletions.partitions_of(written) | {*written}
         )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 
 from commitbridge._arguments.paths import Paths
 from commitbridge._attempt import TaskAttempt
@@ -28,6 +28,8 @@ class Task:
     """Other paths that name a local destination, as in the job."""
     already_committed: bool = False
     """Whether the job is a repeated run, which discards the output of its tasks."""
+    check_reads: bool = field(default=True, compare=False)
+    """The job's setting. A task that is sent as text loses it, and always checks."""
 
     def attempt(self) -> TaskAttempt:
         """Begins an attempt of the task. Its files are kept separate from other attempts' files."""
@@ -35,6 +37,7 @@ class Task:
         paths = Paths(self.destination, self.spellings)
         existing = ExistingFiles(client, self.destination)
         existing.is_repeated_run = self.already_committed
+        existing.unchecked.is_wanted = self.check_reads
         return TaskAttempt(
             client, self.token, self.destination, self.name, paths=paths, existing=existing
         )
@@ -45,9 +48,11 @@ class Task:
 
     def to_text(self) -> str:
         fields = asdict(self)
+        # A worker with an older package rejects unknown fields.
+        del fields["check_reads"]
         for name in ("spellings", "already_committed"):
             if not fields[name]:
-                del fields[name]  # A worker with an older package rejects unknown fields.
+                del fields[name]
         return json.dumps(fields)
 
     @staticmethod

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -98,7 +97,9 @@ def to_parquet(
         if running.already_committed:
             return running.commit()
         is_unknown = writer_options.keeps_new_files and not _only_scans_parquet(frame)
-        writer_options.check_sources(lambda: None if is_unknown else _scanned_paths(frame))
+        running._scanned = writer_options.check_sources(
+            lambda: None if is_unknown else _scanned_paths(frame)
+        )
         # The job reads only footers and the summary, so overlapping appends must both succeed.
         running._existing.records_reads = False
         deletions = running._existing.deletions
@@ -171,12 +172,11 @@ def _only_scans_parquet(frame: DataFrame) -> bool:
 
 
 def _scanned_paths(frame: DataFrame) -> Iterator[str]:
-    """Yields the paths of the frame's `read_parquet` calls. A pattern stands for its directory."""
+    """Yields the paths and patterns of the frame's `read_parquet` calls."""
     for read in frame.expr.find_operations(ReadParquet):
         paths = read.path if isinstance(read.path, list | tuple) else [read.path]
         for path in map(str, paths):
-            uri = path if "://" in path else _with_scheme(path, read.operand("filesystem"))
-            yield re.sub(r"/[^/]*[*?[].*", "", uri)
+            yield path if "://" in path else _with_scheme(path, read.operand("filesystem"))
 
 
 def _with_scheme(path: str, filesystem: Any) -> str:

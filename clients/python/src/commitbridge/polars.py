@@ -20,6 +20,7 @@ from commitbridge._file import OutputFile
 from commitbridge._job import Job
 from commitbridge._outcome import Published
 from commitbridge._secrets import hiding_secrets
+from commitbridge._table.known_reads import part_read
 from commitbridge._writers.options import WriterOptions, split_options
 
 if TYPE_CHECKING:
@@ -78,7 +79,9 @@ def sink_parquet(
         if running.already_committed:
             return running.commit()
         keeps = writer_options.keeps_new_files
-        writer_options.check_sources(lambda: _scanned_files(frame.lazy(), needs_all=keeps))
+        running._scanned = writer_options.check_sources(
+            lambda: _scanned_files(frame.lazy(), running.destination, needs_all=keeps)
+        )
         files = _Files(running)
         target: Any
         if partition_by is None and not is_split:
@@ -105,19 +108,25 @@ def sink_parquet(
     return running.published
 
 
-def _scanned_files(frame: pl.LazyFrame, *, needs_all: bool) -> list[str] | None:
+def _scanned_files(frame: pl.LazyFrame, destination: str, *, needs_all: bool) -> list[str] | None:
     """Returns at least the first file of each scan. Polars reuses the listings for the sink."""
     plan = frame.explain(optimized=False)
     if needs_all and re.search(r"(?i)python\S* scan", plan):  # Such as a dataset of PyArrow.
         return None
-    if needs_all and " other sources]" in plan:
-        return _walk_scans(frame)
+    is_shortened = " other sources]" in plan
+    if needs_all and is_shortened:
+        return _walk_scans(frame, skips_unknown=True)
     lists = re.findall(r"SCAN \[(.+?)(?:, \.\.\. \d+ other sources)?\]", plan)
     # A path may contain the separator.
-    return [path for paths in lists for path in (paths, *paths.split(", "))]
+    files = [path for paths in lists for path in (paths, *paths.split(", "))]
+    if is_shortened and any(part_read(file, destination) for file in files):
+        # A filter may leave out the partitions that the call replaces.
+        scanned = _walk_scans(frame, skips_unknown=False)
+        return [destination] if scanned is None else scanned
+    return files
 
 
-def _walk_scans(frame: pl.LazyFrame) -> list[str] | None:
+def _walk_scans(frame: pl.LazyFrame, *, skips_unknown: bool) -> list[str] | None:
     """Walks the plan as Polars' GPU engine does, and returns one file of each scanned directory.
 
     `visit` keeps the GIL, so it would hang if Polars' threads needed Python to list files or to get
@@ -129,10 +138,13 @@ def _walk_scans(frame: pl.LazyFrame) -> list[str] | None:
         nodes = [plan.get_node()]
         while nodes:
             plan.set_node(nodes.pop())
-            nodes += plan.get_inputs()
-            with suppress(NotImplementedError):  # Such as a Python function, or a scan of bytes.
+            nodes += (inputs := plan.get_inputs())
+            try:
                 paths = getattr(plan.view_current_node(), "paths", ())
                 files.update({os.path.dirname(path): path for path in paths})
+            except NotImplementedError:  # Such as a Python function, or a scan of bytes.
+                if not (inputs or skips_unknown):
+                    return None
     except AttributeError:  # This interface is not public, so another version may lack it.
         return None
     return [*files.values()]

@@ -99,17 +99,16 @@ def try_to_open(job: Job) -> None:
     "search",
     [
         lambda job: job.filesystem.glob("*/*.csv"),
-        lambda job: job.filesystem.find("day=1"),
         lambda job: job.filesystem.exists("day=1/a.csv"),
         try_to_open,
     ],
-    ids=["glob", "find", "exists", "open"],
+    ids=["glob", "exists", "open"],
 )
 def test_a_search_for_hidden_files_warns_once(
     table: Table, search: Step, options: Any, warned: Warned
 ) -> None:
     with table.job(**options) as job:
-        writing("day=1/new.csv")(job)
+        writing("day=1/new.txt")(job)
         search(job)
         search(job)
     (warning,) = warned()

@@ -91,7 +91,8 @@ class Paths:
         """Whether the store's own filesystem would read this as a path outside the destination."""
         if self._scheme != "file":
             return path.partition("/")[0] == self._bare.partition("/")[0]
-        return path.startswith("/") and path != "/" and os.path.isdir(f"/{path.split('/')[1]}/")
+        top = path.split("/")[1] if path.startswith("/") and path != "/" else "."
+        return top != "." and os.path.isdir(f"/{top}/")  # Dask reads "." as "/.".
 
     def _outside(self, path: str) -> ValueError:
         return ValueError(

@@ -187,9 +187,9 @@ class JobClient:
                 return
             request.page_token = page.next_page_token
 
-    def try_first_page(self, page_size: int) -> ListFilesResponse:
-        """Lists the destination recursively, without retries."""
-        request = ListFilesRequest(job=self._job, recursive=True, page_size=page_size)
+    def try_first_page(self, path: str, page_size: int) -> ListFilesResponse:
+        """Lists a path recursively, without retries."""
+        request = ListFilesRequest(job=self._job, path=path, recursive=True, page_size=page_size)
         return self.call("JobService/ListFiles", request, ListFilesResponse, patience=0)
 
     def add_removals(self, files: Iterable[str], directories: Iterable[str]) -> None:

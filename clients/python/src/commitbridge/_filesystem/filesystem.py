@@ -6,8 +6,10 @@ import errno
 import os
 import re
 import shutil
-from collections.abc import Iterator
+import sys
+from collections.abc import Callable, Iterator
 from datetime import datetime
+from functools import partial
 from glob import has_magic
 from typing import IO, Any, NoReturn
 
@@ -19,12 +21,14 @@ from fsspec.spec import AbstractFileSystem
 from commitbridge._arguments.paths import parents
 from commitbridge._file import OutputFile
 from commitbridge._filesystem.duckdb import PROTOCOL, Binding, is_export_script
+from commitbridge._filesystem.hidden import IsSought
 from commitbridge._filesystem.move import MovePlan
 from commitbridge._filesystem.output import AttemptOutput
 from commitbridge._filesystem.pyarrow import (
     forbids_replacing,
     is_checking_for_existing_data,
     is_emptying_directory,
+    is_reading_table,
     is_replacing_partitions,
     names_of_skipped_deletion,
 )
@@ -32,6 +36,9 @@ from commitbridge._filesystem.view import Entry, View, error_of
 from commitbridge._layers import parse_mode
 from commitbridge._table.overwrite import is_data
 from commitbridge.v1.job_service_pb2 import ListedFile
+
+_OnListing = Callable[[str], object]
+"""Gets each directory that a search lists. fsspec passes it from `glob` and `walk` down to `ls`."""
 
 
 class _Protocol:
@@ -92,11 +99,14 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         return file
 
     def info(self, path: Any, **kwargs: Any) -> dict[str, Any]:
-        if (entry := self._search(path)) is None:
+        if (entry := self._lookup(path)) is None:
+            self._note_missing(path)
             raise error_of(errno.ENOENT, self._relative(path))
         return _details(self._strip_protocol(path), entry)
 
-    def ls(self, path: Any, detail: bool = True, **kwargs: Any) -> list[Any]:
+    def ls(
+        self, path: Any, detail: bool = True, *, on_listing: _OnListing | None = None, **kwargs: Any
+    ) -> list[Any]:
         name, spelled, view = self._relative(path), self._strip_protocol(path), self._view
         # Removing the listed files would keep those that another job commits before this one.
         if is_emptying_directory(self) and self._binding.attempt.empty_directory(
@@ -111,9 +121,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         is_append |= is_duckdb and view.is_repeated_run
         children = view.own_children(name) if is_append else view.children(name)
         if not (is_append or is_duckdb or view.own_file(name)):
-            if kwargs.get("is_for_dataset"):
-                view.refuse_hidden_table(name)
-            view.note_search(name, is_listing=True)
+            (on_listing or partial(self._note_listing, name))(name)
         if not children and not (entry := view.require(name)).is_directory:
             found = [_details(spelled, entry)]
         elif spelled:
@@ -130,33 +138,51 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
     # daemon were unreachable, a library would then skip its check for existing data.
 
     def exists(self, path: Any, **kwargs: Any) -> bool:
-        return self._search(path) is not None
+        if (entry := self._lookup(path)) is None:
+            self._note_missing(path)
+        return entry is not None
 
     def isdir(self, path: Any) -> bool:
         if is_checking_for_existing_data(self):  # A write must see all that was there at its start.
             self._view.recent_listing.expire()
             self._checked_for_write = path
-        return (entry := self._lookup(path)) is not None and entry.is_directory
+        if (entry := self._lookup(path)) is None and not _is_called_by_library():
+            self._note_missing(path)
+        return entry is not None and entry.is_directory
 
     def isfile(self, path: Any) -> bool:
         if path == f"{PROTOCOL}://":
             # This is DuckDB's first call. It would go on to create "commitbridge:/" on the disk.
             raise ValueError(f"write '{PROTOCOL}://.' to name the job's destination in DuckDB")
-        return (entry := self._search(path)) is not None and not entry.is_directory
+        if (entry := self._lookup(path)) is None:
+            self._note_missing(path, self._relative(path).__eq__)
+        return entry is not None and not entry.is_directory
 
     def walk(self, path: Any, *args: Any, **kwargs: Any) -> Iterator[Any]:
+        kwargs.setdefault("on_listing", partial(self._note_listing, self._relative(path)))
         yield from super().walk(path, *args, **{"on_error": _raise_unless_absent, **kwargs})
 
     def glob(self, path: Any, *args: Any, **kwargs: Any) -> Any:
         pattern = self._relative(path)  # This comes first, because it may select another job.
-        if has_magic(pattern):
-            self._view.add_pattern(_translate(pattern))
-        return super().glob(os.fspath(path), *args, is_for_glob=True, **kwargs)
+        if not has_magic(pattern):
+            return super().glob(os.fspath(path), *args, **kwargs)
+        view, expression = self._view, _translate(pattern)
+        view.add_pattern(expression)
+        listed: list[str] = []
+        found = super().glob(os.fspath(path), *args, on_listing=listed.append, **kwargs)
+        if not any(view.has_output(self._relative(each)) for each in found):
+            for directory in listed:
+                view.note_listing(directory, partial(_is_matched, expression))
+        return found
 
-    def find(self, path: Any, *args: Any, is_for_glob: bool = False, **kwargs: Any) -> Any:
-        # PyArrow finds the files of a dataset with these arguments. fsspec passes the flag to `ls`.
-        is_for_dataset = kwargs.get("withdirs") and kwargs.get("detail") and not is_for_glob
-        return super().find(path, *args, is_for_dataset=is_for_dataset, **kwargs)
+    def find(self, path: Any, *args: Any, **kwargs: Any) -> Any:
+        is_reader = is_reading_table()
+        # PyArrow's `FileSelector` lists with these arguments, and so does `glob`.
+        is_selector = kwargs.get("withdirs") and kwargs.get("detail") and "on_listing" not in kwargs
+        if is_reader or (is_selector and not is_checking_for_existing_data(self)):
+            name = self._relative(path)
+            self._view.refuse_hidden_table(name, is_reader=is_reader)
+        return super().find(path, *args, **kwargs)
 
     def unstrip_protocol(self, name: str) -> str:
         """DuckDB opens the results of `glob` under this name, so it must not be a job's own one."""
@@ -272,13 +298,20 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         name = self._relative(path)
         return self._view.lookup(name)
 
-    def _search(self, path: Any) -> Entry | None:
-        """A lookup that may come before a read. DuckDB and PyArrow also make one before a write."""
-        entry = self._lookup(path)
+    def _note_missing(self, path: Any, is_sought: IsSought = bool) -> None:
+        """A lookup may come before a read. DuckDB and PyArrow also make one before a write."""
         checked, self._checked_for_write = self._checked_for_write, None
-        if entry is None and not _is_from_duckdb(path) and path != checked:
-            self._view.note_search(self._relative(path), is_listing=False)
-        return entry
+        if _is_from_duckdb(path) or path == checked:
+            return
+        name = self._relative(path)
+        if is_reading_table():
+            self._view.refuse_hidden_table(name, is_reader=True)
+        self._view.note_missing(name, is_sought)
+
+    def _note_listing(self, root: str, directory: str) -> None:
+        """`root` is where the program's search began."""
+        if not self._view.has_output(root):
+            self._view.note_listing(directory)
 
     def _existing_files(self, paths: list[Any]) -> dict[str, ListedFile]:
         names = set(map(self._relative, paths))
@@ -297,6 +330,18 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
 
 def _is_from_duckdb(path: Any) -> bool:
     return bool(os.fspath(path).startswith(f"{PROTOCOL}://"))
+
+
+def _is_called_by_library() -> bool:
+    """Their copies, moves and listings call `isdir` only to interpret a path."""
+    caller = sys._getframe(1).f_back
+    package = str(caller and caller.f_globals.get("__name__")).partition(".")[0]
+    return package in ("commitbridge", "fsspec", "pyarrow")
+
+
+def _is_matched(pattern: re.Pattern[str], file: str) -> bool:
+    """A pattern may also lead to a file by matching one of its directories."""
+    return any(pattern.match(path) for path in (file, *parents(file)) if path)
 
 
 def _translate(pattern: str) -> re.Pattern[str]:

@@ -1,4 +1,4 @@
-"""Reads the arguments of a running `pyarrow.dataset.write_dataset` from the call stack.
+"""Finds running calls of PyArrow, and the arguments of `write_dataset`, on the call stack.
 
 PyArrow does not tell a filesystem why it lists a directory or opens a file.
 """
@@ -13,6 +13,22 @@ from types import FrameType
 from typing import Any
 
 from commitbridge._base.thread_stacks import innermost_frames, with_collector_paused
+
+_READERS = {
+    ("pyarrow.dataset", "dataset"),
+    ("pyarrow.parquet.core", "__init__"),  # ParquetDataset looks at its path before that call.
+    ("dask.dataframe.io.parquet.arrow", "_collect_dataset_info"),
+}
+_DASK_WRITER = ("dask.dataframe.io.parquet.arrow", "initialize_write")
+
+
+def is_reading_table() -> bool:
+    """Whether this thread discovers a table's files, and not just for an append of Dask."""
+    running = {
+        (frame.f_globals.get("__name__"), frame.f_code.co_name)
+        for frame, _ in traceback.walk_stack(sys._getframe())
+    }
+    return _DASK_WRITER not in running and not _READERS.isdisjoint(running)
 
 
 def is_checking_for_existing_data(filesystem: object) -> bool:

@@ -6,14 +6,15 @@ import errno
 import os
 import re
 from datetime import datetime, timezone
+from posixpath import basename
 from typing import BinaryIO, NamedTuple
 
 from commitbridge._arguments.paths import parents
 from commitbridge._base.concurrency import new_lock
 from commitbridge._file import OutputFile
+from commitbridge._filesystem.hidden import HiddenFiles, IsSought
 from commitbridge._table.existing import ExistingFiles
 from commitbridge._table.overwrite import is_data
-from commitbridge._table.recent_listing import RecentListing
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 
@@ -31,7 +32,8 @@ class View:
     """
 
     def __init__(self, existing: ExistingFiles) -> None:
-        self.recent_listing = RecentListing(existing.try_first_page)
+        self.recent_listing = existing.recent_listing()
+        self.hidden = HiddenFiles(existing)
         self._existing = existing
         self._files: dict[str, OutputFile] = {}
         self._directories: dict[str, set[str]] = {"": set()}
@@ -60,19 +62,41 @@ class View:
         """
         return self._existing.deletions.replaces_partitions and not self._partitions
 
-    def refuse_hidden_table(self, directory: str) -> None:
-        """Raises if PyArrow would read an empty table before the job has begun to write."""
-        has_begun = self._has_made_directory or bool(self._partitions)
-        is_hidden = self._existing.deletions.replaces_all or self._lists_no_existing_file
-        if is_hidden and not has_begun:
-            self._existing.refuse_hidden(directory)
+    def has_output(self, path: str) -> bool:
+        """Whether the attempt has a data file at or below this path."""
 
-    def note_search(self, path: str, *, is_listing: bool) -> None:
-        """The program has listed a directory, or has not found a path that it may want to read."""
-        entry = Entry(f"{path}/*".removeprefix("/") if is_listing else path, is_directory=False)
-        is_hidden = self._existing.deletions.replaces_all or not self._is_kept(entry)
-        if is_hidden or (is_listing and self._lists_no_existing_file):
-            self._existing.report_hidden(path)
+        def has_file(path: str) -> bool:
+            below = (each for each in self._directories.get(path, ()) if is_data(basename(each)))
+            return self.own_file(path) is not None or any(map(has_file, below))
+
+        with self._lock:
+            return has_file(path)
+
+    def refuse_hidden_table(self, directory: str, *, is_reader: bool) -> None:
+        """Raises if a library would read an empty or missing table instead of the old rows.
+
+        Without `is_reader`, the listing may be a writer's own, once the job has begun to write.
+        """
+        has_begun = self._has_made_directory or bool(self._partitions)
+        may_be_table = (is_reader or not has_begun) and not self.has_output(directory)
+        if may_be_table and self._hides_files_in(directory):
+            self.hidden.refuse_table(directory)
+
+    def note_listing(self, directory: str, is_sought: IsSought = bool) -> None:
+        """The program has listed a directory, and has not found the job's own output."""
+        if self._hides_files_in(directory):
+            self.hidden.report(directory, is_sought)
+
+    def note_missing(self, path: str, is_sought: IsSought = bool) -> None:
+        """The program has not found a path that it may want to read."""
+        if self._hides(path):
+            self.hidden.report(path, is_sought)
+
+    def _hides_files_in(self, directory: str) -> bool:
+        return self._lists_no_existing_file or self._hides(f"{directory}/*".removeprefix("/"))
+
+    def _hides(self, path: str) -> bool:
+        return self._existing.deletions.replaces_all or not self._is_kept(Entry(path, False))
 
     def add_pattern(self, pattern: re.Pattern[str]) -> None:
         if self._existing.reads is not None:
@@ -137,7 +161,7 @@ class View:
         if path in self._directories or (existing is not None and existing.path != path):
             raise error_of(errno.EISDIR, path)
         if existing is None:
-            self.note_search(path, is_listing=False)
+            self.note_missing(path)
             raise error_of(errno.ENOENT, path)
         return self._existing.read(existing)
 

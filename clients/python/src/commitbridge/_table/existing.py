@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
 from functools import partial
 from typing import Any, BinaryIO, cast
 
@@ -16,9 +15,10 @@ from commitbridge._errors import CommitbridgeError, DestinationExistsError
 from commitbridge._secrets import hiding_secrets
 from commitbridge._table.known_reads import note_read, take_reads
 from commitbridge._table.lookups import files_among, first_entry
-from commitbridge._table.overwrite import OverwriteWatch, Snapshot, has_rows, listing_threads
+from commitbridge._table.overwrite import OverwriteWatch, Snapshot, listing_threads
 from commitbridge._table.reads import Reads, Version
-from commitbridge._table.unchecked import CHECKED_WAY, Unchecked
+from commitbridge._table.recent_listing import RecentListing
+from commitbridge._table.unchecked import Unchecked
 from commitbridge.v1.job_service_pb2 import (
     CONFLICT_MODE_FAIL,
     CONFLICT_MODE_REPLACE,
@@ -79,12 +79,12 @@ class ExistingFiles:
         self.records_reads = True
         """False if only a writer of this package reads, and no rows."""
         self.unchecked = Unchecked(destination, is_wanted=True)
-        self.try_first_page = client.try_first_page
+        self.destination = destination
         self._client = client
-        self._destination = destination
         self._storage_options = storage_options or {}
         self._deletions: Deletions | None = None
         self._has_read = False
+        self._recent_listings: dict[str, RecentListing] = {}
 
     @property
     def deletions(self) -> Deletions:
@@ -138,53 +138,26 @@ class ExistingFiles:
             if path != directory and path not in self.deletions:
                 yield entry
 
-    def list_all(self) -> Iterator[ListedFile]:
-        """Lists the whole destination, including what the commit will delete."""
-        return self._client.list_files("", recursive=True)
+    def list_all(self, path: str = "") -> Iterator[ListedFile]:
+        """Lists all files at or below a path, including what the commit will delete."""
+        return self._client.list_files(path, recursive=True)
 
-    def report_hidden(self, path: str) -> None:
-        """Call this if the program has looked for files at a path that the conflict mode hides.
-
-        The program may be a reader, which has now missed its rows. Writers look in the same way,
-        such as Dask in an append, so this is no error by default.
-        """
-        if (hidden := self._find_unread(path)) is not None:
-            self.unchecked.report(
-                f"the program has looked for existing files such as {hidden}, which job.filesystem"
-                " hides in this conflict_mode, so a reader has got none of their rows"
-            )
-
-    def refuse_hidden(self, directory: str) -> None:
-        if (hidden := self._find_unread(directory)) is not None:
-            raise CommitbridgeError(
-                f"cannot read {self._destination} through job.filesystem, because the overwrite"
-                f" hides its existing files, such as {hidden}. To rewrite the table, {CHECKED_WAY}."
-                " To read it as empty, pass check_reads=False"
-            )
-
-    def _find_unread(self, path: str) -> str | None:
-        was_read = self.reads is not None and self.reads.has_opened_within(path)
-        if was_read or self.is_repeated_run or not self.unchecked.is_wanted:
-            return None
-        with suppress(
-            CommitbridgeError
-        ):  # An overwrite needs neither a new daemon nor this access.
-            files = self._client.list_files(path, recursive=True)
-            return next((file.path for file in files if has_rows("", file)), None)
-        return None
+    def recent_listing(self, directory: str = "") -> RecentListing:
+        new = RecentListing(partial(self._client.try_first_page, directory))
+        return self._recent_listings.setdefault(directory, new)
 
     def warn_of_task_reads(self, written: Collection[str]) -> None:
         """A task cannot pass its reads to the job, so it warns if it replaces what it has read."""
         if not self._has_read or self.is_repeated_run:
             return
-        if take_reads(self._destination, {*written, *self.deletions.partitions_of(written)}):
+        if take_reads(self.destination, {*written, *self.deletions.partitions_of(written)}):
             self.unchecked.warn("a task has read the old files, and only the job's reads count")
 
     def read(self, file: ListedFile) -> BinaryIO:
         if not self.records_reads:
             return self._open(file)
         self._has_read = True
-        note_read(f"{self._destination}/{file.path}")
+        note_read(f"{self.destination}/{file.path}")
         if self.reads is None:
             return self._open(file)
         self.reads.before_opening(file.path)
@@ -197,7 +170,7 @@ class ExistingFiles:
 
     @hiding_secrets
     def _open(self, file: ListedFile) -> BinaryIO:
-        uri = f"{self._destination}/{file.path}"
+        uri = f"{self.destination}/{file.path}"
         scheme, place = split_uri(uri) or ("file", uri)
         if scheme == "file":
             return _LocalReader(io.FileIO(place))
@@ -233,14 +206,14 @@ class ExistingFiles:
         now = first_entry(self._client, file.path)
         if now is None or (now.path, now.etag) != (file.path, file.etag):
             raise CommitbridgeError(
-                f"cannot read the existing file {self._destination}/{file.path}, because another"
+                f"cannot read the existing file {self.destination}/{file.path}, because another"
                 " writer has just replaced or deleted it: run the job again",
                 "STALE_READ",
             )
 
     def remove(self, entry: ListedFile, snapshot: Snapshot | None = None) -> None:
         raise CommitbridgeError(
-            f"a task cannot remove {self._destination}/{entry.path}, because it may run twice or"
+            f"a task cannot remove {self.destination}/{entry.path}, because it may run twice or"
             " fail: remove it through job.filesystem before calling job.task, or begin the job with"
             ' conflict_mode="replace"'
         )
@@ -292,7 +265,7 @@ class RemovableFiles(ExistingFiles):
     def remove(self, entry: ListedFile, snapshot: Snapshot | None = None) -> None:
         if self.deletions.mode == CONFLICT_MODE_FAIL:
             raise DestinationExistsError(
-                f'cannot remove {self._destination}/{entry.path} with conflict_mode="fail": use'
+                f'cannot remove {self.destination}/{entry.path} with conflict_mode="fail": use'
                 ' "append"',
                 "DESTINATION_EXISTS",
             )

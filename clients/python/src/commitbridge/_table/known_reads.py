@@ -9,43 +9,99 @@ import os
 import re
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from glob import has_magic
+from itertools import islice, takewhile
+from typing import Any
 
 from commitbridge._arguments.paths import parents, split_uri
 
 _MAX_PLACES = 10_000
 """One read of a table is enough for its warning, so a long-lived program may forget the oldest."""
+_MAX_OUTPUT_PLACES = 100
+"""Limits the memory for each table. A rewrite of a larger output also replaces these places."""
 _places: dict[str, None] = {}
 """The read files and directories. Each change is a single step, so none needs a lock."""
+
+
+@dataclass
+class _Overwrite:
+    places: set[str]
+    is_listed: bool = False
+
+
+_overwrites: dict[str, _Overwrite] = {}
+"""The latest overwrite of each destination by this process."""
 
 
 def note_read(location: str) -> None:
     """Records the path or URI of a file, or of a directory with everything below it."""
     _places[_canonical(location)] = None
-    if len(_places) > _MAX_PLACES:
-        for place in [*_places][: _MAX_PLACES // 2]:
-            _places.pop(place, None)
+    _forget_oldest(_places)
 
 
-def take_reads(destination: str, replaced: Iterable[str]) -> bool:
-    """Forgets the reads that overlap these paths of a destination, and tells if there were any."""
+def note_listing(directory: str) -> None:
+    """A listing that shows the latest overwrite of a table counts as a read of only that output.
+
+    A backfill that counts its files after each day has not read the day that it replaces next.
+    """
+    place = _canonical(directory)
+    latest = next(filter(None, map(_overwrites.get, (place, *parents(place)))), None)
+    if latest is not None and any(place in (each, *parents(each)) for each in latest.places):
+        latest.is_listed = True
+    else:
+        note_read(directory)
+
+
+def note_overwrite(destination: str, replaced: Iterable[str]) -> None:
     base = _canonical(destination)
-    paths = {f"{base}/{path}".removesuffix("/") for path in replaced}
-    if not paths:
-        return False
+    _overwrites[base] = _Overwrite(_below(base, islice(replaced, _MAX_OUTPUT_PLACES)))
+    _forget_oldest(_overwrites)
+
+
+def take_reads(destination: str, replaced: Iterable[str], scanned: Iterable[str] = ()) -> bool:
+    """Forgets the reads that overlap these paths of a destination, and tells if there were any.
+
+    `scanned` has the locations of further reads, which concern only the caller's job.
+    """
+    paths = _below(_canonical(destination), replaced)
     above = {parent for path in paths for parent in parents(path)}
-    was_read = False
-    for place in [*_places]:
-        if place in above or not paths.isdisjoint((place, *parents(place))):
-            with suppress(KeyError):  # Another job has taken it, and warns.
-                del _places[place]
-                was_read = True
+
+    def is_replaced(place: str) -> bool:
+        return place in above or not paths.isdisjoint((place, *parents(place)))
+
+    was_read = any(is_replaced(_canonical(location)) for location in scanned)
+    for latest in [*_overwrites.values()]:
+        if latest.is_listed and any(map(is_replaced, latest.places)):
+            latest.is_listed, was_read = False, True
+    for place in filter(is_replaced, [*_places]):
+        with suppress(KeyError):  # Another job has taken it, and warns.
+            del _places[place]
+            was_read = True
     return was_read
 
 
-def overlap(location: str, other: str) -> bool:
-    """Whether two paths or URIs are the same, or one is below the other."""
-    shorter, longer = sorted((f"{_canonical(location)}/", f"{_canonical(other)}/"), key=len)
-    return longer.startswith(shorter)
+def part_read(source: str, destination: str) -> str | None:
+    """Returns the part of a destination that a path, URI or pattern may include, if any."""
+    parts, names = _canonical(source).split("/"), _canonical(destination).split("/")
+    for part, name in zip(parts, names, strict=False):
+        if "**" in part:
+            return destination
+        if part != name and not fnmatchcase(name, part):
+            return None
+    below = takewhile(lambda part: not has_magic(part), parts[len(names) :])
+    return "/".join([destination.rstrip("/"), *below])
+
+
+def _below(base: str, paths: Iterable[str]) -> set[str]:
+    return {f"{base}/{path}".removesuffix("/") for path in paths}
+
+
+def _forget_oldest(known: dict[str, Any]) -> None:
+    if len(known) > _MAX_PLACES:
+        for place in [*known][: _MAX_PLACES // 2]:
+            known.pop(place, None)
 
 
 def _canonical(location: str) -> str:

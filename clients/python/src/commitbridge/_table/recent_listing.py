@@ -1,4 +1,4 @@
-"""Shows with one request that many paths are free."""
+"""Answers many lookups below a directory with one request."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from collections.abc import Callable
 from commitbridge._arguments.paths import parents
 from commitbridge._base.concurrency import new_lock
 from commitbridge._errors import CommitbridgeError
-from commitbridge.v1.job_service_pb2 import ListFilesResponse
+from commitbridge.v1.job_service_pb2 import ListedFile, ListFilesResponse
 
 MAX_FILES = 1_000
-"""The size of one page. A larger destination is not listed."""
+"""The size of one page. A larger directory is not listed."""
 MAX_AGE_SECONDS = 5.0
 """A long write must notice the files that other jobs commit meanwhile."""
 
@@ -21,8 +21,8 @@ class RecentListing:
 
     def __init__(self, try_page: Callable[[int], ListFilesResponse]) -> None:
         self._try_page = try_page
-        self._paths: set[str] | None = set()
-        """None once the destination has turned out to be too large, or its listing has failed."""
+        self._files: dict[str, list[ListedFile]] | None = {}
+        """None once the directory has turned out to be too large, or its listing has failed."""
         self._expiry = 0.0
         self._lock = new_lock()
 
@@ -31,17 +31,25 @@ class RecentListing:
             self._expiry = 0.0
 
     def may_have(self, path: str) -> bool:
-        with self._lock:
-            if self._paths is not None and time.monotonic() >= self._expiry:
-                self._paths = self._list()
-                self._expiry = time.monotonic() + MAX_AGE_SECONDS
-            return self._paths is None or path in self._paths
+        return self.files_at(path) != []
 
-    def _list(self) -> set[str] | None:
+    def files_at(self, path: str) -> list[ListedFile] | None:
+        """Returns the files at or below a path, or None if the listing cannot tell."""
+        with self._lock:
+            if self._files is not None and time.monotonic() >= self._expiry:
+                self._files = self._list()
+                self._expiry = time.monotonic() + MAX_AGE_SECONDS
+            return None if self._files is None else self._files.get(path, [])
+
+    def _list(self) -> dict[str, list[ListedFile]] | None:
         try:
             page = self._try_page(MAX_FILES)
         except CommitbridgeError:  # The cause may be a file or a partition that the job never uses.
             return None
         if page.next_page_token:
             return None
-        return {each for file in page.files for each in (file.path, *parents(file.path))}
+        files: dict[str, list[ListedFile]] = {}
+        for file in page.files:
+            for path in (file.path, *parents(file.path)):
+                files.setdefault(path, []).append(file)
+        return files

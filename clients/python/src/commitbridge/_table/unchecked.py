@@ -26,9 +26,14 @@ class Unchecked:
 
     def __init__(self, destination: str, *, is_wanted: bool, is_required: bool = False) -> None:
         self.is_wanted = is_wanted
-        """Whether `report` has any effect. If not, callers can save their requests."""
         self.is_required = is_required
         self._destination = destination
+        self._has_warned = False
+
+    @property
+    def would_report(self) -> bool:
+        """Whether `report` has any effect. If not, callers can save their requests."""
+        return self.is_required or (self.is_wanted and not self._has_warned)
 
     def report(self, problem: str) -> None:
         if self.is_required:
@@ -37,8 +42,8 @@ class Unchecked:
 
     def warn(self, problem: str) -> None:
         """Never raises. It is for a read that the overwrite may not depend on."""
-        if self.is_wanted:
-            self.is_wanted = self.is_required
+        if self.would_report:
+            self._has_warned = True
             _log.warning(
                 "The overwrite of %s may delete rows that the program has not read. It is not"
                 " checked, because %s. To have it checked, %s",

@@ -10,7 +10,7 @@ from typing import Any
 
 from commitbridge._arguments.paths import StrPath
 from commitbridge._job import MODES, Job, job
-from commitbridge._table.known_reads import note_read, overlap
+from commitbridge._table.known_reads import part_read
 from commitbridge._table.unchecked import CHECKED_WAY
 from commitbridge.v1.job_service_pb2 import CONFLICT_MODE_REPLACE
 
@@ -18,7 +18,7 @@ _JOB_PARAMETERS = frozenset(inspect.signature(job).parameters)
 _log = logging.getLogger("commitbridge")
 
 FindSources = Callable[[], Iterable[str] | None]
-"""Returns the files or directories that a frame scans, or None if its library does not tell."""
+"""Returns the paths or patterns that a frame scans, or None if its library does not tell."""
 
 
 def split_options(options: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
@@ -49,14 +49,14 @@ class WriterOptions:
     def begin(self, **more: Any) -> Job:
         return job(self._destination, **self._options, **more)
 
-    def check_sources(self, find_sources: FindSources) -> None:
-        """Call this before the frame is computed."""
+    def check_sources(self, find_sources: FindSources) -> set[str]:
+        """Returns the scanned parts of the destination. Call this before the frame is computed."""
         may_warn = self._deletes and self._options.get("check_reads") is None
         if not (self._asked or may_warn):
-            return
+            return set()
         sources = find_sources()
-        is_read = any(overlap(source, self._destination) for source in sources or ())
-        if self.keeps_new_files and (is_read or sources is None):
+        read = {*filter(None, (part_read(source, self._destination) for source in sources or ()))}
+        if self.keeps_new_files and (read or sources is None):
             raise ValueError(
                 "keep_new_files is not supported, because this call appends, which would double any"
                 f" rows that it reads from {self._destination}. To append, remove that option. To"
@@ -68,5 +68,4 @@ class WriterOptions:
                 " that came from that table are doubled: remove the option",
                 *(self._asked, self._destination),
             )
-        elif is_read:
-            note_read(self._destination)
+        return read
