@@ -147,11 +147,15 @@ def _ask_once(question: str, variables: tuple[tuple[str, str], ...], _period: fl
 
 
 def _ask(question: str, variables: Mapping[str, str], *, is_local: bool = False) -> Any:
-    answer = _retry(partial(processes().ask, question, variables, is_local=is_local))
-    if answer["isSearchRefused"] and _has_terminal():
-        # A credential helper may have to prompt for a code. The daemon then uses what it caches.
-        return _ask_attached(question, variables)
-    return answer
+    try:
+        answer = _retry(partial(processes().ask, question, variables, is_local=is_local))
+        if not (answer["isSearchRefused"] and _has_terminal()):
+            return answer
+    except AccessDeniedError:
+        if not _has_terminal():
+            raise
+    # A credential helper may have to prompt for a code. The daemon then uses what it caches.
+    return _ask_attached(question, variables)
 
 
 def _ask_attached(question: str, variables: Mapping[str, str]) -> Any:
