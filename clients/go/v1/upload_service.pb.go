@@ -70,9 +70,9 @@ type OpenFileRequest struct {
 	FirstPartChecksums []*PartChecksum `protobuf:"bytes,10,rep,name=first_part_checksums,json=firstPartChecksums,proto3" json:"first_part_checksums,omitempty"`
 	// OPTIONAL. True if the client uploads several parts of one file at once. The
 	// parts then stay at 8 MiB for at least 2 GiB, so that more of them fit into
-	// the client's memory. The field has no effect on equal parts, or if the
-	// daemon's upload.partSize was changed. PendingFile.parallel_parts reports
-	// the choice.
+	// the client's memory. The field has no effect on equal parts, if the store
+	// allows few parts, or if the daemon's upload.partSize was changed.
+	// PendingFile.parallel_parts reports the choice.
 	ParallelParts bool `protobuf:"varint,11,opt,name=parallel_parts,json=parallelParts,proto3" json:"parallel_parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -26,6 +26,8 @@ const largestSerialMultiple = 8;
  * small part also frees its memory sooner, for a writer that waits with the rest of a Parquet row group.
  */
 const parallelStart = [1];
+/** With shorter runs, files of a few GiB would get larger parts than those of a serial client. */
+const parallelRunLengths = [1_000, 500, 300];
 
 /**
  * Chooses part sizes for a file whose final length is unknown.
@@ -76,8 +78,7 @@ export class PartPlan {
   /** Smaller parts must not reduce the largest file, so their runs may have to be shorter. */
   #parallelGrowth(serial: Growth): Growth | undefined {
     const wantedBytes = Math.min(this.limits.maxObjectBytes, this.#maxFileBytes(serial));
-    const lengths = [10, 6, 3, 1].map((tenths) => Math.ceil((serial.runLength * tenths) / 10));
-    return this.#slowestGrowth(parallelStart, lengths, wantedBytes);
+    return this.#slowestGrowth(parallelStart, parallelRunLengths, wantedBytes);
   }
 
   #slowestGrowth(start: Growth['start'], lengths: readonly number[], fileBytes: number): Growth | undefined {

@@ -270,6 +270,7 @@ describe('PartPlan', () => {
 
   it.each([
     ['the store requires equal parts', { ...s3, equalParts: true }, 8, 0, [64, 64, 64, 64, 64]],
+    ['the store allows only 1,000 parts', { ...s3, maxParts: 1_000 }, 8, 0, [8, 16, 32, 64, 64]],
     ['the client requested a size', s3, 8, 12, [12, 12, 12, 12, 12]],
     ['upload.partSize was changed', s3, 16, 0, [16, 32, 64, 128, 128]],
   ])('a parallel client gets the usual parts if %s', (_, limits, first, asked, sizes) => {

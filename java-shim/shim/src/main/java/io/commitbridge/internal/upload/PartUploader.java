@@ -34,8 +34,8 @@ final class PartUploader {
    * The first tries of a file's parts share this lock, and a part that is retried holds it alone.
    * On a slow link or a throttling store, the other parts could otherwise fail each of its retries.
    */
-  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
-  /** After a stall, each part is sent alone. On a slow link, all first tries would stall again. */
+  private final ReadWriteLock sharedTurns = new ReentrantReadWriteLock(true);
+  /** After a stall, wide parts are sent alone. On a slow link, they would all stall again. */
   private volatile boolean hasStalled;
 
   PartUploader(Settings settings, UploadSession session) {
@@ -71,7 +71,9 @@ final class PartUploader {
   private UploadedPart put(int number, PartBuffer buffer) throws IOException {
     SignedPart signed;
     PartPut.Answer answer;
-    Lock first = take(hasStalled ? turns.writeLock() : turns.readLock());
+    // Few large parts are in flight at once, so each of them gets a lock that no other part uses.
+    ReadWriteLock turns = session.isParallel() ? sharedTurns : new ReentrantReadWriteLock();
+    Lock first = take(hasStalled && session.isWide(number) ? turns.writeLock() : turns.readLock());
     try {
       signed = session.part(number, buffer);
       answer = send(signed, buffer, settings.uploadReadTimeoutMs);

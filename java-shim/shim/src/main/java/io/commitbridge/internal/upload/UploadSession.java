@@ -115,12 +115,17 @@ final class UploadSession {
     return pending.getStreamed();
   }
 
+  /** Whether the daemon keeps the parts small for parallel uploads. The upload must be open. */
+  boolean isParallel() {
+    return pending.getParallelParts();
+  }
+
   /**
-   * Whether more parts may be in flight than usual, because the daemon keeps them small and the
-   * user has not set their number. The upload must be open.
+   * Whether this part may be in flight with more parts than usual. A file's first two parts may
+   * not, so that a task with many files of a few parts holds little memory.
    */
-  boolean isWide() {
-    return pending.getParallelParts() && !settings.isUploadParallelismSet;
+  boolean isWide(int number) {
+    return number > 2 && isParallel() && !settings.isUploadParallelismSet;
   }
 
   /** See {@link DaemonClient#uploadPart}. Several at a time. */

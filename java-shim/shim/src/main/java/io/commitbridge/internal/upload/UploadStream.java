@@ -150,8 +150,7 @@ final class UploadStream extends OutputStream {
       return;
     }
     if (rest.length() > 0 || total == 0) {
-      boolean isWide = nextPart > 1 && session.isWide();
-      uploads.begin(file, rest.length(), isWide, progress, () -> sendRest(rest));
+      uploads.begin(file, rest.length(), session.isWide(nextPart), progress, () -> sendRest(rest));
     } else {
       file.buffers.release(rest);
     }
@@ -173,7 +172,7 @@ final class UploadStream extends OutputStream {
       current = copy(whole, target, whole.length() - target);
       PartBuffer part = truncate(whole, target);
       int number = nextPart++;
-      uploads.begin(file, target, session.isWide(), progress,
+      uploads.begin(file, target, session.isWide(number), progress,
           () -> Collections.singletonList(send(number, part)));
     }
   }

@@ -33,26 +33,55 @@ class ParallelPartsTest extends UploadFixture {
   }
 
   @Test
-  void fifteenPartsAreInFlightByDefault() throws IOException {
-    assertEquals(Collections.nCopies(15, 8), mebibytesInFlight(130, 15));
+  void fifteenPartsAreInFlightByDefault() throws Exception {
+    assertEquals(Collections.nCopies(15, 8), mebibytesInFlight(15));
   }
 
   @Test
-  void partsThatHaveGrownTakeNoMoreMemory() throws IOException {
+  void partsThatHaveGrownTakeNoMoreMemory() throws Exception {
     daemon.partBytes = 32 * MIB;
-    assertEquals(Collections.nCopies(3, 32), mebibytesInFlight(130, 3));
+    assertEquals(Collections.nCopies(3, 32), mebibytesInFlight(3));
   }
 
   @Test
-  void explicitParallelismIsTheNumberOfParts() throws IOException {
+  void explicitParallelismIsTheNumberOfParts() throws Exception {
     reopen(ConfKeys.UPLOAD_PARALLELISM, "4");
-    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(50, 4));
+    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(4));
   }
 
   @Test
-  void daemonThatDoesNotSizePartsForItGetsFourAtOnce() throws IOException {
+  void daemonThatDoesNotSizePartsForItGetsFourAtOnce() throws Exception {
     daemon.knowsParallelParts = false;
-    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(50, 4));
+    assertEquals(Arrays.asList(8, 8, 8, 8), mebibytesInFlight(4));
+  }
+
+  @Test
+  void filesOfTwoPartsHaveFourPartsInFlightTogether() throws IOException {
+    store.gate = new Semaphore(0);
+    write(work, "a", bytes(12 * MIB));
+    write(work, "b", bytes(12 * MIB));
+    Path path = new Path(work, "c");
+    try (OutputStream out = fileSystem(path).create(path, () -> {
+      store.awaitPuts(4);
+      store.gate.release(1_000);
+    })) {
+      out.write(bytes(12 * MIB));
+    }
+    assertEquals(3, committedFiles().size());
+    assertEquals(4, store.maxInFlight.get());
+  }
+
+  @Test
+  void largePartIsRetriedWhileAnotherIsInFlight() throws IOException {
+    daemon.knowsParallelParts = false;
+    store.gate = new Semaphore(0);
+    store.statuses.add(503);
+    write(work, "x", bytes(16 * MIB));
+    store.awaitPuts(2);
+    store.gate.release();
+    store.awaitPuts(3);
+    store.gate.release(2);
+    assertEquals(2, committed().getPartsCount());
   }
 
   @Test
@@ -91,12 +120,12 @@ class ParallelPartsTest extends UploadFixture {
     store.gate = new Semaphore(0);
     Path path = new Path(work, "x");
     try (OutputStream out = fileSystem(path).create(path)) {
-      out.write(bytes(8 * MIB));
-      store.awaitPuts(2);
+      out.write(bytes(16 * MIB));
+      store.awaitPuts(3);
       store.gate.release(1_000);
-      Await.until(() -> store.inFlight.get() == 0);
+      Await.until(() -> store.inFlight.get() == 0 && BufferSpace.reserved() == 0);
       store.maxInFlight.set(0);
-      out.write(bytes(40 * MIB));
+      out.write(bytes(32 * MIB));
     }
     assertEquals(6, committed().getPartsCount());
     assertEquals(1, store.maxInFlight.get());
@@ -118,24 +147,30 @@ class ParallelPartsTest extends UploadFixture {
         .count();
   }
 
-  /** Returns the sizes of the parts that the store holds back when the writer first has to wait. */
-  private List<Integer> mebibytesInFlight(int fileMebibytes, int atLeast) throws IOException {
-    store.gate = new Semaphore(0);
+  /**
+   * Writes a file whose first two parts are stored at once. Returns the sizes of the further parts
+   * that are in flight when the writer has to wait.
+   */
+  private List<Integer> mebibytesInFlight(int atLeast) throws Exception {
+    int start = 2 * (int) daemon.partBytes;
+    byte[] content = bytes(start + (atLeast + 1) * (int) daemon.partBytes + 1);
     List<String> held = new ArrayList<>();
-    byte[] content = bytes(fileMebibytes * MIB);
     Path path = new Path(work, "x");
     try (OutputStream out = fileSystem(path).create(path, () -> {
-      if (held.isEmpty()) {
-        store.awaitPuts(atLeast);
-        held.addAll(store.puts);
+      if (store.gate != null && held.isEmpty()) {
+        store.awaitPuts(2 + atLeast);
+        store.puts.stream().skip(2).forEach(held::add);
         store.gate.release(1_000);
       }
     })) {
-      out.write(content);
+      out.write(content, 0, start);
+      Await.until(() -> BufferSpace.reserved() == 0);
+      store.gate = new Semaphore(0);
+      out.write(content, start, content.length - start);
     }
     committed();
     assertArrayEquals(content, store.bytes("u1"));
-    return held.stream().map(put -> Integer.parseInt(put.replaceAll(".* ", "")) / MIB).sorted()
+    return held.stream().map(put -> Integer.parseInt(put.replaceAll(".* ", "")) / MIB)
         .collect(Collectors.toList());
   }
 }
