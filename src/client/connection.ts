@@ -109,6 +109,9 @@ export interface Upload {
   readonly isThroughDaemon?: boolean;
   /** `sendPart` takes a lazy body. */
   readonly takesLazyParts: boolean;
-  /** Returns the part's ETag. The part is protected by a checksum on its way to the store. */
-  sendPart(partNumber: number, body: PartBody, signal: AbortSignal): Promise<string>;
+  /**
+   * Returns the part's ETag. The part is protected by a checksum on its way to the store.
+   * @param onRepeat is called if this call itself retries the part.
+   */
+  sendPart(partNumber: number, body: PartBody, signal: AbortSignal, onRepeat?: () => void): Promise<string>;
 }

@@ -96,9 +96,9 @@ async function openUpload(ctx: AppContext, call: Call, task: TaskRef, request: F
     file,
     partBytes: signedParts[0]?.sizeBytes ?? request.partBytes,
     takesLazyParts: ctx.roots.storeOf(parseUri(file.uri, 'uri')).capabilities.lazyParts === true,
-    sendPart: (partNumber, body, signal) =>
+    sendPart: (partNumber, body, signal, onRepeat) =>
       call(request.uri, async () => {
-        const part = { file, partNumber, sizeBytes: body.byteLength, signal, ...task };
+        const part = { file, partNumber, sizeBytes: body.byteLength, signal, onRepeat, ...task };
         if (isLazy(body)) return (await uploadLazyPart(ctx, part, body, principal)).etag;
         const pieces = [body];
         const read = async (): Promise<Uint8Array | undefined> => pieces.pop();

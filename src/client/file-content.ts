@@ -74,10 +74,10 @@ export class FileContent {
       const sizeBytes = body.byteLength;
       this.#written += sizeBytes;
       await this.#startPart(upload, async (partNumber, admitted) => {
-        const etag = await session.lazyParts.send(sizeBytes, () => {
+        const etag = await session.lazyParts.send(sizeBytes, (onRepeat) => {
           session.signal.throwIfAborted();
           admitted();
-          return upload.sendPart(partNumber, body, session.signal);
+          return upload.sendPart(partNumber, body, session.signal, onRepeat);
         });
         source.onStored(sizeBytes);
         return { partNumber, etag, sizeBytes };

@@ -7,6 +7,8 @@ const lightBytes = defaultPartBytes / 4;
 const fastBytesPerMs = 2_000;
 
 type Send = () => Promise<string>;
+/** The engine retries a part a few times before it fails, and reports each retry. */
+type SendOnce = (onRepeat: () => void) => Promise<string>;
 
 /**
  * Decides how many parts are in flight if their bytes stay on disk. Memory sets no limit for them, but each
@@ -16,7 +18,7 @@ type Send = () => Promise<string>;
 export class LazyParts {
   #isLinkFast = false;
   /** The parts that have failed, and have not ended yet. */
-  readonly #retried = new Set<Send>();
+  readonly #retried = new Set<SendOnce>();
 
   constructor(
     private readonly buffers: PartBuffers,
@@ -24,11 +26,11 @@ export class LazyParts {
   ) {}
 
   /** Returns the part's ETag. `sendOnce` is first called when the part is admitted. */
-  async send(bytes: number, sendOnce: Send): Promise<string> {
+  async send(bytes: number, sendOnce: SendOnce): Promise<string> {
     const watched: Send = async () => {
       const startMs = performance.now();
       try {
-        const etag = await sendOnce();
+        const etag = await sendOnce(() => void this.#retried.add(sendOnce));
         // The time of a short last part says little about the link.
         if (bytes >= defaultPartBytes)
           this.#isLinkFast = bytes >= (performance.now() - startMs) * fastBytesPerMs;

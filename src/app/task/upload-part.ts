@@ -25,6 +25,8 @@ export interface UploadPartInput {
   readonly read: () => Promise<Uint8Array | undefined>;
   /** Cancels the request to the store, which may otherwise take as long as it makes progress. */
   readonly signal?: CallSignal;
+  /** Called before each retry of the request to the store. */
+  readonly onRepeat?: (() => void) | undefined;
 }
 
 type PartInput = Omit<UploadPartInput, 'crc32' | 'read'>;
@@ -77,7 +79,10 @@ async function storePart(
   refuseOutOfRange(input, store.capabilities.maxParts);
   try {
     const part = await withBody((body) =>
-      store.uploadPart(upload, input.partNumber, body, input.signal && { signal: input.signal }),
+      store.uploadPart(upload, input.partNumber, body, {
+        ...(input.signal && { signal: input.signal }),
+        ...(input.onRepeat && { onRepeat: input.onRepeat }),
+      }),
     );
     await noteUpload(ctx, job);
     return part;

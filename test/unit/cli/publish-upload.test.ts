@@ -17,6 +17,7 @@ const destination = 's3://bucket/table';
 interface Sent {
   readonly partNumber: number;
   readonly body: PartBody;
+  readonly onRepeat: () => void;
   readonly end: (error?: Error) => void;
 }
 
@@ -39,14 +40,19 @@ function publish(mebibytesOfFiles: readonly number[], takesLazyParts = true) {
   for (const file of sourceFiles(source)) scanned.add(file);
 
   const inFlight = new Set<Sent>();
-  const sendPart = (partNumber: number, body: PartBody): Promise<string> =>
+  const sendPart = (
+    partNumber: number,
+    body: PartBody,
+    _signal: unknown,
+    onRepeat: () => void,
+  ): Promise<string> =>
     new Promise((resolve, reject) => {
       const end = (error?: Error): void => {
         inFlight.delete(sent);
         if (error === undefined) resolve('etag');
         else reject(error);
       };
-      const sent = { partNumber, body, end };
+      const sent = { partNumber, body, onRepeat, end };
       inFlight.add(sent);
     });
   const connection = {
@@ -127,6 +133,18 @@ it('parts that fail together on a fast link are retried 8 at a time, before any 
     const retried = await upload.parts(8);
     expect(numbersOf(retried)).toEqual(numbersOf(failed.slice(start, start + 8)));
     endAll(retried);
+  }
+});
+
+it('while the engine retries a part, no more than 8 parts are in flight', async () => {
+  const upload = publish([1_024]);
+  const [retried, ...others] = await upload.parts(8);
+  retried!.onRepeat();
+  endAll(others);
+  for (let round = 0; round < 3; round++) {
+    const parts = await upload.parts(8);
+    expect(parts).toHaveLength(8);
+    endAll(parts.filter((part) => part !== retried));
   }
 });
 
