@@ -79,7 +79,7 @@ export class OwnBucket implements Store {
     try {
       await this.delete(await this.keysBelow(`${this.prefix}/`));
       await this.abortUploads();
-      say(`Deleted everything below ${this.uri}/.`);
+      say(`Deleted the objects and open uploads that the store lists below ${this.uri}/.`);
     } catch (error) {
       say(
         `Could not clean up: ${String(error)}. Delete the objects and uploads below ${this.uri}/ yourself.`,
@@ -105,14 +105,16 @@ export class OwnBucket implements Store {
 
   private async abortUploads(): Promise<void> {
     const [Bucket, Prefix] = [this.bucket, `${this.prefix}/`];
-    for (let isTruncated = true; isTruncated;) {
-      const page = await this.client.send(new ListMultipartUploadsCommand({ Bucket, Prefix }));
+    let markers = {};
+    for (;;) {
+      const page = await this.client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...markers }));
       // Some S3 servers ignore the prefix in this request, and list the uploads of other programs too.
       const own = (page.Uploads ?? []).filter(({ Key = '' }) => Key.startsWith(Prefix));
       await mapLimit(own, requestsAtOnce, ({ Key, UploadId }) =>
         this.client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId })),
       );
-      isTruncated = page.IsTruncated === true && own.length > 0;
+      if (page.IsTruncated !== true) return;
+      markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker };
     }
   }
 }

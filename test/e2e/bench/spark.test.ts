@@ -38,6 +38,6 @@ it('deletes its files and uploads after Ctrl-C in the middle of a job', async ()
   expect(benchmark.output).toMatch(announcement);
   benchmark.signal('SIGINT');
   expect((await benchmark.exited).code, benchmark.output).toBe(1);
-  expect(benchmark.output).toContain('Deleted everything below');
+  expect(benchmark.output).toContain('Deleted the objects and open uploads');
   expect(await contents()).toEqual(before);
 });
