@@ -31,3 +31,9 @@ it.each(Object.entries(usedKeyHistories))('a used key has the documented action 
   expect(verdict.observed.at(-1)?.error).toContain(expected.says ?? '');
   expect(actionIn(row as Situation)).toBe(expected.action);
 });
+
+it('a retry after a full refresh is refused on a server, and warns in one session', () => {
+  const actionAfter = (name: string): string => lastActionIn(verdicts.get(name)!);
+  expect(actionAfter('a retry after a full refresh on a server')).toBe('refuse');
+  expect(actionAfter('a retry after a full refresh')).toBe('publish again and warn');
+});

@@ -50,5 +50,21 @@ const faultsOf020: Record<string, History> = {
   ]),
 };
 
+/** dbt runs a model with a key for two days, refreshes it fully, and retries the first day. */
+const fullRefresh: History = {
+  ...historyOn(byName, [
+    { ...load, do: 'recreate' },
+    loadNext,
+    { do: 'recreate', key: 'day-2', ids: [101, 111, 202] },
+    load,
+  ]),
+  keyIn: 'hint',
+};
+
+const faultsOf030: Record<string, History> = {
+  'a retry after a full refresh': fullRefresh,
+  'a retry after a full refresh on a server': { ...fullRefresh, isServer: true },
+};
+
 /** By the release on which each history is a fault. */
-export const regressions = { '26ca31e1': faultsOf020 };
+export const regressions = { '26ca31e1': faultsOf020, '75e23d6a': faultsOf030 };

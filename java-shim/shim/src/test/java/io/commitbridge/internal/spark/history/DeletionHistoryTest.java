@@ -125,6 +125,22 @@ class DeletionHistoryTest {
   }
 
   @Test
+  void aTableThatAnotherSessionHasCreatedWithARepeatedKeyIsInDoubtUntilItsNextDeletion() {
+    for (Object creator : new Object[] {session, new Object()}) {
+      delete("s3a://lake/t", Kind.DELETED);
+      Write rerun = new Write(TABLE, creator, new WriteSources());
+      rerun.isRerun = true;
+      history.written(rerun);
+      assertFalse(latest().hasRefillAgeMillis());
+      rerun.createsTable = true;
+      history.written(rerun);
+      assertEquals(creator != session, latest().hasRefillAgeMillis());
+    }
+    delete("s3a://lake/t", Kind.DELETED);
+    assertFalse(latest().hasRefillAgeMillis());
+  }
+
+  @Test
   void aCompactionUndoesOnlyItsOwnDeletion() {
     delete("s3a://lake/t", Kind.DELETED);
     history.written(write(COPY, WriteSources.copyOf(TABLE)));
