@@ -44,13 +44,9 @@ async function buildPluginJar(chosenPlatform) {
   await installDependencies();
   const { ownPlatform, platforms } = await import('./lib/release/executables.mjs');
   const { makePluginJar } = await import('./lib/release/plugin-jar.mjs');
-  if (!platforms.includes(ownPlatform))
-    refuse(
-      `Cannot build the daemon on ${ownPlatform}. Run this command on Linux, for example in a container.`,
-    );
   const platform = chosenPlatform ?? ownPlatform;
   if (!platforms.includes(platform))
-    refuse(`Cannot build the daemon for the unknown platform '${platform}'.`);
+    refuse(`Cannot build the daemon for ${platform}. Name the platform of Spark's driver with --platform.`);
 
   await buildDaemon();
   const committerJar = await buildBundle();

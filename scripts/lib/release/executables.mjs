@@ -24,8 +24,6 @@ export const platforms = Object.keys(nodes).map((name) => `linux-${name}`);
  * @returns {Promise<Record<string, string>>} the executables' paths, keyed by a platform such as `linux-amd64`
  */
 export async function makeExecutables(folder, wanted = platforms) {
-  if (!platforms.includes(ownPlatform))
-    throw new Error('The executables can be built only on Linux, on x64 or arm64.');
   const work = join(root, '.cache/executables');
   mkdirSync(work, { recursive: true });
   const script = 'commitbridge.cjs';
@@ -35,32 +33,43 @@ export async function makeExecutables(folder, wanted = platforms) {
     format: 'cjs',
     supported: { 'dynamic-import': false },
   });
-  writeFileSync(join(work, script), outputFiles[0].contents);
-  const blob = 'commitbridge.blob';
-  const config = 'sea.json';
-  // Use bare file names, because the paths are embedded in the executable. A code cache would cut the startup time by a
-  // quarter, but the build would no longer be reproducible.
-  writeFileSync(
-    join(work, config),
-    JSON.stringify({ main: script, output: blob, disableExperimentalSEAWarning: true }),
-  );
-
-  // The blob's format depends on the Node.js version, so the downloaded binary for this machine must write it.
-  const ownNode = await fetchNode(work, ownPlatform);
-  await run(join(ownNode, 'bin/node'), ['--experimental-sea-config', config], { cwd: work });
+  const blob = join(work, 'commitbridge.blob');
+  writeFileSync(blob, blobOf(script, outputFiles[0].contents));
 
   const made = {};
   for (const name of wanted) {
     const executable = join(folder, `commitbridge-${version}-${name}`);
     copyFileSync(join(await fetchNode(work, name), 'bin/node'), executable);
     chmodSync(executable, 0o755);
-    await run(bin('postject'), [executable, 'NODE_SEA_BLOB', join(work, blob), '--sentinel-fuse', fuse]);
+    await run(bin('postject'), [executable, 'NODE_SEA_BLOB', blob, '--sentinel-fuse', fuse]);
     made[name] = executable;
   }
-  const licenses = [join(root, 'dist/LICENSES'), join(ownNode, 'LICENSE')];
+  const licenses = [join(root, 'dist/LICENSES'), join(await fetchNode(work, wanted[0]), 'LICENSE')];
   const text = licenses.map((file) => readFileSync(file, 'utf8')).join('\n=== Node.js\n\n');
   writeFileSync(join(folder, licensesFile), text);
   return made;
+}
+
+/**
+ * Returns what `node --experimental-sea-config` would write. Only the pinned Node.js could run that command, because the
+ * format depends on the version, and a build host such as macOS cannot run its Linux binary. Check the format if you
+ * change nodes.json. There is no code cache, which would cut the startup time by a quarter, but is not reproducible.
+ * @param {string} name the script's name in stack traces
+ * @param {Uint8Array} code
+ * @returns {Buffer}
+ */
+function blobOf(name, code) {
+  const [magic, disablesExperimentalWarning, takesOptionsFromEnvironment] = [0x143da20, 1, 1];
+  const header = Buffer.alloc(9);
+  header.writeUInt32LE(magic, 0);
+  header.writeUInt32LE(disablesExperimentalWarning, 4);
+  header.writeUInt8(takesOptionsFromEnvironment, 8);
+  const fields = [Buffer.from(name), code].flatMap((bytes) => {
+    const length = Buffer.alloc(8);
+    length.writeBigUInt64LE(BigInt(bytes.length));
+    return [length, bytes];
+  });
+  return Buffer.concat([header, ...fields]);
 }
 
 /** @returns {Promise<string>} the folder of the package */
