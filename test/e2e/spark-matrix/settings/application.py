@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -75,6 +76,12 @@ class Application:
         shells = {pid for pid, parent, name in rows if parent == jvm and name == "sh"}
         [daemon] = [pid for pid, parent, name in rows if parent in shells and name != "sh"]
         return int(daemon)
+
+    def delete_daemon_folder(self) -> None:
+        """Does what a cleaner of temporary files may do in a long session."""
+        variables = Path(f"/proc/{self.daemon_pid()}/environ").read_text().split("\0")
+        [key] = [each for each in variables if each.startswith("COMMITBRIDGE_TLS_KEY=")]
+        shutil.rmtree(Path(key.partition("=")[2]).parent)
 
     def end(self) -> None:
         self.is_running = False

@@ -228,6 +228,16 @@ describe.each(pipVersions())('PySpark %s with two S3 servers', (_name, version) 
       expect([await writer(), await app.call('daemon_pid')]).toEqual([last, pid]);
     });
 
+    it('follows their rotation after a cleaner has deleted the daemon’s folder', async () => {
+      await rotate();
+      await withPlugin(provider);
+      const pid = await app.call('daemon_pid');
+      await app.call('delete_daemon_folder');
+      const rotated = await rotate();
+      await expect.poll(writer).toBe(rotated);
+      expect(await app.call('daemon_pid')).toBe(pid);
+    });
+
     // Later versions of S3A reject an STS endpoint that has a port.
     if (version.hadoop.startsWith('3.3.'))
       it('writes as the role that S3A assumes with it', async () => {

@@ -167,7 +167,7 @@ public final class ApplicationDaemon implements PrivateDaemon {
     Map<String, String> contents = new HashMap<>(identityFiles);
     credentials.forEach((name, source) -> contents.put(name, source.json()));
     process = DaemonProcess.start(conf, all, contents);
-    credentials.forEach((name, source) -> source.keepIn(process.file(name)));
+    credentials.forEach((name, source) -> source.keepIn(process.folder(), name));
     port = process.port();
     process.exit().thenRun(this::restartLater);
   }

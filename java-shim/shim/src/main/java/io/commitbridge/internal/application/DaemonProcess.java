@@ -8,10 +8,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FileUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +54,7 @@ final class DaemonProcess {
       "wait $daemon",
       "code=$?",
       "kill -KILL $watcher 2>/dev/null",
-      "rm -r \"$folder\"",
+      "rm -rf \"$folder\"",
       "exit $code");
 
   /**
@@ -67,7 +67,8 @@ final class DaemonProcess {
       "exec /bin/sh -c \"$@\"");
 
   private final Process process;
-  private final Path folder;
+  private final DaemonFolder folder;
+  private final boolean isFromJar;
   private final CompletableFuture<Integer> port = new CompletableFuture<>();
   private final CompletableFuture<Void> exit = new CompletableFuture<>();
 
@@ -87,8 +88,9 @@ final class DaemonProcess {
     }
   }
 
-  private DaemonProcess(Process process, Path folder) {
+  private DaemonProcess(Process process, DaemonFolder folder, boolean isFromJar) {
     this.folder = folder;
+    this.isFromJar = isFromJar;
     this.process = process;
   }
 
@@ -100,36 +102,52 @@ final class DaemonProcess {
    */
   static DaemonProcess start(Configuration conf, Map<String, String> variables,
       Map<String, String> files) throws IOException {
-    Path folder = Files.createTempDirectory("commitbridge-");
-    DaemonProcess daemon;
+    Path temporary = Paths.get(System.getProperty("java.io.tmpdir"));
+    DaemonFolder folder = null;
+    DaemonProcess daemon = null;
     try {
-      ProcessBuilder builder = new ProcessBuilder(command(conf, folder)).redirectErrorStream(true);
-      Map<String, String> environment = builder.environment();
-      environment.keySet().removeIf(name -> name.startsWith(PREFIX));
-      variables.forEach((key, value) -> environment.put(PREFIX + key, value));
-      for (Map.Entry<String, String> file : files.entrySet()) {
-        environment.put(
-            PREFIX + file.getKey(), write(folder.resolve(file.getKey()), file.getValue()));
+      Path program;
+      Map<String, String> settings = new HashMap<>(variables);
+      String authorities = TrustedAuthorities.pem(System.getenv().getOrDefault(EXTRA_CAS, ""));
+      Path authoritiesFile;
+      try {
+        folder = DaemonFolder.createIn(temporary);
+        program = Executable.find(conf, folder.path());
+        for (Map.Entry<String, String> file : files.entrySet()) {
+          settings.put(file.getKey(), folder.write(file.getKey(), file.getValue()).toString());
+        }
+        authoritiesFile = folder.write("authorities.pem", authorities);
+      } catch (IOException e) {
+        throw e instanceof CommitbridgeException ? e : UnfitHost.cannotWrite(temporary, e);
       }
-      environment.put(PREFIX + "DRAIN_NOTICE", "0s");
-      environment.put("_COMMITBRIDGE_PRINT_ADDRESSES", "1");
-      // Earlier releases ignore that variable, but they log the same event at this level.
-      environment.put(PREFIX + "LOG_LEVEL", "info");
-      environment.put(EXTRA_CAS, write(folder.resolve("authorities.pem"),
-          TrustedAuthorities.pem(environment.getOrDefault(EXTRA_CAS, ""))));
-      daemon = new DaemonProcess(builder.start(), folder);
-    } catch (IOException | RuntimeException e) {
-      FileUtil.fullyDelete(folder.toFile());
-      throw e;
+      ProcessBuilder builder = new ProcessBuilder(command(conf, folder.path(), program));
+      addVariables(builder.environment(), settings, authoritiesFile);
+      daemon = new DaemonProcess(
+          builder.redirectErrorStream(true).start(), folder, program.startsWith(folder.path()));
+    } finally {
+      if (daemon == null && folder != null) {
+        folder.delete();
+      }
     }
     daemon.await();
     return daemon;
   }
 
-  private static List<String> command(Configuration conf, Path folder) throws IOException {
+  private static void addVariables(
+      Map<String, String> environment, Map<String, String> settings, Path authorities) {
+    environment.keySet().removeIf(name -> name.startsWith(PREFIX));
+    settings.forEach((key, value) -> environment.put(PREFIX + key, value));
+    environment.put(PREFIX + "DRAIN_NOTICE", "0s");
+    environment.put("_COMMITBRIDGE_PRINT_ADDRESSES", "1");
+    // Earlier releases ignore that variable, but they log the same event at this level.
+    environment.put(PREFIX + "LOG_LEVEL", "info");
+    environment.put(EXTRA_CAS, authorities.toString());
+  }
+
+  private static List<String> command(Configuration conf, Path folder, Path program) {
     List<String> command = new ArrayList<>();
     Collections.addAll(command, "/bin/sh", "-c", APART, "sh", WITH_ITS_DRIVER, "sh",
-        folder.toString(), Executable.find(conf, folder).toString(), "serve");
+        folder.toString(), program.toString(), "serve");
     String file = conf.getTrimmed(ConfKeys.DAEMON_CONFIG, "");
     if (!file.isEmpty()) {
       Collections.addAll(command, "--config", file);
@@ -137,9 +155,9 @@ final class DaemonProcess {
     return command;
   }
 
-  /** The file that {@link #start} has written for a setting. */
-  Path file(String setting) {
-    return folder.resolve(setting);
+  /** Has a file for each of the settings that {@link #start} was given with a content. */
+  DaemonFolder folder() {
+    return folder;
   }
 
   int port() {
@@ -181,8 +199,11 @@ final class DaemonProcess {
     }
     String what = port.isDone() ? "exited at its start" : "did not start in time";
     stop();
-    throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-        "The application's own daemon " + what + ": " + String.join("\n", said));
+    String output = String.join("\n", said);
+    IOException unfit =
+        isFromJar && !process.isAlive() ? UnfitHost.ofExit(process.exitValue(), output) : null;
+    throw unfit != null ? unfit : new CommitbridgeException(CommitbridgeException.CONFIGURATION,
+        "The application's own daemon " + what + ": " + output);
   }
 
   /** Takes the port from the daemon's output, and copies that output to the driver's log. */
@@ -208,12 +229,8 @@ final class DaemonProcess {
     } catch (IOException e) {
       LOG.debug("Could not read the rest of the daemon's log", e);
     }
+    folder.delete();
     port.completeExceptionally(new IOException("The daemon exited before it started listening"));
     exit.complete(null);
-  }
-
-  private static String write(Path file, String text) throws IOException {
-    // The folder is its owner's alone.
-    return Files.write(file, text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 }

@@ -3,11 +3,6 @@ package io.commitbridge.internal.application;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Retry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -42,7 +37,8 @@ final class ProvidedCredentials {
   /** Only the worker uses it. */
   private S3aProviders providers;
   private volatile String json;
-  private volatile Path file;
+  private volatile DaemonFolder folder;
+  private volatile String fileName;
 
   ProvidedCredentials(String bucket) {
     this.bucket = bucket;
@@ -86,9 +82,10 @@ final class ProvidedCredentials {
     return json;
   }
 
-  /** Keeps a file up to date for as long as it exists. It is deleted when its daemon exits. */
-  void keepIn(Path ofDaemon) {
-    file = ofDaemon;
+  /** Keeps a file up to date until its daemon exits. */
+  void keepIn(DaemonFolder ofDaemon, String name) {
+    fileName = name;
+    folder = ofDaemon;
   }
 
   void stop() {
@@ -97,7 +94,7 @@ final class ProvidedCredentials {
   }
 
   private boolean hasDaemon() {
-    return file != null && Files.exists(file);
+    return folder != null && !folder.isDeleted();
   }
 
   private void awaitRefresh() throws IOException {
@@ -113,11 +110,8 @@ final class ProvidedCredentials {
   private void refresh() {
     try {
       json = providers.resolve();
-      byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-      if (hasDaemon() && !Arrays.equals(bytes, Files.readAllBytes(file))) {
-        // Only its owner can read a temporary file.
-        Path next = Files.write(Files.createTempFile(file.getParent(), null, null), bytes);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      if (hasDaemon()) {
+        folder.write(fileName, json);
       }
       isFailing.set(false);
     } catch (IOException | InterruptedException | RuntimeException | LinkageError e) {

@@ -41,7 +41,7 @@ class DaemonProcessTest {
         "kill -TERM $PPID $$",
         "echo '{\"addresses\": [\"[::1]:7421\"], \"message\": \"listening\"}'",
         "while :; do sleep 0.01; done");
-    Path directory = process.file("any").getParent();
+    Path directory = process.folder().path();
     process.stop();
     process.exit().join();
     assertFalse(Files.exists(directory));

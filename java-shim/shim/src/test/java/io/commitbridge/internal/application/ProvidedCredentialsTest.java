@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,19 +59,24 @@ class ProvidedCredentialsTest {
   }
 
   @Test
-  void writesRotatedKeysToPrivateFileWithoutNewJob(@TempDir Path folder) throws Exception {
+  void writesRotatedKeysToPrivateFileWithoutNewJob(@TempDir Path parent) throws Exception {
     accessKey = "first";
     assertTrue(credentials.follow(conf, true));
     accessKey = "second";
-    Path file = Files.createFile(folder.resolve("keys"));
-    credentials.keepIn(file);
-    while (Files.size(file) == 0) {
+    DaemonFolder folder = DaemonFolder.createIn(parent);
+    Path file = folder.write("keys", credentials.json());
+    // A cleaner of temporary files must not end the renewal.
+    FileUtil.fullyDelete(folder.path().toFile());
+    credentials.keepIn(folder, "keys");
+    while (!Files.exists(file)) {
       Thread.sleep(50);
     }
     assertEquals(
         "{\"AccessKeyId\":\"second\",\"SecretAccessKey\":\"a\\\"b\",\"SessionToken\":\"\"}",
         Files.readAllLines(file).get(0));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+    assertEquals("rwx------",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.path())));
   }
 
   @Test
