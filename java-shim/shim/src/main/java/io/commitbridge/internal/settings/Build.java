@@ -18,6 +18,7 @@ public final class Build {
   public static void logOnce() {
     if (!LOGGED.getAndSet(true)) {
       LOG.info("Commitbridge jar: {}", describe());
+      Releases.warnOnce();
     }
   }
 
