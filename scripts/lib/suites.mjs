@@ -151,7 +151,7 @@ const table = [
   ['release', 'differential/reruns',  inMatrix('differential-reruns.'),            [...s3, 'pip-spark'], newestPip],
   ['release', 'dbt',                  inMatrix('dbt/'),                            [...s3, 'pip-spark', 'dbt'], newestPip],
   ['release', 's3a/oldest',           inMatrix('s3a/'),                            hive, oldest],
-  ['release', 'pilot',                inMatrix('pilot.'),                          pluginJar, newestPip],
+  ['release', 'pilot',                inMatrix('pilot. staging-committers/'),      pluginJar, newestPip],
   ['release', 'guide/oldest',         inMatrix('guide/'),                          pluginJar, oldest],
   ...between.map((version) => ['release', `spark/tour/${version}`, inMatrix('tour.'), [...hive, 'nginx'], onSpark(version)]),
   ['release', 'spark/other-jdks',     inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],

@@ -5,12 +5,17 @@ import { startCommand } from '../../node/lakes.js';
 import { prefixPolicy, type AwsSettings } from '../../support/aws-rules/index.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { freePort, listens, repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
-import { SparkRun } from '../../support/spark/index.js';
+import { defaultSpark, installHadoopCloudJar, SparkRun } from '../../support/spark/index.js';
 import { Gate } from './gate.js';
 
 const bucket = 'lake';
 const aws: AwsSettings = {};
 const write = { do: 'write', format: 'parquet', rows: 60, tasks: 2 } as const;
+const protocol = 'spark.sql.sources.commitProtocolClass';
+const replacing = {
+  'fs.s3a.committer.name': 'partitioned',
+  'fs.s3a.committer.staging.conflict-mode': 'replace',
+};
 
 describe('a Spark application with BridgePlugin and rights on one prefix', () => {
   let server: S3Server;
@@ -30,8 +35,11 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
       follow: true,
       s3: { ...server, endpoint: observer.endpoint },
       bundleJar,
+      jars: [await installHadoopCloudJar(defaultSpark)],
       conf: {
         'spark.plugins': 'io.commitbridge.spark.BridgePlugin',
+        // The job passes all its settings to the session's builder.
+        [protocol]: 'org.apache.spark.internal.io.cloud.PathOutputCommitProtocol',
         'spark.hadoop.commitbridge.daemon.roots': `s3a://${bucket}/team/`,
         'spark.hadoop.commitbridge.daemon.executable': join(repoRoot, 'dist/main.js'),
         'spark.hadoop.commitbridge.daemon.port': String(port),
@@ -54,6 +62,39 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
     expect(read, read.error).toMatchObject({ rows: 60, distinct_ids: 60, wrong_values: 0 });
     expect(observer.counts({ kind: 'copy' })).toEqual({});
     expect(await listens(port)).toBe(true);
+  });
+
+  it('an append is refused only if S3A’s partitioned committer would replace a partition', async () => {
+    const path = `s3a://${bucket}/team/days`;
+    const night = (day: number, options = {}) =>
+      spark.step({
+        do: 'save',
+        query: `SELECT id, ${day} AS day FROM range(0, 3, 1, 1)`,
+        format: 'parquet',
+        path,
+        mode: 'append',
+        partition_by: 'day',
+        options: { ...replacing, ...options },
+      });
+    expect([(await night(1)).error, (await night(2)).error]).toEqual([undefined, undefined]);
+    expect((await night(1)).error).toMatch(/was refused.*"partitionOverwriteMode", "dynamic"/);
+    expect(await reader.parquetRows('team/days/')).toMatchObject({ rows: 6 });
+    expect((await night(1, { 'commitbridge.conflict-mode': 'append' })).error).toBeUndefined();
+    expect(await reader.parquetRows('team/days/')).toMatchObject({ rows: 9 });
+  });
+
+  it('a session’s other protocol is refused, and S3A’s protocol stays if the session opts out', async () => {
+    const path = `s3a://${bucket}/team/c`;
+    const sparks = 'org.apache.spark.sql.execution.datasources.SQLHadoopMapReduceCommitProtocol';
+    const refused = await spark.step({ ...write, path, conf: { [protocol]: sparks } });
+    expect(refused.error).toContain('in its session, which overrides the plugin');
+    const optedOut = await spark.step({
+      ...write,
+      path,
+      conf: { 'spark.hadoop.commitbridge.spark.check': 'warn', 'fs.s3a.committer.name': 'none' },
+    });
+    // Only S3A's factory rejects that name.
+    expect(optedOut.error).toContain('Unknown committer');
   });
 
   it('if the driver is killed, BridgePlugin’s daemon exits, no files are visible, and gc can abort the job', async () => {

@@ -56,7 +56,8 @@ export async function installOssJars(version: Pick<SparkVersion, 'hadoop'> = def
  * this jar. Its other dependencies come with hadoop-aws.
  */
 export async function installHadoopCloudJar({ spark, scala }: SparkVersion): Promise<string> {
-  return installJar('org.apache.spark', `spark-hadoop-cloud_${scala}`, spark);
+  // Maven has none for 4.2.0.
+  return installJar('org.apache.spark', `spark-hadoop-cloud_${scala}`, spark === '4.2.0' ? '4.2.1' : spark);
 }
 
 /** Fetches the Hadoop connector with which Spark reads `abfs://`. */

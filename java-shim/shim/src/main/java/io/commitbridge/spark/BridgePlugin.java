@@ -48,6 +48,7 @@ public class BridgePlugin implements SparkPlugin {
       hadoop = context.hadoopConfiguration();
       removeDaemonSettings();
       SparkSettings settings = new SparkSettings(key -> conf.get(key, ""));
+      set(SparkSettings.PLUGIN, "true");
       settings.toBind().forEach(this::set);
       settings.toExtend(context.version()).forEach(this::set);
       RddWrites.watch(context);

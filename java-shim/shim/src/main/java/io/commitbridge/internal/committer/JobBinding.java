@@ -3,6 +3,7 @@ package io.commitbridge.internal.committer;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.StagingCommitter;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.proto.v1.JobOptions;
 import java.io.IOException;
@@ -29,6 +30,7 @@ public interface JobBinding {
                 + "io.commitbridge.spark.BridgeCommitProtocol, or"
                 + " spark.sql.sources.partitionOverwriteMode=static");
       }
+      StagingCommitter.warnIfDirectoryExists(outputPath, conf);
     }
 
     @Override

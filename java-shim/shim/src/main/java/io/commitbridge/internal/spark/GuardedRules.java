@@ -18,6 +18,7 @@ import io.commitbridge.internal.spark.keys.DeletingCommand;
 import io.commitbridge.internal.spark.keys.DropStatements;
 import io.commitbridge.internal.spark.keys.OwnDeletions;
 import io.commitbridge.internal.spark.modes.ExistingPaths;
+import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import io.commitbridge.internal.spark.stale.StaleReads;
 import io.commitbridge.internal.spark.tables.CachedQueries;
@@ -208,6 +209,8 @@ public final class GuardedRules {
     private List<SparkPlan> plan(LogicalPlan plan) throws IOException {
       DropStatements.record(plan);
       if (SparkCommand.FILE_WRITE.is(plan)) {
+        // Another thread's getOrCreate may have set the key again while earlier stages were running.
+        S3aProtocol.displace(session);
         LogicalPlan write = adjusted(plan);
         return write == plan
             ? Collections.emptyList() : Collections.singletonList(new PlanLater(write));

@@ -10,6 +10,7 @@ import io.commitbridge.internal.spark.keys.KeyedWrites;
 import io.commitbridge.internal.spark.options.IgnoredOptions;
 import io.commitbridge.internal.spark.options.StatementOptions;
 import io.commitbridge.internal.spark.rewrites.OverwriteCheck;
+import io.commitbridge.internal.spark.setup.S3aProtocol;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -61,6 +62,7 @@ public final class StatementRules {
     @Override
     public LogicalPlan apply(LogicalPlan plan) {
       try {
+        S3aProtocol.displace(session);
         if (SparkCommand.CREATE_TABLE.is(plan) || SparkCommand.SAVE_AS_TABLE.is(plan)) {
           KeyedWrites.checkTable(session, plan);
         }

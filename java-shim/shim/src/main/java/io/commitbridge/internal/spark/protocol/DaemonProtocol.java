@@ -57,6 +57,7 @@ public final class DaemonProtocol extends PortableProtocol {
   /** What the commit replaces; collected on the driver, before setupJob. */
   private final transient List<Path> replaced = new ArrayList<>();
   private final transient RunningWrite write;
+  private transient GuardedAppend guard;
   private transient DaemonCommitter driver;
   private transient ProtocolTask task;
 
@@ -101,6 +102,9 @@ public final class DaemonProtocol extends PortableProtocol {
 
   void setUp(JobContext context) throws IOException {
     IgnoredCommitters.warn(context.getConfiguration());
+    if (!isBatchOfStream && !dynamicPartitionOverwrite && replaced.isEmpty()) {
+      guard = GuardedAppend.of(path, context.getConfiguration());
+    }
     setIds(context.getConfiguration());
     driver(context).setupJob(context);
     StrayFiles.setupJob(context.getConfiguration());
@@ -145,7 +149,11 @@ public final class DaemonProtocol extends PortableProtocol {
     }
     driver(context).noteReplaced(replacements.complete(dynamicPartitionOverwrite, replaced));
     StrayFiles.endJob(context.getConfiguration());
-    commitAttempts(context, attempts);
+    try {
+      commitAttempts(context, attempts);
+    } catch (IOException e) {
+      throw guard == null ? e : guard.explain(e);
+    }
     replacements.reportTo(write.listener);
   }
 
@@ -238,7 +246,7 @@ public final class DaemonProtocol extends PortableProtocol {
   private DaemonCommitter driver(JobContext context) {
     if (driver == null) {
       JobBinding binding = isBatchOfStream ? new BatchBinding(jobId, write)
-          : ProtocolBinding.ofDriver(write, dynamicPartitionOverwrite, replaced);
+          : ProtocolBinding.ofDriver(write, dynamicPartitionOverwrite, replaced, guard);
       driver = new DaemonCommitter(new Path(path), context, binding, false);
     }
     return driver;

@@ -13,6 +13,9 @@ final class IgnoredCommitters {
   /** Spark copies this key to {@link #COMMITTER} for a Parquet write. */
   private static final String PARQUET_COMMITTER = "spark.sql.parquet.output.committer.class";
   private static final String PARQUET_DEFAULT = "org.apache.parquet.hadoop.ParquetOutputCommitter";
+  /** It only delegates to Hadoop's committer factory, and other destinations may still need it. */
+  private static final String PARQUET_BINDING =
+      "org.apache.spark.internal.io.cloud.BindingParquetOutputCommitter";
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   private IgnoredCommitters() {}
@@ -20,8 +23,8 @@ final class IgnoredCommitters {
   /** Logs one warning per committer class in the life of the JVM. */
   static void warn(Configuration conf) {
     String name = conf.getTrimmed(COMMITTER, "");
-    if (name.isEmpty() || name.equals(PARQUET_DEFAULT) || name.startsWith("io.commitbridge.Bridge")
-        || !WARNED.add(name)) {
+    if (name.isEmpty() || name.equals(PARQUET_DEFAULT) || name.equals(PARQUET_BINDING)
+        || name.startsWith("io.commitbridge.Bridge") || !WARNED.add(name)) {
       return;
     }
     String key = name.equals(conf.getTrimmed(PARQUET_COMMITTER)) ? PARQUET_COMMITTER : COMMITTER;

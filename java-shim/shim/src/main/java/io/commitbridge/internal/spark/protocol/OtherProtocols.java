@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.protocol;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.committer.Route;
 import io.commitbridge.internal.engine.Undeclared;
+import io.commitbridge.internal.spark.setup.S3aProtocol;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -21,8 +22,6 @@ import org.apache.spark.internal.io.FileCommitProtocol;
 public final class OtherProtocols {
   static final String SPARKS =
       "org.apache.spark.sql.execution.datasources.SQLHadoopMapReduceCommitProtocol";
-  /** In the jar spark-hadoop-cloud. Writes where any committer of Hadoop's says. */
-  static final String HADOOP_CLOUDS = "org.apache.spark.internal.io.cloud.PathOutputCommitProtocol";
 
   private OtherProtocols() {}
 
@@ -35,7 +34,7 @@ public final class OtherProtocols {
     Undeclared.run(() -> Route.checkUnbridged(new Path(path), conf));
     String named = conf.getTrimmed(ConfKeys.SPARK_OTHER_PROTOCOL, "");
     String name = !named.isEmpty() ? named
-        : bypassesCommitter(new Path(path), conf) ? HADOOP_CLOUDS : SPARKS;
+        : bypassesCommitter(new Path(path), conf) ? S3aProtocol.CLASS : SPARKS;
     try {
       return (FileCommitProtocol) conf.getClassByName(name)
           .getConstructor(String.class, String.class, boolean.class)
@@ -55,7 +54,7 @@ public final class OtherProtocols {
     PathOutputCommitterFactory factory =
         PathOutputCommitterFactory.getCommitterFactory(path, conf);
     if (factory instanceof FileOutputCommitterFactory
-        || conf.getClassByNameOrNull(HADOOP_CLOUDS) == null) {
+        || conf.getClassByNameOrNull(S3aProtocol.CLASS) == null) {
       return false;
     }
     try {

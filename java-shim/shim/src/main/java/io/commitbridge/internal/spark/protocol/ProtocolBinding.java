@@ -27,9 +27,12 @@ final class ProtocolBinding implements RunningWrite.Binding {
   private final List<Path> replaced;
   /** Null in a task. */
   private final RunningWrite write;
+  /** Null for most writes. */
+  private final GuardedAppend guard;
 
-  private ProtocolBinding(
-      String id, RunningWrite write, String token, boolean dynamicOverwrite, List<Path> replaced) {
+  private ProtocolBinding(String id, RunningWrite write, String token, boolean dynamicOverwrite,
+      List<Path> replaced, GuardedAppend guard) {
+    this.guard = guard;
     this.write = write;
     this.id = id;
     this.token = token;
@@ -38,12 +41,12 @@ final class ProtocolBinding implements RunningWrite.Binding {
   }
 
   static ProtocolBinding ofDriver(
-      RunningWrite write, boolean dynamicOverwrite, List<Path> replaced) {
-    return new ProtocolBinding(write.id, write, null, dynamicOverwrite, outermost(replaced));
+      RunningWrite write, boolean dynamicOverwrite, List<Path> replaced, GuardedAppend guard) {
+    return new ProtocolBinding(write.id, write, null, dynamicOverwrite, outermost(replaced), guard);
   }
 
   static ProtocolBinding ofTask(String id, String token) {
-    return new ProtocolBinding(id, null, token, false, Collections.emptyList());
+    return new ProtocolBinding(id, null, token, false, Collections.emptyList(), null);
   }
 
   @Override
@@ -106,6 +109,8 @@ final class ProtocolBinding implements RunningWrite.Binding {
       for (Path path : replaced) {
         options.addConflictPaths(path.toString());
       }
+    } else if (guard != null) {
+      guard.apply(options);
     }
   }
 

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 public final class SparkSettings {
   static final String PROTOCOL = "spark.sql.sources.commitProtocolClass";
+  static final String BRIDGE_PROTOCOL = "io.commitbridge.spark.BridgeCommitProtocol";
+  /** Set if the application has the plugin. */
+  public static final String PLUGIN = "spark.commitbridge.internal.plugin";
   static final String COMMITTER = "spark.sql.sources.outputCommitterClass";
   static final String PARQUET = "spark.sql.parquet.output.committer.class";
   static final String FACTORY = "spark.hadoop.mapreduce.outputcommitter.factory.";
@@ -33,8 +36,6 @@ public final class SparkSettings {
   private static final String OURS = "io.commitbridge.";
   private static final String OTHERWISE = ". To let such writes bypass Commitbridge, set"
       + " spark.hadoop." + ConfKeys.SPARK_CHECK + "=warn";
-  private static final String REMEDY = " Set " + PROTOCOL
-      + "=io.commitbridge.spark.BridgeCommitProtocol, which covers every format" + OTHERWISE;
 
   private final UnaryOperator<String> conf;
 
@@ -64,7 +65,10 @@ public final class SparkSettings {
     if (!before.isEmpty() && conf.apply(other).trim().isEmpty()) {
       keys.put(other, before);
     }
-    keys.put(PROTOCOL, "io.commitbridge.spark.BridgeCommitProtocol");
+    if (before.equals(S3aProtocol.CLASS)) {
+      keys.put(S3aProtocol.DISPLACED, "application");
+    }
+    keys.put(PROTOCOL, BRIDGE_PROTOCOL);
     return keys;
   }
 
@@ -124,10 +128,17 @@ public final class SparkSettings {
       return start + PROTOCOL + " is " + conf.apply(PROTOCOL) + ", which ignores " + COMMITTER
           + " and " + PARQUET + " and takes its committer from "
           + missed.stream().map(this::factory).distinct().collect(Collectors.joining(", ")) + "."
-          + REMEDY;
+          + remedy();
     }
     String committer = isParquet ? PARQUET : COMMITTER;
-    return start + committer + " is " + shown(committer) + "." + REMEDY;
+    return start + committer + " is " + shown(committer) + "." + remedy();
+  }
+
+  private String remedy() {
+    return (conf.apply(PLUGIN).isEmpty()
+        ? " Set " + PROTOCOL + "=" + BRIDGE_PROTOCOL + ", which covers every format"
+        : " The program sets " + PROTOCOL + " in its session, which overrides the plugin and"
+            + " --conf. Set it to " + BRIDGE_PROTOCOL + " there") + OTHERWISE;
   }
 
   /** Whether {@link #STREAMING} was left out where other writes go through Commitbridge. */

@@ -9,6 +9,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.spark.hive.HiveStaging;
+import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.spark.BridgeCommitProtocol;
 import io.commitbridge.testing.LoggedLines;
 import java.io.IOException;
@@ -71,7 +72,7 @@ class OtherProtocolsTest {
   @Test
   void committersThatSparksOwnWouldBypassGoToHadoopClouds() {
     conf.set(FACTORY + "abfs", ManifestLikeFactory.class.getName());
-    assertEquals(OtherProtocols.HADOOP_CLOUDS, chosenFor("abfs://c@a/t"));
+    assertEquals(S3aProtocol.CLASS, chosenFor("abfs://c@a/t"));
     assertEquals(OtherProtocols.SPARKS, chosenFor("hdfs://n/t"));
   }
 
@@ -83,8 +84,8 @@ class OtherProtocolsTest {
 
   @Test
   void aNamedProtocolIsTaken() {
-    conf.set(ConfKeys.SPARK_OTHER_PROTOCOL, OtherProtocols.HADOOP_CLOUDS);
-    assertEquals(OtherProtocols.HADOOP_CLOUDS, chosenFor("hdfs://n/t"));
+    conf.set(ConfKeys.SPARK_OTHER_PROTOCOL, S3aProtocol.CLASS);
+    assertEquals(S3aProtocol.CLASS, chosenFor("hdfs://n/t"));
   }
 
   @Test
