@@ -13,12 +13,11 @@ import { pipVersions } from './versions.js';
 
 const jar = 'target/commitbridge-plugin.jar';
 
-/** The spark-hadoop-cloud version to use if Maven has none for the exact Spark version. */
-const nearestHadoopCloud: Record<string, string> = { '4.2.0': '4.2.1' };
-
+/** A job that names its committer in code, logs only warnings, and overwrites its own input. */
 const rewrite = `
 from pyspark.sql import SparkSession
-spark = SparkSession.builder.getOrCreate()
+spark = SparkSession.builder.config(map=${JSON.stringify(magicCommitter)}).getOrCreate()
+spark.sparkContext.setLogLevel("WARN")
 spark.read.parquet("s3a://my-bucket/pilot").write.mode("overwrite").partitionBy("day").parquet("s3a://my-bucket/pilot")`;
 
 it.each(pipVersions())(
@@ -34,7 +33,8 @@ it.each(pipVersions())(
     onTestFinished(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
     const terminal = await openTerminal(version, server, directory);
 
-    for (const step of stepsOf(await readFile(join(repoRoot, 'docs/tasks/migrating.md'), 'utf8'))) {
+    const steps = stepsOf(await readFile(join(repoRoot, 'docs/tasks/migrating.md'), 'utf8'));
+    for (const step of steps) {
       if (step.do === 'save') await writeFile(join(directory, step.file), step.text);
       else if (step.do === 'run') expect(await terminal.run(step.text)).toMatch(outputPattern(step.output));
       else {
@@ -48,16 +48,23 @@ it.each(pipVersions())(
     expect(await bucket.parquetRows('pilot/')).toMatchObject({ rows: 210 });
     expect(await bucket.listUploads()).toEqual([]);
 
-    // The manual warns that this job needs Commitbridge.
-    await writeFile(join(directory, 'rewrite.py'), rewrite);
-    await terminal.run('! spark-submit --master local rewrite.py 2> magic.log');
+    expect(await readFile(join(directory, 'driver.log'), 'utf8')).not.toMatch(/WARN.*[Cc]ommitbridge/);
+
+    // The same commands pilot another job, show its commit, and find that it needs Commitbridge.
+    await writeFile(join(directory, 'pilot.py'), rewrite);
+    const commands = steps.filter(({ do: action, text }) => action === 'run' && text.includes('driver.log'));
+    const printed = [];
+    for (const { text } of commands) printed.push(await terminal.run(text));
+    expect(printed).toEqual(['', '1\n', expect.stringMatching(/Job committed.* checked=[1-9]/)]);
+    expect(await bucket.parquetRows('pilot/')).toMatchObject({ rows: 210 });
+
+    await terminal.run('! spark-submit --master local pilot.py 2> magic.log');
     expect(await bucket.parquetRows('pilot/')).toMatchObject({ rows: 0 });
   },
 );
 
 /** Opens a terminal whose Spark uses the magic committer, and starts its executor in another process. */
 async function openTerminal(version: PipSparkVersion, store: S3Access, cwd: string): Promise<Terminal> {
-  const hadoopCloud = { ...version, spark: nearestHadoopCloud[version.spark] ?? version.spark };
   const conf = {
     ...s3aConf(store),
     ...magicCommitter,
@@ -65,11 +72,10 @@ async function openTerminal(version: PipSparkVersion, store: S3Access, cwd: stri
     'spark.driver.host': '127.0.0.1',
     'spark.driver.extraJavaOptions': smallJvm.join(' '),
     'spark.executor.extraJavaOptions': smallJvm.join(' '),
-    'spark.log.level': 'INFO',
     'spark.ui.enabled': 'false',
     'spark.sql.shuffle.partitions': '1',
   };
-  const spark = await PipSpark.create(version, conf, [await installHadoopCloudJar(hadoopCloud)]);
+  const spark = await PipSpark.create(version, conf, [await installHadoopCloudJar(version)]);
   onTestFinished(() => spark.remove());
   const inherited = Object.keys(process.env).filter((name) => /^(AWS|COMMITBRIDGE)_/.test(name));
   const terminal = await Terminal.open(cwd, {

@@ -20,15 +20,15 @@ export function stepsOf(markdown: string): Step[] {
 }
 
 function stepsOfBlock(language: string, text: string): Step[] {
+  const file = /^# (\w+\.(?:py|properties))\n/.exec(text)?.[1];
+  if (file !== undefined) return [{ do: 'save', text, file }];
   switch (language) {
     case 'sh':
       return [{ do: 'build', text }];
     case 'properties':
       return [{ do: 'configure', text }];
-    case 'python': {
-      const file = /^# (\w+\.py)\n/.exec(text)?.[1];
-      return [file === undefined ? { do: 'paste', text } : { do: 'save', text, file }];
-    }
+    case 'python':
+      return [{ do: 'paste', text }];
     case 'console':
       return Array.from(text.matchAll(/^\$ (.*)\n((?:[^$].*\n)*)/gm), ([, command = '', output = '']) => ({
         do: 'run',
