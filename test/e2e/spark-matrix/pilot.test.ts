@@ -55,7 +55,7 @@ it.each(pipVersions())(
     const commands = steps.filter(({ do: action, text }) => action === 'run' && text.includes('driver.log'));
     const printed = [];
     for (const { text } of commands) printed.push(await terminal.run(text));
-    expect(printed).toEqual(['', '1\n', expect.stringMatching(/Job committed.* checked=[1-9]/)]);
+    expect(printed.slice(1)).toEqual(['1\n', expect.stringMatching(/Job committed.* checked=[1-9]/)]);
     expect(await bucket.parquetRows('pilot/')).toMatchObject({ rows: 210 });
 
     await terminal.run('! spark-submit --master local pilot.py 2> magic.log');

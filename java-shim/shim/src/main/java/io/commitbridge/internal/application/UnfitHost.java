@@ -32,8 +32,8 @@ final class UnfitHost {
   }
 
   static IOException unsupported(String platform) {
-    return refusal("a jar has the daemon only for Linux on amd64 or arm64, and the driver's host is "
-        + platform + ". Instead, " + OTHER_DAEMON, null);
+    return refusal("a jar has the daemon only for Linux on amd64 or arm64, and the driver's host"
+        + " is " + platform + ". Instead, " + OTHER_DAEMON, null);
   }
 
   static IOException otherProcessor(String ofJar, String ofHost) {

@@ -209,7 +209,7 @@ public final class GuardedRules {
     private List<SparkPlan> plan(LogicalPlan plan) throws IOException {
       DropStatements.record(plan);
       if (SparkCommand.FILE_WRITE.is(plan)) {
-        // Another thread's getOrCreate may have set the key again while earlier stages were running.
+        // Another thread's getOrCreate may have set the key again during earlier stages.
         S3aProtocol.displace(session);
         LogicalPlan write = adjusted(plan);
         return write == plan

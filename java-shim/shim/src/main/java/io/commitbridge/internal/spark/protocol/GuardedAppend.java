@@ -100,7 +100,7 @@ final class GuardedAppend {
         + (coversPartitions ? "a partition that it writes" : "the directory") + " has data already."
         + " The job sets " + committer + ", under which it would "
         + (committer.replaces() ? "delete that data" : "fail too") + ". " + howToReplace()
-        + (coversPartitions ? ". Do not set " + key + "=replace, which replaces all partitions" : "")
+        + (coversPartitions ? ". Do not set " + key + "=replace, which replaces the table" : "")
         + ". If the job is meant to append, "
         + (isTable ? "run SET `" + key + "`=append before this write, and RESET that key after it"
             : "add .option(\"" + key + "\", \"append\") to this write"), error);
