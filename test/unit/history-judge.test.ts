@@ -239,6 +239,12 @@ describe('a key whose rows have changed', () => {
     expect(await verdictOf(history, warning)).toBe('admitted: Changed rows');
   });
 
+  it('must warn after a full refresh that has run twice with the same rows', async () => {
+    const twice = historyOf([truncate, load], [refresh, refresh, load]);
+    expect(await verdictOf(twice, warning)).toBe('admitted: Changed rows');
+    expect(await verdictOf(twice, silent, among([silent]))).toBe('fault: surplus rows');
+  });
+
   it('must be refused if another session has created the table anew, and only then', async () => {
     const onServer = { ...history, isServer: true };
     expect(await verdictOf(onServer, warning)).toBe('fault: surplus rows');

@@ -254,8 +254,10 @@ export const wrongRows: Record<string, Exception> = {
     applies(incident) {
       const { past, now, missing, surplus } = incident;
       const steps = past.map(({ step }) => step);
+      // The rows of a full refresh that runs twice do not change, so no release is asked about its silence.
+      const isWarned = incident.warnings.some((warning) => warning.includes('twice'));
       const hasDoubled = ({ step }: Event): boolean =>
-        hasChangedRows(step, steps) && idsOf(step).some((id) => surplus.includes(id));
+        (isWarned || hasChangedRows(step, steps)) && idsOf(step).some((id) => surplus.includes(id));
       return (
         // An unseen deletion may have taken the key's other rows too.
         (hasChangedRows(now.step, steps) &&
