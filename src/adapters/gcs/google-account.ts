@@ -1,4 +1,4 @@
-import { Compute, GoogleAuth, Impersonated } from 'google-auth-library';
+import { Compute, gcpMetadata, GoogleAuth, Impersonated } from 'google-auth-library';
 import { presignPrice, storeKey } from '../../core/text/advice.js';
 import { msg, type Text } from '../../core/text/message.js';
 import type { Clock } from '../../ports/clock.js';
@@ -68,6 +68,8 @@ export class GoogleAccount {
   forget(): void {
     this.#auth = undefined;
     this.#signer = undefined;
+    // The library would otherwise remember for the whole process that the metadata server once failed.
+    gcpMetadata.resetIsAvailableCache();
   }
 
   async #ask<T>(what: Text, use: (auth: GoogleAuth) => Promise<T>): Promise<T> {

@@ -25,6 +25,20 @@ it.each(sources)('a refusal of $name is no denial of the store', async ({ open }
   expect(error).toMatchObject({ kind: 'no-credentials', isAnswer: false });
 });
 
+it.each(sources)('after a refusal of $name, a later request gets credentials', async ({ open, respond }) => {
+  let isRefusing = true;
+  const { endpoint, stop } = await startScriptedServer((request) =>
+    isRefusing
+      ? { status: 403, body: '{}' }
+      : { status: 200, headers: { 'metadata-flavor': 'Google' }, body: respond(request) },
+  );
+  const store = open(endpoint, clock);
+  onTestFinished(() => store.close().then(stop));
+  await expect(store.preparePut(object, {}, 30)).rejects.toMatchObject({ kind: 'no-credentials' });
+  isRefusing = false;
+  await expect(store.preparePut(object, {}, 30)).resolves.toHaveProperty('request.url');
+});
+
 it.each([
   [403, 'AccessDenied', 'Not authorized to perform sts:AssumeRoleWithWebIdentity'],
   [400, 'InvalidIdentityToken', 'No OpenIDConnect provider found in your account'],
