@@ -12,10 +12,10 @@ import io.commitbridge.proto.v1.SignPartsRequest;
 import io.commitbridge.testing.Await;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -154,23 +154,32 @@ class ParallelPartsTest extends UploadFixture {
   private List<Integer> mebibytesInFlight(int atLeast) throws Exception {
     int start = 2 * (int) daemon.partBytes;
     byte[] content = bytes(start + (atLeast + 1) * (int) daemon.partBytes + 1);
-    List<String> held = new ArrayList<>();
     Path path = new Path(work, "x");
-    try (OutputStream out = fileSystem(path).create(path, () -> {
-      if (store.gate != null && held.isEmpty()) {
-        store.awaitPuts(2 + atLeast);
-        store.puts.stream().skip(2).forEach(held::add);
-        store.gate.release(1_000);
-      }
-    })) {
+    List<Integer> held;
+    try (OutputStream out = fileSystem(path).create(path)) {
       out.write(content, 0, start);
       Await.until(() -> BufferSpace.reserved() == 0);
       store.gate = new Semaphore(0);
-      out.write(content, start, content.length - start);
+      FutureTask<Void> writing = new FutureTask<>(() -> {
+        out.write(content, start, content.length - start);
+        return null;
+      });
+      Thread writer = new Thread(writing);
+      writer.start();
+      Await.until(() -> store.puts.size() >= 2 + atLeast && waitsForUploads(writer));
+      held = store.puts.stream().skip(2)
+          .map(put -> Integer.parseInt(put.replaceAll(".* ", "")) / MIB)
+          .collect(Collectors.toList());
+      store.gate.release(1_000);
+      writing.get();
     }
     committed();
     assertArrayEquals(content, store.bytes("u1"));
-    return held.stream().map(put -> Integer.parseInt(put.replaceAll(".* ", "")) / MIB)
-        .collect(Collectors.toList());
+    return held;
+  }
+
+  private static boolean waitsForUploads(Thread writer) {
+    return Arrays.stream(writer.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("waitFor"));
   }
 }
