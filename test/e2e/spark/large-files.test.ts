@@ -68,7 +68,7 @@ it('a Parquet file of 1 GiB has the rows of its query, although parts in its mid
   expect(faults.map(({ applied }) => applied)).toEqual([1, 1, 1]);
   const [file] = await reader.listObjects('huge/part-');
   const parts = Math.ceil(file!.sizeBytes / (8 * mebibyte));
-  expect(observer.select({ kind: 'part', key: /^huge\// })).toHaveLength(parts + faults.length);
+  expect(observer.select({ kind: 'part', key: file!.key })).toHaveLength(parts + faults.length);
 });
 
 it('two tasks write 32 MiB each over a shared link of 10 Mbit/s', async () => {
