@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os';
+import { lastRelease } from '../../test/support/daemon/releases.js';
 
 export interface Entry {
   readonly title: string;
@@ -11,15 +11,28 @@ export const entries: Readonly<Record<string, Entry>> = {
   spark: {
     title: 'Spark jobs',
     benchmark: 'spark',
-    args: '--peers partitioned,magic,foc_v1 --latency-ms 100 --rounds 3',
+    args: '--shapes table,overwrite,sizable,large,huge,tiny',
   },
-  'spark-slots': {
-    title: 'Spark jobs with four task slots per core',
+  'spark-release': {
+    title: 'Spark jobs, compared with 0.3.0',
     benchmark: 'spark',
-    args: `--peers partitioned,magic --latency-ms 100 --rounds 3 --slots ${4 * availableParallelism()}`,
+    args: `--peers= --release ${lastRelease} --store s3,oss --shapes table,medium,sizable,large,huge,tiny,small`,
   },
-  mapreduce: { title: 'MapReduce jobs', benchmark: 'mapreduce', args: '' },
-  first: { title: 'The first job of a new process', benchmark: 'first', args: '--rounds 2' },
+  mapreduce: {
+    title: 'MapReduce jobs',
+    benchmark: 'mapreduce',
+    args: '--s3-peers magic,foc_v2 --oss-peers foc_v2',
+  },
+  'first-large': {
+    title: 'Large files from Python and publish',
+    benchmark: 'first',
+    args: `--jobs python-large,publish-http,publish-https --writers 2 --release ${lastRelease} --release-stores unlimited`,
+  },
+  first: {
+    title: 'The first job of a new process',
+    benchmark: 'first',
+    args: '--jobs python-many,python-one,publish-many,publish-one,spark',
+  },
   polars: {
     title: 'A Polars sink',
     benchmark: 'polars',
@@ -40,9 +53,14 @@ export const entries: Readonly<Record<string, Entry>> = {
   rewrite: { title: 'An overwrite that has read its table', benchmark: 'rewrite', args: '' },
   jobs: { title: 'Simultaneous jobs on one table', benchmark: 'jobs', args: '--rounds 5' },
   data: {
-    title: 'CPU time per gigabyte (10⁹ bytes)',
+    title: 'Throughput and CPU time per gigabyte (10⁹ bytes)',
     benchmark: 'data',
-    args: '--rounds 3 --planes direct,direct_unchecked,s3a,stream,disk',
+    args: '--writers 4 --planes direct,s3a,stream,disk',
+  },
+  tasks: {
+    title: 'One daemon for 2,000 tasks at once',
+    benchmark: 'tasks',
+    args: `--release ${lastRelease}`,
   },
   scale: { title: 'A commit at S3’s rate limits', benchmark: 'scale', args: '--files 30000' },
 };
