@@ -1,5 +1,5 @@
 import { probeIn } from '../adapters/probe/probe-key.js';
-import { allEnded, otherEtag } from '../adapters/probe/trial.js';
+import { allEnded, otherEtag, Trial } from '../adapters/probe/trial.js';
 import { rejectsKeys } from '../adapters/rest/rest-errors.js';
 import { isRefusal } from '../app/support/refusals.js';
 import type { RootConfig } from '../config/config.js';
@@ -148,7 +148,7 @@ async function mayWrite({ store, isReadOnly, call }: Search, staging: StoreUri):
 async function probe({ store, random, isReadOnly, call }: Search, staging: StoreUri): Promise<boolean> {
   const object = probeIn(staging, random);
   if (isReadOnly) {
-    await store.head(object, call);
+    await new Trial(store, object, call).head();
     return true;
   }
   await store.put(object, new Uint8Array(), {}, call).catch(async (error: unknown) => {

@@ -72,8 +72,16 @@ export class Trial {
     return sibling;
   }
 
+  /**
+   * The response to a HEAD has no body, so a key that the store does not know yet looks like a policy's
+   * denial. Such a denial counts only if the store repeats it.
+   */
   head(): Promise<ObjectHead | undefined> {
-    return this.store.head(this.object, this.call);
+    const send = (): Promise<ObjectHead | undefined> => this.store.head(this.object, this.call);
+    return send().catch((error: unknown) => {
+      if (!isStoreError(error, 'access-denied') || error.details.code !== undefined) throw error;
+      return send();
+    });
   }
 
   put(body: Uint8Array = text, options: PutOptions = {}): Promise<PutResult> {

@@ -75,9 +75,7 @@ export class FickleCloud {
     if (body === undefined) return;
     const target = path === '/' ? 'fetch' : 'request';
     const at = this.counts[target]++;
-    const due = this.#fault?.target === target && this.#fault.at === at ? this.#fault.how : undefined;
-    // The response to a HEAD has no body. A 403 would be the store's plain denial, which the probe must believe.
-    const how = due === 'InvalidAccessKeyId' && method === 'HEAD' ? 'SlowDown' : due;
+    const how = this.#fault?.target === target && this.#fault.at === at ? this.#fault.how : undefined;
     if (how === 'reset') incoming.socket.resetAndDestroy();
     else if (how !== undefined && how !== 'lost response') {
       const error = `<Error><Code>${how}</Code><Message>a passing fault</Message></Error>`;
