@@ -1,5 +1,5 @@
 import type { Sink } from '../lib/sink.js';
-import type { Build } from './builds.js';
+import type { Build } from '../lib/builds.js';
 
 export const bucket = 'bench';
 

@@ -7,7 +7,7 @@ import { median, report, say, withSpread } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
 import { defaultProfile, noDelay, profileOf } from '../lib/store-profiles.js';
 import { drawPhase } from '../lib/timeline.js';
-import { releaseAt, thisCheckout } from './builds.js';
+import { releaseAt, thisCheckout } from '../lib/builds.js';
 import { bucket, type Job, type Usage, type Writer } from './job.js';
 import { publishJob } from './publish.js';
 import { pythonJob } from './python.js';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { installVenv, repoRoot } from '../../test/support/servers/index.js';
-import { thisCheckout } from '../first/builds.js';
+import { thisCheckout } from '../lib/builds.js';
 import { bucket } from '../first/job.js';
 import { runProcess } from '../first/new-process.js';
 import { options } from '../lib/options.js';

@@ -41,10 +41,11 @@ export class Application {
 
   static async start(
     store: Store,
-    { main, jar }: Build,
+    build: Build,
     slots: number,
     nodeArgs: readonly string[],
   ): Promise<Application> {
+    const [main, jar] = [await build.main(), await build.jar()];
     // The long health interval keeps the daemon's own requests out of the counts of the other committers.
     const daemon = await Daemon.serve(
       { ...store.daemonConf, health: { interval: '1h' } },

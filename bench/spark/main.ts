@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { benchSpark } from '../lib/bench-spark.js';
-import { buildOf, thisCheckout } from '../lib/builds.js';
+import { releaseAt, thisCheckout } from '../lib/builds.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { options } from '../lib/options.js';
 import { printJson, report, say } from '../lib/report.js';
@@ -47,7 +47,7 @@ const method = {
   committers: Object.fromEntries([ours, ...peers].map((name) => [name, committerOf(name)])),
 };
 const builds = new Map([[ours, thisCheckout]]);
-if (chosen.release !== '') builds.set(release, await buildOf(chosen.release));
+if (chosen.release !== '') builds.set(release, releaseAt(chosen.release));
 
 const store = isSimulated ? await SimulatedStore.start() : await OwnBucket.below(chosen.bucket);
 const applications = new Map<string, Application>();
