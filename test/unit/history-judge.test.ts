@@ -245,10 +245,10 @@ describe('a key whose rows have changed', () => {
     expect(await verdictOf(twice, silent, among([silent]))).toBe('fault: surplus rows');
   });
 
-  it('must be refused if another session has created the table anew, and only then', async () => {
+  it('must be refused if another session has recreated the table, and only then', async () => {
     const onServer = { ...history, isServer: true };
     expect(await verdictOf(onServer, warning)).toBe('fault: surplus rows');
-    expect(await verdictOf(onServer, refusing)).toBe('refused: Table created anew');
+    expect(await verdictOf(onServer, refusing)).toBe('refused: Recreated table');
     expect(await verdictOf(history, refusing)).toMatch(/^fault/);
   });
 

@@ -169,8 +169,8 @@ export const listedRefusals: Record<string, Exception> = {
 
 /** The programs that only 0.3.0 runs correctly. Every other refusal must be one that 0.3.0 has too. */
 export const newRefusals: Record<string, Exception> = {
-  'Table created anew': {
-    manual: [upgrading, '**Table created anew**'],
+  'Recreated table': {
+    manual: [upgrading, '**Recreated table**'],
     applies: inDoubtAfterRefill(isCreatedByOtherSession),
   },
 };

@@ -69,7 +69,7 @@ public final class DaemonCommitter extends OutputCommitter {
   private byte[] pendingset = {};
   /** The answer that the tasks of Spark's commit protocol share, or null. */
   private TaskSetups.Answer sharedSetup;
-  /** What the last commitTask committed; null after the attempt began anew or was aborted. */
+  /** What the last commitTask committed; null after the attempt was restarted or aborted. */
   private WorkPath committedTask;
 
   /** @param isOldApi whether a task may choose its work directory, as in the mapred API */

@@ -146,8 +146,8 @@ public final class Channels {
   }
 
   /**
-   * Opens the channels anew where the TLS files changed, which gRPC reads only once. Here and not
-   * with the lease, so that a call that is being repeated gets the new ones too.
+   * Reopens the channels if the TLS files have changed, because gRPC reads them only once. This
+   * is not done when a lease is taken, because a call that is being retried needs new channels too.
    */
   private synchronized List<ManagedChannel> upToDate() {
     if (!settings.tls || Retry.nowMs() - lookedMs < LOOK_MS) {

@@ -101,7 +101,7 @@ final class SessionWrite implements Rerun {
             ConfKeys.KEEP_NEW_FILES, destination);
       } else {
         OverwriteCheck.skip(statement.execution(), destination, conf, defersDeletions
-            ? "saveAsTable creates the table anew" : KeepNewFiles.NEEDS_PROTOCOL);
+            ? "saveAsTable recreates the table" : KeepNewFiles.NEEDS_PROTOCOL);
       }
       return null;
     }

@@ -154,7 +154,7 @@ final class PartUploader {
             + " daemon can reach it, set " + ConfKeys.DATA_PLANE + "=stream");
       }
       pause(Math.min(left, Retry.delayMs(failures)));
-      // A store that refuses early cuts the connection, and its 403 is lost: sign anew after that.
+      // A store that refuses early cuts the connection, and its 403 is lost, so sign again.
       signed = answer.status < 0 && failures > 1
           ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
     }

@@ -37,7 +37,7 @@ public final class Deletion {
   WeakReference<Object> writer;
   /** The key of that first write, or null. Its session may refill in several writes with it. */
   String writersKey;
-  /** The session of a write with a repeated key that has created the table anew, or null. */
+  /** The session of a write with a repeated key that has recreated the table, or null. */
   WeakReference<Object> creator;
   /** The last time that a refill got rows which may be copies of the deleted rows. */
   long doubtNanos = Origins.NEVER;
