@@ -165,8 +165,8 @@ public final class ConfKeys {
   public static final String RPC_RETRY_TIMEOUT_DEFAULT = "120s";
 
   /**
-   * How long commitJob, and abortJob, may take with all their tries. It's for a commit under way:
-   * where no daemon answers, {@link #RPC_RETRY_TIMEOUT} holds for them too. Default
+   * The total time limit for commitJob and abortJob, including retries. It limits a commit in
+   * progress. If no daemon responds, {@link #RPC_RETRY_TIMEOUT} applies to these calls too. Default
    * {@value #COMMIT_JOB_TIMEOUT_DEFAULT}.
    */
   public static final String COMMIT_JOB_TIMEOUT = "commitbridge.commit-job.timeout";

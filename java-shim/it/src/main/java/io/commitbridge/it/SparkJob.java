@@ -90,7 +90,7 @@ public final class SparkJob {
       }
       runStep(session, step, result);
       ok = true;
-    } catch (Throwable e) { // also a class that isn't found: whoever waits for the step must hear of it
+    } catch (Throwable e) { // The waiting test must also learn of a missing class.
       e.printStackTrace();
       result.put("error", messages(e)).put("error_class", e.getClass().getName());
     }

@@ -163,7 +163,7 @@ public final class Channels {
         List<ManagedChannel> old = channels;
         channels = open();
         tlsFiles = found;
-        // Calls under way end there. One that was just about to start fails, and is repeated.
+        // Calls in flight finish on the old channels. One that is about to start fails and retries.
         old.forEach(ManagedChannel::shutdown);
       } catch (IOException e) {
         LOG.warn("Could not load the new TLS certificates, so the previous ones are still used:"

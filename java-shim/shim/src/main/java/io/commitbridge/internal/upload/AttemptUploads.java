@@ -14,12 +14,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the files of one task attempt have under way to the store. A file hands its bytes over and its
- * writer goes on, to the next file too. Where the attempt has as much under way as it may, the
- * writer waits: a slow store slows it down and doesn't fill the heap.
+ * The uploads that one task attempt has in flight. A file submits its bytes, and its writer
+ * continues, even with the next file. If the attempt has reached its limit of uploads in flight,
+ * the writer waits. A slow store therefore slows the writer down and does not fill the heap.
  *
- * <p>A failure stays with its file, which then fails commitTask. Who hands something over before
- * that is told, so that a task doesn't go on for nothing.
+ * <p>A failure stays with its file, which then fails commitTask. A writer that submits bytes
+ * before then gets the failure too, so that the task does not continue in vain.
  */
 final class AttemptUploads {
   /** A larger part counts as several. */
@@ -133,14 +133,14 @@ final class AttemptUploads {
     }
   }
 
-  /** Waits until nothing is under way; says what failed as soon as that's known. */
+  /** Waits until no upload is in flight, and throws as soon as one has failed. */
   void await(Progress progress) throws IOException {
     acquire(ALL, progress, "Waiting for uploads");
     permits.release(ALL);
     requireNotFailed();
   }
 
-  /** Waits for what was stopped: an OpenFile under way has an upload to name. */
+  /** Waits for stopped uploads, because an OpenFile in flight still returns an upload to abort. */
   void awaitStopped() {
     opens.somebodyWaits();
     try {

@@ -31,7 +31,7 @@ final class OutputFile {
   private PendingFile pending;
   private List<UploadedPart> parts = new ArrayList<>();
   /** Uploads that were begun and aren't done. */
-  private int underWay;
+  private int inFlight;
   private boolean open = true;
   private ClosedFile whole;
   private volatile IOException failure;
@@ -64,13 +64,13 @@ final class OutputFile {
 
   /** Some of its bytes are on their way; without {@link #stored} it never becomes whole. */
   synchronized void begun() {
-    underWay++;
+    inFlight++;
   }
 
   /** What was begun is at the store. */
   synchronized void stored(List<UploadedPart> some) {
     parts.addAll(some);
-    underWay--;
+    inFlight--;
     completeIfWhole();
   }
 
@@ -82,7 +82,7 @@ final class OutputFile {
 
   private void completeIfWhole() {
     // The writer may close an empty file inline before the thread that opened its upload gets here.
-    if (!open && underWay == 0 && !stopped && whole == null) {
+    if (!open && inFlight == 0 && !stopped && whole == null) {
       parts.sort(Comparator.comparingInt(UploadedPart::getPartNumber));
       whole = ClosedFile.newBuilder().setPending(pending).addAllParts(parts).build();
       // An attempt may have many files, and each waits for commitTask.
@@ -142,7 +142,7 @@ final class OutputFile {
   }
 
   synchronized boolean isUploading() {
-    return underWay > 0;
+    return inFlight > 0;
   }
 
   boolean isStopped() {
@@ -174,7 +174,7 @@ final class OutputFile {
     return createdAt;
   }
 
-  /** For commitTask, when nothing is under way any more. */
+  /** Called by commitTask, once no upload is in flight. */
   synchronized ClosedFile toClosedFile() throws IOException {
     requireNotFailed();
     if (whole == null) {
@@ -185,7 +185,7 @@ final class OutputFile {
     return whole;
   }
 
-  /** Breaks off what is under way, for good. */
+  /** Cancels the uploads in flight. The file cannot be resumed. */
   void stop() {
     PartUploader sender;
     synchronized (this) {

@@ -125,7 +125,7 @@ final class PartPut {
     }
   }
 
-  /** Disconnects what is under way, and every later PUT. */
+  /** Disconnects the PUTs in flight, and every later one. */
   void stop() {
     stopped = true;
     for (HttpURLConnection connection : active) {

@@ -44,7 +44,7 @@ final class PartUploader {
     this.put = new PartPut(settings);
   }
 
-  /** Breaks off what is under way; nothing is sent any more. */
+  /** Cancels the uploads in flight, and sends no further part. */
   void stop() {
     put.stop();
     stopped.countDown();

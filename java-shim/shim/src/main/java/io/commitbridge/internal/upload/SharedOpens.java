@@ -37,7 +37,7 @@ final class SharedOpens {
   SharedOpens(int smallFileParallelism, long gatherMs) {
     this.gatherMs = gatherMs;
     lastFileMs = Retry.nowMs() - gatherMs;
-    // Half of what may be under way gathers, while the other half is sent.
+    // A batch has at most half of the files allowed in flight, so one fills while another is sent.
     mostFiles = Math.min(MOST_FILES, smallFileParallelism / 2);
   }
 

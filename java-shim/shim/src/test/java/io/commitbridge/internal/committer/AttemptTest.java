@@ -98,7 +98,7 @@ class AttemptTest extends Fixture {
   }
 
   @Test
-  void abortStopsUploadsThatAreUnderWay() throws Exception {
+  void abortStopsUploadsThatAreInFlight() throws Exception {
     conf.set(ConfKeys.UPLOAD_READ_TIMEOUT, "1h");
     store.gate = new Semaphore(0);
     daemon.partBytes = 1024 * 1024;

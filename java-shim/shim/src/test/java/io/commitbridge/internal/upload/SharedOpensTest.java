@@ -79,7 +79,7 @@ class SharedOpensTest extends UploadFixture {
   }
 
   @Test
-  void halfOfWhatMayBeUnderWayGoesWithoutWaitingForMore() throws Exception {
+  void aBatchIsSentAtOnceWhenItHasHalfOfTheLimit() throws Exception {
     closeAll("a", "b", "c", "d");
     awaitGiven(4);
     assertCalls("abcd", "abcd");

@@ -119,7 +119,7 @@ class UploadTest extends UploadFixture {
   }
 
   @Test
-  void writerWaitsWhereAsMuchIsUnderWayAsMayBe() throws Exception {
+  void writerWaitsAtTheLimitOfUploadsInFlight() throws Exception {
     daemon.partBytes = MIB;
     reopen(ConfKeys.UPLOAD_PARALLELISM, "2");
     store.gate = new Semaphore(0);
@@ -160,7 +160,7 @@ class UploadTest extends UploadFixture {
   }
 
   @Test
-  void filesOfAnAttemptShareWhatMayBeUnderWay() throws Exception {
+  void filesOfAnAttemptShareTheLimitOfUploadsInFlight() throws Exception {
     reopen(ConfKeys.UPLOAD_PARALLELISM, "2");
     store.gate = new Semaphore(0);
     write(work, "x0", bytes(1000));
@@ -181,19 +181,19 @@ class UploadTest extends UploadFixture {
       write(work, prefix + i, bytes(size));
     }
     Path path = new Path(work, prefix + count);
-    AtomicLong underWay = new AtomicLong();
+    AtomicLong inFlight = new AtomicLong();
     try (OutputStream out = fileSystem(path).create(path, waiting(() -> {
       store.awaitPuts(before + count);
-      underWay.compareAndSet(0, store.inFlight.get());
+      inFlight.compareAndSet(0, store.inFlight.get());
     }))) {
       out.write(bytes(size));
     }
-    assertEquals(count, underWay.get());
+    assertEquals(count, inFlight.get());
     assertTrue(committer(task(0, 0)).needsTaskCommit(waitingTask()));
   }
 
   @Test
-  void moreSmallFilesThanPartsAreUnderWay() throws Exception {
+  void moreSmallFilesThanPartsAreInFlight() throws Exception {
     fill("small", 32, MIB);
     fill("larger", 4, MIB + 1);
     assertEquals(33 + 5, committedFiles().size());

@@ -26,8 +26,8 @@ public final class TableOptions {
   private TableOptions() {}
 
   /**
-   * Gives the keys of ours that come from the table the values that they have without it. For the
-   * driver, before anything else reads the configuration, which goes on to the tasks.
+   * Resets the Commitbridge keys that come from the table to the values that they have without it.
+   * The driver calls this before anything else reads the configuration, which the tasks get too.
    *
    * @param conf the write's own
    */
@@ -52,7 +52,7 @@ public final class TableOptions {
     }
   }
 
-  /** Returns the keys of ours among those stored. */
+  /** Returns the stored keys that belong to Commitbridge. */
   static List<String> ignore(
       Configuration conf, List<String> stored, UnaryOperator<String> valueWithout) {
     List<String> ignored = new ArrayList<>();

@@ -26,7 +26,7 @@ public final class SparkSettings {
   static final String FACTORY = "spark.hadoop.mapreduce.outputcommitter.factory.";
   /** Asked by Structured Streaming's file sink alone, whatever the others say. */
   public static final String STREAMING = "spark.sql.streaming.commitProtocolClass";
-  /** The class of ours for it. */
+  /** Commitbridge's protocol for that sink. */
   public static final String STREAMING_PROTOCOL =
       "io.commitbridge.spark.BridgeStreamingCommitProtocol";
   static final String ENDPOINTS = "spark.hadoop." + ConfKeys.ENDPOINTS;
@@ -171,7 +171,7 @@ public final class SparkSettings {
     return conf.apply(PROTOCOL).endsWith("PathOutputCommitProtocol");
   }
 
-  /** Whether the key names a class of ours, or one that extends it. */
+  /** Whether the key names a Commitbridge class, or one that extends it. */
   private boolean isOurs(String key) {
     String name = conf.apply(key).trim();
     if (name.startsWith(OURS)) {
@@ -189,7 +189,7 @@ public final class SparkSettings {
     }
   }
 
-  /** Whether the class is one of ours, or extends it. */
+  /** Whether the class is one of Commitbridge's, or extends one. */
   static boolean isOurs(Class<?> type) {
     Class<?> ancestor = type;
     while (ancestor != null && !ancestor.getName().startsWith(OURS)) {

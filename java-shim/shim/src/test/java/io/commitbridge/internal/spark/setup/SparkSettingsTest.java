@@ -94,7 +94,7 @@ class SparkSettingsTest {
   }
 
   @Test
-  void whatExtendsOursIsOurs() {
+  void aSubclassOfACommitbridgeClassIsAccepted() {
     class Extended extends BridgeCommitterFactory {}
 
     endpoints().set(SparkSettings.PROTOCOL, CLOUD + "PathOutputCommitProtocol")
