@@ -162,7 +162,7 @@ describe('a refusal', () => {
     expect(await verdictOf(historyOf(...runs), inDoubt(...rows))).toMatch(/^fault: KEY_IN_DOUBT/);
   });
 
-  it('is accepted after a refill with constants, but only if the driver has read the table', async () => {
+  it('is accepted after an insert of constants, but only if the driver has read the table', async () => {
     const reload: Step[] = [truncate, { do: 'append', ids: [900] }, load];
     const verdictAfter = (...steps: Step[]): Promise<string> =>
       verdictOf({ ...historyOf(reload, [...steps, ...reload]), source: 'values' }, inDoubt(900));

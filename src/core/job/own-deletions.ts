@@ -14,7 +14,7 @@ import { actionIn, type Situation } from './used-key-rules.js';
 interface DeletionFacts {
   /** The directory has a data file that the client has not written there since the deletion. */
   readonly hasOtherFiles?: boolean | undefined;
-  /** The directory has rows that the client has written without a repeated key. */
+  /** The directory has rows that the client has written without a used key. */
   readonly hasUnkeyedRefill?: boolean | undefined;
   readonly byOtherSession?: boolean | undefined;
 }

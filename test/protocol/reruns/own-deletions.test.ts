@@ -201,7 +201,7 @@ describe('a rerun whose application has examined the deleted directory', () => {
     ['a deletion of each partition', ['day=1', 'day=2'], ''],
     ['statements that its client has not reported', undefined, 'day=1'],
   ])(
-    'publishes beside an unkeyed refill and warns, if the first run followed %s',
+    'publishes and warns after a write without a key, if the first run followed %s',
     async (_name, first, name) => {
       await refillAfter(first);
       expect(await newJob().setup(keyed, report(name, unkeyed))).toMatchObject({
@@ -215,7 +215,7 @@ describe('a rerun whose application has examined the deleted directory', () => {
     ['no deletion', [], 'day=1'],
     ['the deletion of another partition', ['day=2', 'day=10'], 'day=1'],
     ['the deletion of only a part of its directories', ['day=1'], ''],
-  ])('is in doubt beside an unkeyed refill, if the first run followed %s', async (_name, first, name) => {
+  ])('is in doubt after a write without a key, if the first run followed %s', async (_name, first, name) => {
     await refillAfter(first);
     const message = /had not followed a deletion.*own-deletions=false.*forget-key/;
     await expectError(newJob().setup(keyed, report(name, unkeyed)), 'KEY_IN_DOUBT', message);

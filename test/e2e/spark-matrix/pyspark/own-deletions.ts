@@ -120,7 +120,7 @@ export function ownDeletions(notebook: Notebook): void {
       `frame.write.csv(uri(t)); spark.conf.unset("spark.sql.sources.useV1SourceList"); frame = spark.read.csv(uri(t), "id long, p int"); ${overwrite}`,
     ],
     ['another session', 'spark.newSession().range(1, 2).selectExpr("id", "1")', overwrite],
-  ])('a key is in doubt after a refill from %s', async (_name, frame, refill) => {
+  ])('a key is in doubt after the table is filled again from %s', async (_name, frame, refill) => {
     await sql(create, append);
     await notebook.run(`frame = ${frame}; ${refill}`);
     await expect(sql(append)).rejects.toThrow(inDoubt);
@@ -146,7 +146,7 @@ export function ownDeletions(notebook: Notebook): void {
     expect(await ids()).toEqual([1, 2, 3]);
   });
 
-  it('a keyed insert publishes again after a refill from a staging table, a range or no rows', async () => {
+  it('a keyed insert publishes again after a load from a staging table, a range or no rows', async () => {
     await notebook.run('spark.createDataFrame([(2, 2)], "id long, p int").write.saveAsTable(t + "_source")');
     await sql(create, 'truncate table {t}', append);
     await notebook.run('spark.table(t).collect()');
@@ -221,7 +221,7 @@ export function ownDeletions(notebook: Notebook): void {
     ]);
   });
 
-  it('an overwrite whose only file has no rows is no refill', async () => {
+  it('an overwrite whose only file has no rows leaves the directory empty', async () => {
     await sql(
       create.replace('csv', 'parquet'),
       append,

@@ -37,11 +37,11 @@ public final class Deletion {
   WeakReference<Object> writer;
   /** The key of that first write, or null. Its session may refill in several writes with it. */
   String writersKey;
-  /** The session of a write with a repeated key that has recreated the table, or null. */
+  /** The session of a write with a used key that has recreated the table, or null. */
   WeakReference<Object> creator;
   /** The last time that a refill got rows which may be copies of the deleted rows. */
   long doubtNanos = Origins.NEVER;
-  /** Whether a write without a repeated key has brought rows into the table since the deletion. */
+  /** Whether a write without a used key has brought rows into the table since the deletion. */
   boolean hasUnkeyedWrite;
   /** Whether a rewrite has read files here that the application had not written. */
   boolean hadOtherFiles;
@@ -81,7 +81,7 @@ public final class Deletion {
 
   /**
    * Whether another session may have loaded the deleted rows again from their source. A write that
-   * creates the table may have all of them even if its key is repeated, as in dbt's full refresh.
+   * creates the table may have all of them even if its key is used, as in dbt's full refresh.
    */
   boolean mayBeReloadedByOtherThan(Object other) {
     return hasUnkeyedWrite && writer.get() != other || creator != null && creator.get() != other;

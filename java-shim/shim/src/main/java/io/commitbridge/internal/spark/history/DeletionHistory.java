@@ -163,7 +163,7 @@ public final class DeletionHistory {
       deletions.values().removeIf(it -> it.affects(entry.place) && copies.stream()
           .anyMatch(copy -> copy.nanos < it.nanos && it.isPartOf(copy.original)));
       refill(write, entry.isRewrite, origins, nanos);
-      // A repeated key promises the rows of its first run, whatever has happened to its source.
+      // A used key promises the rows of its first run, whatever has happened to its source.
       entry.origins = write.isRerun ? Origins.NONE : origins;
     }
     writes.add(entry.place, origins, copies, write.startMillis);

@@ -87,8 +87,8 @@ public final class DeletionReport {
   }
 
   /**
-   * Whether the destination was emptied as a whole, and its latest write had a repeated key. The
-   * next key is then probably repeated too, so the daemon would need the listings anyway.
+   * Whether the destination was emptied as a whole, and its latest write had a used key. The
+   * next key is then probably used too, so the daemon would need the listings anyway.
    */
   public boolean continuesRerun(Path destination) {
     Place place = Place.of(destination);

@@ -86,7 +86,7 @@ public final class Refills {
     return withOtherFiles.contains(deletion);
   }
 
-  /** Whether a directory has rows from a write without a repeated key. */
+  /** Whether a directory has rows from a write without a used key. */
   boolean hasUnkeyedRows(Deletion deletion) {
     return withUnkeyedRows.contains(deletion);
   }

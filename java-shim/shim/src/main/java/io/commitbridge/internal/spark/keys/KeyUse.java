@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks and records one write's idempotency key. Writes without a key pass here too, because the
- * history must know that they have refilled a table.
+ * history must know that they have filled an emptied table again.
  */
 public final class KeyUse {
   private static final Logger LOG = LoggerFactory.getLogger(KeyUse.class);

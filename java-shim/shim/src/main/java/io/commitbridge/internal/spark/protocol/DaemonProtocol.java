@@ -226,7 +226,7 @@ public final class DaemonProtocol extends PortableProtocol {
   @Override
   public TaskCommitMessage commitTask(TaskAttemptContext context) {
     byte[] attempt = Undeclared.call(() -> task(context).commit(context, !isBatchOfStream));
-    // A stream's batch has no idempotency key, and it counts as a refill even without rows.
+    // A stream's batch has no idempotency key, and always counts as a write with rows.
     byte[] message = isBatchOfStream ? attempt : RowReports.attach(attempt);
     return new TaskCommitMessage(dynamicPartitionOverwrite
         ? Replacements.attach(message, task.partitionFiles()) : message);

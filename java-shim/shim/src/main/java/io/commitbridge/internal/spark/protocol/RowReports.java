@@ -10,7 +10,7 @@ import org.apache.spark.util.TaskCompletionListener;
 /**
  * Tells the driver whether its tasks wrote rows. For an empty DataFrame, Spark writes a file with
  * only a schema or a header, and that file must not use up the job's idempotency key. Nor
- * does it count as a refill of a directory that the application has emptied.
+ * does it count as new data in a directory that the application has emptied.
  */
 final class RowReports {
   /** Begins a commit message with a report. No {@link TaskMessage} begins with this byte. */
