@@ -102,8 +102,9 @@ export function rootsOf(
     if (formerStagings.some((former) => isWithin(former, location)))
       problems.push(`${path}.formerStaging must not contain the root itself.`);
     if (staging === undefined) continue;
-    const twin = roots.find((other) => isSameUri(other.location, location));
-    if (twin !== undefined) problems.push(`${path}.uri ("${root.uri}") duplicates roots[${twin.index}].`);
+    const duplicate = roots.find((other) => isSameUri(other.location, location));
+    if (duplicate !== undefined)
+      problems.push(`${path}.uri ("${root.uri}") duplicates roots[${duplicate.index}].`);
     const { dataPlane, listing = values.cleanup.listing } = root;
     roots.push({
       index,

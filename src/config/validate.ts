@@ -81,9 +81,9 @@ function adminOf(values: SchemaValues, problems: string[]): TcpAddress | undefin
   if (values.admin.listen === undefined) return undefined;
   const address = parseTcp(values.admin.listen);
   if (typeof address !== 'string') {
-    const twin = address.port === 0 ? -1 : values.listen.indexOf(formatListen(address));
-    if (twin !== -1)
-      problems.push(`admin.listen ("${values.admin.listen}") is already used by listen[${twin}].`);
+    const duplicate = address.port === 0 ? -1 : values.listen.indexOf(formatListen(address));
+    if (duplicate !== -1)
+      problems.push(`admin.listen ("${values.admin.listen}") is already used by listen[${duplicate}].`);
     return address;
   }
   problems.push(`admin.listen must be host:port, such as 127.0.0.1:7421, not "${values.admin.listen}".`);

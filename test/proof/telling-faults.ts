@@ -29,7 +29,7 @@ export const tellingFaults: Readonly<Record<string, readonly FaultName[]>> = {
   'queue, two appends': ['after put intent, then gc'],
   'queue, two overwrites': ['slow put ticket', 'slow put intent', 'after put intent, then gc'],
   'restart without recovery, in publication, as little as a store may': ['late delete data'],
-  'the same bytes again, late twin': ['paused put outcome'],
+  'the same bytes again, late second commit': ['paused put outcome'],
   'two appends, one marker': ['conflict put _SUCCESS'],
   'waits, two jobs on one host': ['late put data'],
 };

@@ -240,7 +240,7 @@ export const publicationMutations: readonly Mutation[] = [
         'holds().then(() => true),\n    isNeeded',
       ),
     ],
-    tryFirst: ['the same bytes again, late twin'],
+    tryFirst: ['the same bytes again, late second commit'],
   },
   {
     name: 'a batch delete ignores the ETags in the plan',

@@ -95,10 +95,10 @@ export const driverRecordRaceScenarios: readonly Scenario[] = [
     async run(stage) {
       stage.daemons(2);
       const job = stage.driver({ token: 'job', options });
-      const twin = stage.driver({ token: 'job', options, daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', options, daemon: 1 });
       await job.setup();
       const attempts = [await job.runTask(0, ['part-0']), await job.runTask(1, ['part-1'])];
-      await Promise.all([job.commit(attempts), twin.commit(attempts)]);
+      await Promise.all([job.commit(attempts), duplicate.commit(attempts)]);
     },
     check({ checks, drivers }) {
       for (const { told, failure } of drivers)
@@ -114,17 +114,17 @@ export const driverRecordRaceScenarios: readonly Scenario[] = [
     async run(stage) {
       stage.daemons(2);
       const job = stage.driver({ token: 'job', options });
-      const twin = stage.driver({ token: 'job', options, daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', options, daemon: 1 });
       await job.setup();
       const common = await job.runTask(1, ['part-1']);
       const first = await job.runTask(0, ['part-0-a'], 0);
       const second = await job.runTask(0, ['part-0-b'], 1);
-      await Promise.all([job.commit([first, common]), twin.commit([common, second])]);
+      await Promise.all([job.commit([first, common]), duplicate.commit([common, second])]);
     },
-    check({ checks, drivers: [job, twin] }) {
-      const told = [job?.told, twin?.told].filter((each) => each === 'committed').length;
+    check({ checks, drivers: [job, duplicate] }) {
+      const told = [job?.told, duplicate?.told].filter((each) => each === 'committed').length;
       if (told !== 1) checks.violate(`${told} calls were told that their attempts are committed`);
-      const other = job?.told === 'committed' ? twin : job;
+      const other = job?.told === 'committed' ? duplicate : job;
       if (other?.failure?.reason !== 'JOB_COMMITTED')
         checks.violate(`the other one was told ${other?.failure?.reason ?? 'nothing'}`);
       const names = checks.published().map(({ name }) => name);

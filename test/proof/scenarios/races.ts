@@ -2,16 +2,18 @@ import { commitJob } from '../../../src/app/job/commit-job.js';
 import { principal } from '../driver.js';
 import type { Scenario, Stage } from '../stage.js';
 
-async function rewriteAfterTwinCommits(stage: Stage, twinWaitsFor?: string): Promise<void> {
+async function rewriteAfterDuplicateCommits(stage: Stage, duplicateWaitsFor?: string): Promise<void> {
   stage.daemons(2);
   const options = { conflictMode: 'replace' } as const;
   const job = stage.driver({ token: 'job', options });
-  const twin = stage.driver({ token: 'job', options, daemon: 1 });
+  const duplicate = stage.driver({ token: 'job', options, daemon: 1 });
   await job.setup();
   await job.runTask(0, ['part-0']);
   const commits = [
     job.commit(),
-    twinWaitsFor === undefined ? twin.commit() : stage.untilWritten(twinWaitsFor).then(() => twin.commit()),
+    duplicateWaitsFor === undefined
+      ? duplicate.commit()
+      : stage.untilWritten(duplicateWaitsFor).then(() => duplicate.commit()),
   ];
   await Promise.race(commits);
   // The protocol assumes that no later job writes the key while a request of this job can still be in flight.
@@ -175,11 +177,11 @@ export const raceScenarios: readonly Scenario[] = [
       stage.world.start();
       stage.world.start();
       const job = stage.driver({ token: 'job' });
-      const twin = stage.driver({ token: 'job', daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', daemon: 1 });
       await job.setup();
       const attempts = [await job.runTask(0, ['part-0']), await job.runTask(1, ['part-1'])];
       const exact = isExact ? attempts : undefined;
-      await Promise.all([job.commit(exact), twin.commit(exact)]);
+      await Promise.all([job.commit(exact), duplicate.commit(exact)]);
     },
     check({ checks, drivers }) {
       for (const { told, failure } of drivers)
@@ -195,16 +197,16 @@ export const raceScenarios: readonly Scenario[] = [
       await checks.addForeignObject('out/old', true, 'the same bytes');
       await checks.addForeignObject('out/old-too', true);
     },
-    run: rewriteAfterTwinCommits,
+    run: rewriteAfterDuplicateCommits,
   },
   {
-    name: 'the same bytes again, late twin',
+    name: 'the same bytes again, late second commit',
     about:
       'the daemon that decided and published a replace job is paused, and it compares no timestamps afterwards',
     async prepare({ checks }) {
       await checks.addForeignObject('out/old', true, 'the same bytes');
     },
-    run: (stage) => rewriteAfterTwinCommits(stage, '/outcome.json'),
+    run: (stage) => rewriteAfterDuplicateCommits(stage, '/outcome.json'),
   },
   {
     name: 'batches, the same bytes again',
@@ -214,7 +216,7 @@ export const raceScenarios: readonly Scenario[] = [
       await checks.addForeignObject('out/old', true, 'the same bytes');
       for (const name of ['a', 'b', 'c']) await checks.addForeignObject(`out/old-${name}`, true);
     },
-    run: rewriteAfterTwinCommits,
+    run: rewriteAfterDuplicateCommits,
   },
   {
     name: 'the same bytes again before replace goes on',
@@ -253,7 +255,7 @@ export const raceScenarios: readonly Scenario[] = [
       stage.world.start();
       stage.world.start();
       const job = stage.driver({ token: 'job' });
-      const twin = stage.driver({ token: 'job', daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', daemon: 1 });
       await job.setup();
       await job.runTask(0, ['part-0-a'], 0);
       const late = job.attempt(0, 1, 2);
@@ -261,7 +263,7 @@ export const raceScenarios: readonly Scenario[] = [
       const commitLate = async (): Promise<void> => {
         if (!(await late.commit())) await late.abort();
       };
-      await Promise.all([job.commit(), commitLate(), twin.commit()]);
+      await Promise.all([job.commit(), commitLate(), duplicate.commit()]);
     },
   },
   {

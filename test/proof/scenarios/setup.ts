@@ -116,10 +116,10 @@ export const setupScenarios: readonly Scenario[] = [
       stage.daemons(2);
       const options = { conflictMode: 'fail', conflictScope } as const;
       const job = stage.driver({ token: 'job', options });
-      const twin = stage.driver({ token: 'job', options, daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', options, daemon: 1 });
       await job.setup();
       await job.runTask(0, ['p=1/part-0']);
-      await Promise.all([job.commit(), twin.commit()]);
+      await Promise.all([job.commit(), duplicate.commit()]);
     },
     check({ checks, drivers }) {
       for (const { told, failure } of drivers)
@@ -135,7 +135,7 @@ export const setupScenarios: readonly Scenario[] = [
       stage.daemons(2);
       const options = { conflictMode };
       const job = stage.driver({ token: 'job', options });
-      const twin = stage.driver({ token: 'job', options, daemon: 1 });
+      const duplicate = stage.driver({ token: 'job', options, daemon: 1 });
       await job.setup();
       await job.runTask(0, ['part-0', 'part-1']);
       const intruder = async (): Promise<void> => {
@@ -148,8 +148,8 @@ export const setupScenarios: readonly Scenario[] = [
         await stage.moments(100);
         await stage.world.raw.delete(key, { ifMatch: put.etag }).catch(() => undefined);
       };
-      await Promise.all([job.commit(), twin.commit(), intruder()]);
-      if (job.told !== 'committed' && twin.told !== 'committed') await job.abort();
+      await Promise.all([job.commit(), duplicate.commit(), intruder()]);
+      if (job.told !== 'committed' && duplicate.told !== 'committed') await job.abort();
     },
   })),
   ...(['append', 'replace'] as const).map((conflictMode): Scenario => ({
