@@ -36,6 +36,10 @@ export class StoreError extends ErrorWithParts {
       readonly hasAdvice?: boolean;
       /** A transient failure is that of the source of credentials, and not of the store. */
       readonly isOfCredentials?: boolean;
+      /** The response has no sign of a store, so it may be the error page of a proxy. */
+      readonly isFromOtherServer?: boolean;
+      /** The store does not know the keys. That says nothing about what their owner may do. */
+      readonly rejectsKeys?: boolean;
       /** The store knows the credentials, but does not allow them this request. */
       readonly deniedByPolicy?: { readonly key: string; readonly isDelete: boolean };
       /** A file has the name of a directory that the request needs, or the reverse. */
@@ -53,8 +57,8 @@ export class StoreError extends ErrorWithParts {
 
   /** True if a response arrived that is neither a usable result nor the store's report of an error. */
   get isGarbled(): boolean {
-    const { status, code } = this.details;
-    if (this.kind !== 'unavailable') return false;
+    const { status, code, isFromOtherServer = false } = this.details;
+    if (this.kind !== 'unavailable') return isFromOtherServer;
     return code === undefined ? status !== undefined && status < 500 : /^(?:HTTP_SYNTAX|HPE_)/.test(code);
   }
 
@@ -63,7 +67,8 @@ export class StoreError extends ErrorWithParts {
    * about the store or the caller's rights, so it must not select a fallback or become a finding.
    */
   get isAnswer(): boolean {
-    return !this.isTransient && !['no-credentials', 'expired-credentials', 'cancelled'].includes(this.kind);
+    if (this.isTransient || this.isGarbled || this.details.rejectsKeys === true) return false;
+    return !['no-credentials', 'expired-credentials', 'cancelled'].includes(this.kind);
   }
 
   /** True if a retry may succeed. The failed call may still have taken effect. */

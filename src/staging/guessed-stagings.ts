@@ -35,7 +35,7 @@ export class GuessedStagings {
     if (found !== undefined && found.staging.key !== root.staging.key) {
       throw new CommitterError(
         'UNSUPPORTED',
-        `the staging root of ${uri} is ${formatUri(found.staging)}, but the daemon could not reach the store when it started, and uses ${formatUri(root.staging)}. A job would miss the commits and idempotency keys of other writers. Restart the daemon`,
+        `the staging root of ${uri} is ${formatUri(found.staging)}, but the daemon could not reach the store when it started, and uses ${formatUri(root.staging)}. Jobs and reads would miss the commits and idempotency keys of other writers. Restart the daemon`,
       );
     }
     this.#unconfirmed.delete(uri);

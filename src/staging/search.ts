@@ -1,6 +1,5 @@
 import { probeIn } from '../adapters/probe/probe-key.js';
 import { allEnded, otherEtag, Trial } from '../adapters/probe/trial.js';
-import { rejectsKeys } from '../adapters/rest/rest-errors.js';
 import { isRefusal } from '../app/support/refusals.js';
 import type { RootConfig } from '../config/config.js';
 import { defaultStagingIn, isProbeKey, stagingMarkerName } from '../core/layout/staging-layout.js';
@@ -161,7 +160,7 @@ async function probe({ store, random, isReadOnly, call }: Search, staging: Store
   return store.delete(object, {}, call).then(
     () => true,
     (error: unknown) => {
-      if (!isStoreError(error) || !error.isAnswer || rejectsKeys(error)) throw error;
+      if (!isStoreError(error) || !error.isAnswer) throw error;
       return !isRefusal(error);
     },
   );
@@ -186,7 +185,7 @@ async function isAllowed(request: Promise<unknown>): Promise<boolean> {
     return true;
   } catch (error) {
     // A server that keeps objects as files rejects a prefix that leads through a file as invalid.
-    if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid') && !rejectsKeys(error)) return false;
+    if (isStoreError(error, 'access-denied', 'key-too-long', 'invalid') && error.isAnswer) return false;
     throw error;
   }
 }

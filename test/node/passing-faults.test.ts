@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { byDepth } from '../../scripts/lib/depth.mjs';
 import { testSeed } from '../../scripts/lib/seed.mjs';
-import { runJob, runTask } from '../../src/index.js';
+import { files, runJob, runTask } from '../../src/index.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { startServed } from '../support/daemon/served-daemon.js';
 import { Refusal } from '../support/s3-double/index.js';
@@ -126,20 +127,64 @@ describe.each(Object.entries(writers))('a keyed job of %s and its rerun', (_name
   );
 });
 
-it.each([
-  ['refuses jobs if the search then finds another staging root', true],
-  ['runs jobs if the search then confirms the top of the bucket', false],
-])('a daemon whose first search has failed %s', async (_name, hasTeamStaging) => {
+async function startCloud(): Promise<FickleCloud> {
   const cloud = await FickleCloud.start();
   onTestFinished(() => cloud.stop());
+  return cloud;
+}
+
+const listsTeamStaging = ({ url }: IncomingMessage): boolean => url!.includes('prefix=team%2F.commitbridge');
+
+it.each([403, 404] as const)('a rerun fails if its search keeps getting a proxy’s page %i', async (how) => {
+  const cloud = await startCloud();
+  const publish = () => writers['publish']!(environmentOf(cloud));
+  expect(await publish()).toBeUndefined();
+  const before = await cloud.state();
+  cloud.beginRun({ target: 'request', at: listsTeamStaging, how });
+  expect(await publish()).toContain('not a store error');
+  expect(await cloud.state()).toEqual(before);
+});
+
+it.each([405, 'InvalidAccessKeyId'] as const)('the probe stores every finding after one %s', async (how) => {
+  const stateAfter = async (faults: number) => {
+    const cloud = await startCloud();
+    const isHit = ({ method, headers }: IncomingMessage): boolean =>
+      how === 405 ? method === 'DELETE' && 'if-match' in headers : method === 'HEAD';
+    const at = (request: IncomingMessage) =>
+      isHit(request) && request.url!.includes('-parts') && faults-- > 0;
+    cloud.beginRun({ target: 'request', at, how });
+    expect(await writers['publish']!(environmentOf(cloud))).toBeUndefined();
+    expect(faults).toBeLessThanOrEqual(0);
+    return cloud.state();
+  };
+  expect(await stateAfter(1)).toEqual(await stateAfter(0));
+});
+
+it('`check` passes after its search has failed, and does not claim what depends on the staging root', async () => {
+  const cloud = await startCloud();
+  let refusals = 2;
+  cloud.beginRun({ target: 'fetch', at: () => refusals-- > 0, how: 'AccessDenied' });
+  const { code, stdout } = await runInProcess(['check', 's3://lake/team/'], environmentOf(cloud));
+  expect(stdout).toContain('the search for the staging root has failed');
+  expect(stdout).toMatch(/G8.*(unknown|weaker)/);
+  expect(code, stdout).toBe(0);
+});
+
+it.each([
+  ['refuses jobs and reads if the search then finds another staging root', true],
+  ['runs jobs if the search then confirms the top of the bucket', false],
+])('a daemon whose first search has failed %s', async (_name, hasTeamStaging) => {
+  const cloud = await startCloud();
   const { s3 } = cloud;
   if (!hasTeamStaging) await s3.memory.delete(s3.memory.objects('lake')[0]!, {});
   s3.options.before = () => Promise.reject(new Refusal(503, 'SlowDown'));
   const daemon = await startDaemon(environmentOf(cloud), { COMMITBRIDGE_RETRY_ATTEMPTS: '1' });
   onTestFinished(() => daemon.stop());
   s3.options.before = undefined;
-  const job = runOn(daemon.address);
-  if (hasTeamStaging) await expect(job).rejects.toThrow(/team\/\.commitbridge\/jobs.*Restart the daemon/);
-  else await job;
+  for (const call of [() => files(table, { daemon: daemon.address }), () => runOn(daemon.address)]) {
+    if (hasTeamStaging)
+      await expect(call()).rejects.toThrow(/team\/\.commitbridge\/jobs.*Restart the daemon/);
+    else await call();
+  }
   expect((await cloud.state()).rows).toEqual(hasTeamStaging ? [] : ['large', 'small']);
 });

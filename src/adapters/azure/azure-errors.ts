@@ -81,6 +81,7 @@ export function azureFailureOf(answer: HttpAnswer): StoreError {
     status,
     hasAdvice: advice !== undefined,
     ...(advice === wrongKind && { isNameClash: true }),
+    ...(code === 'AuthenticationFailed' && { rejectsKeys: true }),
     ...(code !== undefined && { code }),
   });
 }

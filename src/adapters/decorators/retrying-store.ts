@@ -28,7 +28,7 @@ export interface RetryParts {
  *
  * If the credentials have expired or their source gave none, it retries once, because the adapter then
  * fetches them again. A request that was signed in advance still carries the old credentials, so it is not
- * retried and its caller must sign it again.
+ * retried and its caller must sign it again. A refusal that may be a proxy's is retried once too.
  *
  * Every kind of request is retried, even if the first attempt may have succeeded and only its response was
  * lost:
@@ -66,15 +66,17 @@ export class RetryingStore extends InterceptedStore {
     first: Promise<T>,
     startedMs: number,
   ): Promise<T> {
-    let isRefreshed = false;
+    let hasTriedAtOnce = false;
     for (let attempt = 1; ; attempt += 1) {
       try {
         return await (attempt === 1 ? first : send(call));
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         const lacksCredentials = error.kind === 'expired-credentials' || error.kind === 'no-credentials';
-        if (lacksCredentials && !isRefreshed && !request.isPrepared) {
-          isRefreshed = true;
+        const mayPassAtOnce =
+          (lacksCredentials && !request.isPrepared) || error.details.isFromOtherServer === true;
+        if (mayPassAtOnce && !hasTriedAtOnce) {
+          hasTriedAtOnce = true;
         } else {
           if (!error.isTransient || call.isExpected?.(error) === true) throw error;
           const waitMs = this.waitMs(attempt, error);

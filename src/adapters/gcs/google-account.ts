@@ -85,7 +85,9 @@ export class GoogleAccount {
         error instanceof SyntaxError
           ? 'the file in GOOGLE_APPLICATION_CREDENTIALS, or gcloud’s default credentials file, is not JSON in UTF-8'
           : (error as Error).message;
-      throw new StoreError(isTransient(error) ? 'unavailable' : 'no-credentials', msg`${what}: ${why}`);
+      throw new StoreError(isTransient(error) ? 'unavailable' : 'no-credentials', msg`${what}: ${why}`, {
+        isOfCredentials: true,
+      });
     }
   }
 

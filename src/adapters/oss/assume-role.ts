@@ -10,6 +10,12 @@ export type AssumeRole = (
   call: CallOptions,
 ) => Promise<Required<OssCredentials>>;
 
+interface StsFailure {
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+}
+
 /** Gets temporary credentials for a RAM role from STS, using the client in ali-oss. */
 export const assumeRole: AssumeRole = async (options, transport, { signal }) => {
   const { roleArn, sessionName, durationSeconds, endpoint, source } = options;
@@ -38,12 +44,15 @@ export const assumeRole: AssumeRole = async (options, transport, { signal }) => 
   } catch (cause) {
     if (isStoreError(cause)) throw cause;
     // Do not attach the ali-oss error as the cause, because it holds the whole request and its signature.
-    const { status, code = 'unknown' } = (cause ?? {}) as { status?: number; code?: string };
+    const { status, code = 'unknown', message = '' } = (cause ?? {}) as Partial<StsFailure>;
     const isRefusal = status !== undefined && status >= 400 && !isBusy(status, code);
+    // The message of a wrong signature quotes the request, and one without a code quotes the response.
+    const isSafe = !['unknown', 'SignatureDoesNotMatch'].includes(code);
+    const why = isSafe ? ` (${message.replace(`${code}: `, '')})` : '';
     throw new StoreError(
       isRefusal ? 'no-credentials' : 'unavailable',
-      `STS returned no credentials for ${roleArn}: check credentials.sts code=${code}`,
-      { code, ...(status === undefined ? {} : { status }) },
+      `STS returned no credentials for ${roleArn}${why}${isRefusal ? ': check credentials.sts' : ''} code=${code}`,
+      { code, isOfCredentials: true, hasAdvice: true, ...(status === undefined ? {} : { status }) },
     );
   }
 };

@@ -89,6 +89,7 @@ async function ask(
     throw new StoreError('unavailable', `${request.origin} returned no credentials (HTTP ${status})`, {
       status,
       code,
+      isOfCredentials: true,
     });
   }
   return { isOk: status < 300, text };

@@ -163,7 +163,7 @@ export async function allEnded<T extends unknown[] | []>(
  * Returns a test's result, or the error that has made it inconclusive. A server may fail one kind of request
  * for good, even by dropping the connection. But an outage must not cost a capability until the next restart.
  *
- * @throws StoreError if the store cannot be reached at all.
+ * @throws StoreError if the store throttles the test, or cannot be reached at all.
  */
 export async function conclusively(
   newTrial: () => Trial,
@@ -173,7 +173,7 @@ export async function conclusively(
   try {
     return await newTrial().run(test);
   } catch (error) {
-    if (!isStoreError(error) || error.kind === 'cancelled') throw error;
+    if (!isStoreError(error) || error.kind === 'cancelled' || error.kind === 'throttled') throw error;
     const hasResponse = error.details.status !== undefined && error.details.isOfCredentials !== true;
     if (error.isAnswer || (error.isTransient && hasResponse)) return error;
     await newTrial()

@@ -8,7 +8,14 @@ import type { Transport, TransportOptions } from '../http/lean-transport.js';
 import { StoreTime } from '../http/store-time.js';
 import { splitUrl, type Query } from '../http/url-encoding.js';
 import { checkedDownload } from './checked-download.js';
-import { failureOf, isErrorXml, mayBeDirectoryRace, mayBeRotated, requestIdOf } from './rest-errors.js';
+import {
+  failureOf,
+  isErrorXml,
+  lacksSignsOfStore,
+  mayBeDirectoryRace,
+  mayBeRotated,
+  requestIdOf,
+} from './rest-errors.js';
 import { failureOfOverwrite, failureOfSignedUrl } from './rest-refusals.js';
 
 const maxDirectoryTries = 5;
@@ -216,6 +223,15 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     } else if (!areTemporary && mayBeRotated(error, method) && (await this.hasNewCredentials(credentials))) {
       throw new StoreError('expired-credentials', error, error.details);
     }
+    // No response to a HEAD has an error code, so only a missing request ID can give a proxy away.
+    const isTelling = method !== 'HEAD' || this.namesRequests;
+    if (
+      error.kind !== 'precondition-failed' &&
+      error.isAnswer &&
+      isTelling &&
+      lacksSignsOfStore(answer, error.details.code)
+    )
+      throw new StoreError(error.kind, error, { ...error.details, isFromOtherServer: true });
     throw failureOfOverwrite(error, headers);
   }
 

@@ -47,6 +47,7 @@ const KIND_OF_CODE: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['SlowDownWrite', 'throttled'],
   ['ServiceUnavailable', 'throttled'],
   ['Throttling', 'throttled'],
+  ['ThrottlingException', 'throttled'],
   ['TooManyRequests', 'throttled'],
   ['RequestLimitExceeded', 'throttled'],
   ['BandwidthLimitExceeded', 'throttled'],
@@ -104,13 +105,11 @@ export function failureOf(
   ];
   const said =
     elementOf(text, 'Details') ?? elementOf(text, 'Message') ?? `the store responded with status ${status}`;
-  const isFromOtherServer =
-    code === undefined && requestId === undefined && method !== 'HEAD' && status < 500;
   const remedy = adviceOn(code, elementOf(text, 'Endpoint'), said);
   const advice =
     mayHaveExpired && code === undefined && method === 'HEAD'
       ? unexplainedHead
-      : isFromOtherServer
+      : method !== 'HEAD' && lacksSignsOfStore(answer, code)
         ? otherServerAdvice
         : remedy;
   // A KMS error may also be about the bucket's own key, so it keeps the general advice.
@@ -125,9 +124,15 @@ export function failureOf(
       status,
       ...(code !== undefined && { code }),
       ...(hasAdvice && { hasAdvice }),
+      ...(refusedKeys.has(code) && { rejectsKeys: true }),
       ...(retryAfterMs !== undefined && { retryAfterMs }),
     },
   );
+}
+
+/** Whether a refusal has neither an error code nor a request ID, like the error page of a proxy. */
+export function lacksSignsOfStore(answer: HttpAnswer, code: string | undefined): boolean {
+  return code === undefined && requestIdOf(answer) === undefined && answer.status < 500;
 }
 
 /** A HEAD response has no body. OSS puts the error in a header instead, and S3 gives no details. */
@@ -196,15 +201,10 @@ function mayMeanExpired(code: string | undefined, status: number, method: HttpRe
  */
 export function mayBeRotated(error: StoreError, method: HttpRequest['method']): boolean {
   if (error.kind !== 'access-denied') return false;
-  return error.details.code === undefined ? method === 'HEAD' : rejectsKeys(error);
+  return error.details.code === undefined ? method === 'HEAD' : error.details.rejectsKeys === true;
 }
 
-/** Whether the store does not know the keys. That says nothing about what their owner may do. */
-export function rejectsKeys({ details }: StoreError): boolean {
-  return refusedKeys.has(details.code ?? '');
-}
-
-const refusedKeys: ReadonlySet<string> = new Set([
+const refusedKeys: ReadonlySet<string | undefined> = new Set([
   'InvalidAccessKeyId',
   'SignatureDoesNotMatch',
   'XAdminUserNotFound',

@@ -95,9 +95,10 @@ function credentialsIn(
 export function failureOfSts(xml: string, status: number, roleArn: string, advice: Text): StoreError {
   const code = elementOf(xml, 'Code') ?? 'unknown';
   const isRefusal = status >= 400 && !isBusy(status, code);
+  const remedy = isRefusal ? msg`: ${advice}` : '';
   return new StoreError(
     isRefusal ? 'no-credentials' : 'unavailable',
-    msg`STS returned no credentials for ${roleArn} (${elementOf(xml, 'Message') ?? `status ${status}`}): ${advice} code=${code}`,
+    msg`STS returned no credentials for ${roleArn} (${elementOf(xml, 'Message') ?? `status ${status}`})${remedy} code=${code}`,
     { code, status, isOfCredentials: true, hasAdvice: true },
   );
 }

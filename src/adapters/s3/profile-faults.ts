@@ -4,7 +4,9 @@ import { StoreError } from '../../ports/object-store.js';
 import type { AwsCredentials } from './file-credentials.js';
 import { profileName } from './shared-settings.js';
 
-async function settingsOf(name: string): Promise<Record<string, string | undefined>> {
+type Section = Record<string, string | undefined>;
+
+async function settingsOf(name: string): Promise<Section> {
   const { configFile, credentialsFile } = await loadSharedConfigFiles({ ignoreCache: true });
   return { ...configFile[name], ...credentialsFile[name] };
 }
@@ -19,16 +21,27 @@ function inCapitals(settings: object, kind: RegExp): string[] {
 
 /**
  * Returns a profile's keys if their names are not in lower case. The AWS CLI accepts those. The SDK would go
- * on to the machine's role, which is another identity.
+ * on to the machine's role, which is another identity. A source that the SDK finds before that role wins,
+ * because such keys may be old ones that have never been used.
  */
 export async function keysInCapitals(profile: string | undefined): Promise<AwsCredentials | undefined> {
-  const settings = await settingsOf(profileName(profile));
-  const lower = Object.fromEntries(
-    Object.entries(settings).map(([name, value]) => [name.toLowerCase(), value]),
-  );
-  const { aws_access_key_id: accessKeyId, aws_secret_access_key: secretAccessKey } = lower;
-  const { aws_session_token: sessionToken, role_arn: role } = lower;
-  if (inCapitals(settings, ofKeys).length === 0 || role !== undefined) return undefined;
+  const name = profileName(profile);
+  const { configFile, credentialsFile } = await loadSharedConfigFiles({ ignoreCache: true });
+  const sections = [credentialsFile[name] ?? {}, configFile[name] ?? {}];
+  const hasOtherSource = (section: Section): boolean =>
+    keysIn(section) !== undefined || Object.keys(section).some((key) => ofOtherSources.test(key));
+  if (sections.some(hasOtherSource) || (process.env['AWS_WEB_IDENTITY_TOKEN_FILE'] ?? '') !== '')
+    return undefined;
+  return sections.map((section) => keysIn(inLowerCase(section))).find((keys) => keys !== undefined);
+}
+
+function inLowerCase(section: Section): Section {
+  return Object.fromEntries(Object.entries(section).map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+function keysIn(section: Section): AwsCredentials | undefined {
+  const { aws_access_key_id: accessKeyId, aws_secret_access_key: secretAccessKey } = section;
+  const { aws_session_token: sessionToken } = section;
   if (accessKeyId === undefined || secretAccessKey === undefined) return undefined;
   return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
 }

@@ -6,7 +6,6 @@ import { kindOfCode, kindOfStatus } from '../rest/rest-errors.js';
 /** Error names that come from the SDK itself or from STS, and not from S3. */
 const KIND_OF_NAME: ReadonlyMap<string, StoreErrorKind> = new Map([
   ['IDPCommunicationErrorException', 'unavailable'], // STS could not reach the issuer of the token
-  ['ThrottlingException', 'throttled'],
   ['TimeoutError', 'timeout'],
 ]);
 

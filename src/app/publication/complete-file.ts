@@ -198,8 +198,9 @@ class Upload {
     const { facts, ctx } = this;
     facts.mayBeInFlight = true;
     if (!isStoreError(error, 'unavailable', 'timeout') || error.details.isOfCredentials === true) return;
-    // A gateway sends these statuses if it has lost the store's answer.
-    if (![undefined, 502, 504].includes(error.details.status)) return;
+    const { status, code } = error.details;
+    // A gateway that has lost the store's answer sends one of these statuses, or any other without a code.
+    if (code !== undefined && ![undefined, 502, 504].includes(status)) return;
     facts.isUnanswered = true;
     this.#runsUntilMs = ctx.clock.monotonicMs() + (ctx.options.completeMs ?? ctx.options.requestBoundMs);
   }

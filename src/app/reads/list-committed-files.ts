@@ -9,6 +9,7 @@ import type { CallSignal } from '../../ports/call-signal.js';
 import type { FencedStore } from '../../ports/signed-writes.js';
 import { Damage } from '../damage/damage.js';
 import type { ListedChange } from '../records/change-records.js';
+import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { headFile } from '../support/heads.js';
 import { mapLimit } from '../support/map-limit.js';
@@ -64,10 +65,15 @@ export async function listCommittedFiles(
     }
   }
   const directories = new ListedDirectories(served);
+  const near = ctx.readRoots.all.filter(({ uri }) =>
+    directories.outermost.some((directory) => overlaps(uri, directory)),
+  );
+  // In a wrong staging root, the listing would not see the commits that are running.
+  for (const root of near) await ctx.confirmStaging?.(root);
   const poller = new Poller(ctx);
   for (let tries = 1; ; tries++) {
     try {
-      const { found, omitted } = await new Listing(ctx, directories, cancelled).run();
+      const { found, omitted } = await new Listing(ctx, near, directories, cancelled).run();
       return {
         files: positioned(found, directories),
         unservedDirectories,
@@ -89,13 +95,11 @@ class Listing {
 
   constructor(
     private readonly ctx: ReadsContext,
+    near: readonly Root[],
     private readonly directories: ListedDirectories,
     private readonly cancelled: CallSignal | undefined,
   ) {
     this.#deadlineMs = ctx.clock.monotonicMs() + maxListingMs;
-    const near = ctx.readRoots.all.filter(({ uri }) =>
-      directories.outermost.some((directory) => overlaps(uri, directory)),
-    );
     this.#stagings = stagingRoots(near).map(
       (root) => new ConcurrentJobs(root, directories, ctx.options.recordConcurrency),
     );

@@ -137,8 +137,8 @@ function adviceOnOutage({ details: { code, hasAdvice } }: StoreError): Text {
   return msg`try again, and check ${storeKey('endpoint', '*')} if the error persists`;
 }
 
-function adviceOnDenial({ kind, details: { code, deniedByPolicy: denied } }: StoreError): Text {
-  if (kind === 'expired-credentials' || code === 'InvalidAccessKeyId' || code === 'SignatureDoesNotMatch')
+function adviceOnDenial({ kind, details: { rejectsKeys, deniedByPolicy: denied } }: StoreError): Text {
+  if (kind === 'expired-credentials' || rejectsKeys === true)
     return msg`check ${storeKey('credentials', '*')}`;
   if (denied?.isDelete === true && isSuccessMarker(denied.key))
     return msg`a commit must first delete the old _SUCCESS. Allow that, or have that file deleted once and then always use ${settings.skipSuccessMarker}`;

@@ -26,7 +26,8 @@ export async function checkJobs(
   const destination = { ...root.location, key: probeKey(root.location.key, random) };
   const state = { ...root.staging, key: probeKey(root.staging.key, random) };
   const stateStore = stores.get(stagingSideOf(root).store);
-  const daemon = await buildDaemon({ ...root, staging: state, formerStagings: [], principals: undefined });
+  const ofTrial = { staging: state, isStagingGuessed: false, formerStagings: [], principals: undefined };
+  const daemon = await buildDaemon({ ...root, ...ofTrial });
   const runJobs = async (): Promise<void> => {
     // A staging directory on a disk must exist before the first job.
     if (state.scheme === 'file')

@@ -79,6 +79,8 @@ export function explain(error: unknown, root: RootConfig): Outcome {
     case 'unavailable':
     case 'timeout':
       if (error.details.code === 'RequestTimeTooSkewed') return { status: 'failed', message: `${cause}.` };
+      if (error.details.isOfCredentials === true)
+        return { status: 'unreachable', message: `cannot obtain credentials (${cause}): try again later.` };
       return {
         status: 'unreachable',
         message: `the store does not respond (${cause}): check ${address}.`,

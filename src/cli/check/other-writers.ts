@@ -14,8 +14,11 @@ export async function checkOtherWriters(
   const others = new OtherStagings(roots, stores, (staging) => unseen.push(formatUri(staging)));
   const warnings = await others.warningsFor(root.location, true);
   const found = warnings.map((message): Outcome => ({ status: 'warn', message, weakness: 'otherStaging' }));
-  if (unseen.length === 0) return found;
-  const message = `could not list ${unseen.sort().join(' and ')}, where other writers may keep their job state.`;
+  if (unseen.length === 0 && root.isStagingGuessed !== true) return found;
+  const message =
+    unseen.length === 0
+      ? 'the search for the staging root has failed, so the top of the bucket was checked. Run the check again.'
+      : `could not list ${unseen.sort().join(' and ')}, where other writers may keep their job state.`;
   return [
     ...found,
     { status: 'skipped', message, gap: { what: 'other staging roots', hides: 'otherStaging' } },

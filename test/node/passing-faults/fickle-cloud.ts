@@ -5,16 +5,17 @@ import { buffer } from 'node:stream/consumers';
 import { decodeProbeResult } from '../../../src/core/records/probe-result.js';
 import { S3Double } from '../../support/s3-double/index.js';
 
+/** A number is the status of a proxy's error page. */
 export const faultsOf = {
   fetch: ['InvalidIdentityToken', 'AccessDenied', 'reset'],
-  request: ['reset', 'lost response', 'SlowDown', 'InvalidAccessKeyId'],
+  request: ['reset', 'lost response', 'SlowDown', 'InvalidAccessKeyId', 403, 404, 405],
 } as const;
 export type Target = keyof typeof faultsOf;
 
 export interface Fault {
   readonly target: Target;
-  /** Counts from 0 in each run. */
-  readonly at: number;
+  /** Counts from 0 in each run. A function selects every request for which it returns true. */
+  readonly at: number | ((request: IncomingMessage) => boolean);
   readonly how: (typeof faultsOf)[Target][number];
 }
 
@@ -75,12 +76,15 @@ export class FickleCloud {
     if (body === undefined) return;
     const target = path === '/' ? 'fetch' : 'request';
     const at = this.counts[target]++;
-    const how = this.#fault?.target === target && this.#fault.at === at ? this.#fault.how : undefined;
+    const fault = this.#fault?.target === target ? this.#fault : undefined;
+    const isDue = typeof fault?.at === 'function' ? fault.at(incoming) : fault?.at === at;
+    const how = isDue ? fault?.how : undefined;
     if (how === 'reset') incoming.socket.resetAndDestroy();
+    else if (typeof how === 'number') response.writeHead(how).end('<html>default backend</html>');
     else if (how !== undefined && how !== 'lost response') {
       const error = `<Error><Code>${how}</Code><Message>a passing fault</Message></Error>`;
       response
-        .writeHead(statuses[how])
+        .writeHead(statuses[how], { 'x-amz-request-id': 'fickle' })
         .end(target === 'fetch' ? `<ErrorResponse>${error}</ErrorResponse>` : error);
     } else if (target === 'fetch') response.end(credentials());
     else {

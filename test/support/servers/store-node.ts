@@ -1,6 +1,11 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer as createHttpServer, request as forward, type RequestListener } from 'node:http';
+import {
+  createServer as createHttpServer,
+  request as forward,
+  type RequestListener,
+  type ServerResponse,
+} from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -20,7 +25,7 @@ export class StoreNode {
   served = 0;
   /** How many of the next new connections are reset. */
   resets = 0;
-  private readonly busy = new Set<Socket>();
+  private readonly busy = new Map<Socket, ServerResponse>();
   private fault: NodeFault | undefined;
   private deaf: Promise<DeafPort> | undefined;
   private readonly sockets = new Set<Socket>();
@@ -65,6 +70,11 @@ export class StoreNode {
       if (!socket.destroyed && this.busy.has(socket) === (which === 'busy')) socket.resetAndDestroy();
   }
 
+  /** Answers the requests in flight as a gateway does that has lost its server. The server goes on too. */
+  giveUp(status: number): void {
+    for (const response of this.busy.values()) response.writeHead(status).end('upstream connect error');
+  }
+
   async stop(): Promise<void> {
     this.listener.close();
     for (const socket of this.sockets) socket.destroy();
@@ -79,12 +89,12 @@ export class StoreNode {
     if (this.fault !== undefined) return;
     this.served++;
     const { socket } = request;
-    this.busy.add(socket);
+    this.busy.set(socket, response);
     response.on('close', () => this.busy.delete(socket));
     const { method, headers, url: path } = request;
     const passed = forward(this.target, { method, headers, path }, (answer) => {
       // A fault may begin between a request's effect and its response.
-      if (this.fault !== undefined && this.fault !== 'answers 503') answer.resume();
+      if (response.headersSent || (this.fault !== undefined && this.fault !== 'answers 503')) answer.resume();
       else pipeline(answer, response.writeHead(answer.statusCode!, answer.headers), () => undefined);
     });
     pipeline(request, passed, () => undefined);

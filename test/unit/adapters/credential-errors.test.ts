@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { azureFailureOf } from '../../../src/adapters/azure/azure-errors.js';
 import { CredentialsTransport } from '../../../src/adapters/credentials/credentials-transport.js';
 import { SystemClock } from '../../../src/adapters/system/clock.js';
 import { toError } from '../../../src/app/support/store-errors.js';
@@ -57,6 +58,19 @@ it.each([
   },
 );
 
+it.each(sources)('an outage of $name is blamed on neither the store nor a policy', async ({ open }) => {
+  const { error } = await against({ status: 503, body: '{}' }, (endpoint) => open(endpoint, clock));
+  expect(error).toMatchObject({ isTransient: true, details: { isOfCredentials: true } });
+  expect(String(error)).not.toMatch(/trust policy|check .*credentials\.sts/);
+});
+
+it('Azure’s refusal of a key is no answer about its rights', () => {
+  const refusal = (code: string) =>
+    azureFailureOf({ status: 403, headers: { 'x-ms-error-code': code }, body: Buffer.alloc(0) });
+  expect(refusal('AuthenticationFailed').isAnswer).toBe(false);
+  expect(refusal('AuthorizationPermissionMismatch').isAnswer).toBe(true);
+});
+
 describe('an AWS profile', () => {
   async function withProfile(...lines: string[]) {
     await writeFile(join(home, 'credentials'), ['[default]', ...lines, ''].join('\n'));
@@ -73,6 +87,26 @@ describe('an AWS profile', () => {
       authorization: expect.stringContaining('Credential=KEY/') as string,
       'x-amz-security-token': 't',
     });
+  });
+
+  const oldKeys = ['AWS_ACCESS_KEY_ID=OLD', 'AWS_SECRET_ACCESS_KEY=s', 'AWS_SESSION_TOKEN=old'];
+  const printed = JSON.stringify({ Version: 1, AccessKeyId: 'NEW', SecretAccessKey: 's' });
+
+  it.each([
+    ['keys in lower case', 'aws_access_key_id=NEW\naws_secret_access_key=s'],
+    ['a credential_process', `credential_process=echo '${printed}'`],
+  ])('with %s ignores old keys in capitals, as 0.3.0 does', async (_name, lines) => {
+    await writeFile(join(home, 'config'), ['[default]', ...oldKeys, ''].join('\n'));
+    const { seen } = await withProfile(lines);
+    expect(seen[0]?.headers['authorization']).toContain('Credential=NEW/');
+    expect(seen[0]?.headers).not.toHaveProperty('x-amz-security-token');
+  });
+
+  it('with old keys in capitals does not hide a web identity', async () => {
+    await writeFile(join(home, 'credentials'), ['[default]', ...oldKeys, ''].join('\n'));
+    const { open } = sources.find(({ name }) => name === 'a web identity on AWS')!;
+    const { error } = await against({ status: 403, body: '{}' }, (endpoint) => open(endpoint, clock));
+    expect(String(error)).toContain('STS returned no credentials');
   });
 
   it.each([

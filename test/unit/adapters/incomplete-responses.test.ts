@@ -49,7 +49,7 @@ it.each<[keyof typeof calls, string, Answer[]]>([
   ['GET', 'the object changes before the listing', [ok(dated, 'old'), listing(entry), ok(dated, 'new')]],
   ['GET', 'the second download fails', [ok(dated, 'old'), listing(entry), { status: 500 }]],
   ['PUT', 'the key holds other bytes', [ok(named), ok({ ...dated, etag: '"E"' }, 'old')]],
-  ['PUT', 'the object may not be read', [ok(named), { status: 403 }]],
+  ['PUT', 'the object may not be read', [ok(named), { status: 403, headers: named }]],
   ['PUT', 'the response has no request ID either', [ok({}), ok({ ...dated, etag: '"E"' }, 'new')]],
 ])('a %s without an ETag fails as transient if %s', async (method, _, answers) => {
   await expect(send(method, answers)).rejects.toMatchObject({ kind: 'unavailable' });

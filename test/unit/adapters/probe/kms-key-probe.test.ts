@@ -11,7 +11,7 @@ function probeWithFault(failing: number, hasEffect: boolean, kind: 'timeout' | '
     ({ key }: ObjectRef): Promise<unknown> => {
       if (++requests !== failing) return Promise.resolve(effect(key));
       if (hasEffect) effect(key);
-      return Promise.reject(new StoreError(kind, 'injected'));
+      return Promise.reject(new StoreError(kind, 'injected', { code: 'Injected' }));
     };
   const store = {
     put: request((key) => objects.add(key)),

@@ -147,6 +147,14 @@ describe.each(['no-credentials', 'unavailable'] as const)(
   },
 );
 
+it('throttling fails the probe, so that it costs no capability until the next restart', async () => {
+  vi.spyOn(memory, 'listUploads').mockRejectedValue(
+    new StoreError('throttled', 'slow down', { status: 503 }),
+  );
+  await expect(probe()).rejects.toThrow('slow down');
+  expect(memory.objects()).toEqual([]);
+});
+
 describe('a private engine', () => {
   const day = 24 * 60 * minute;
   const own = { isPrivate: true, isReachable: true };
