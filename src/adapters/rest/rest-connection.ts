@@ -16,7 +16,7 @@ import {
   mayBeRotated,
   requestIdOf,
 } from './rest-errors.js';
-import { failureOfOverwrite, failureOfSignedUrl } from './rest-refusals.js';
+import { failureOfOtherServer, failureOfOverwrite, failureOfSignedUrl } from './rest-refusals.js';
 
 const maxDirectoryTries = 5;
 
@@ -224,14 +224,8 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
       throw new StoreError('expired-credentials', error, error.details);
     }
     // No response to a HEAD has an error code, so only a missing request ID can give a proxy away.
-    const isTelling = method !== 'HEAD' || this.namesRequests;
-    if (
-      error.kind !== 'precondition-failed' &&
-      error.isAnswer &&
-      isTelling &&
-      lacksSignsOfStore(answer, error.details.code)
-    )
-      throw new StoreError(error.kind, error, { ...error.details, isFromOtherServer: true });
+    if ((method !== 'HEAD' || this.namesRequests) && lacksSignsOfStore(answer, error.details.code))
+      throw failureOfOtherServer(error);
     throw failureOfOverwrite(error, headers);
   }
 

@@ -37,6 +37,12 @@ export function failureOfSignedUrl(error: unknown): unknown {
   return isExpired ? as('access-denied', error) : error;
 }
 
+/** Marks a refusal that may be a proxy's. Some stores report a failed condition with a bare status. */
+export function failureOfOtherServer(error: StoreError): StoreError {
+  if (!error.isAnswer || error.kind === 'precondition-failed') return error;
+  return new StoreError(error.kind, error, { isFromOtherServer: true, ...error.details });
+}
+
 /** OSS reports a failed condition and a bucket's rule against overwrites with the same code. */
 export function failureOfOverwrite(
   error: StoreError,

@@ -2,7 +2,7 @@
 import { loadSharedConfigFiles } from '@smithy/core/config';
 import { StoreError } from '../../ports/object-store.js';
 import type { AwsCredentials } from './file-credentials.js';
-import { profileName } from './shared-settings.js';
+import { hasWebIdentity, profileName } from './shared-settings.js';
 
 type Section = Record<string, string | undefined>;
 
@@ -30,8 +30,7 @@ export async function keysInCapitals(profile: string | undefined): Promise<AwsCr
   const sections = [credentialsFile[name] ?? {}, configFile[name] ?? {}];
   const hasOtherSource = (section: Section): boolean =>
     keysIn(section) !== undefined || Object.keys(section).some((key) => ofOtherSources.test(key));
-  if (sections.some(hasOtherSource) || (process.env['AWS_WEB_IDENTITY_TOKEN_FILE'] ?? '') !== '')
-    return undefined;
+  if (sections.some(hasOtherSource) || hasWebIdentity()) return undefined;
   return sections.map((section) => keysIn(inLowerCase(section))).find((keys) => keys !== undefined);
 }
 

@@ -24,6 +24,10 @@ export function hasExportedKeys(): boolean {
   return variable('AWS_ACCESS_KEY_ID') !== undefined && variable('AWS_SECRET_ACCESS_KEY') !== undefined;
 }
 
+export function hasWebIdentity(): boolean {
+  return variable('AWS_WEB_IDENTITY_TOKEN_FILE') !== undefined;
+}
+
 /** The path and query at which the agent of a container serves its credentials. */
 export function containerPath(): string | undefined {
   const full = URL.parse(variable('AWS_CONTAINER_CREDENTIALS_FULL_URI') ?? '');

@@ -98,7 +98,7 @@ describe('an AWS profile', () => {
   ])('with %s ignores old keys in capitals, as 0.3.0 does', async (_name, lines) => {
     await writeFile(join(home, 'config'), ['[default]', ...oldKeys, ''].join('\n'));
     const { seen } = await withProfile(lines);
-    expect(seen[0]?.headers['authorization']).toContain('Credential=NEW/');
+    expect(seen[0]?.headers.authorization).toContain('Credential=NEW/');
     expect(seen[0]?.headers).not.toHaveProperty('x-amz-security-token');
   });
 
