@@ -44,7 +44,7 @@ export function refuseOverlappingRun(
     if (existing.sizeBytes === 0 && change.size === 0) continue;
     throw new CommitterError(
       'DESTINATION_EXISTS',
-      `another job has written ${uriOf(file)} since this job found its output directory new. The job was probably submitted twice. This run has published nothing, and the other job's files are unchanged. To replace them, delete the directory and run the job again. If both jobs are meant to write to this directory, give their files different names`,
+      `another job has written ${uriOf(file)} since this job found its output directory new. The job was probably submitted twice. This run has published nothing, and the other job's files are unchanged. To replace them, delete the directory and run the job again. If both jobs are meant to write to this directory, give their files different names, or use LazyOutputFormat if this file has no rows`,
     );
   }
 }

@@ -65,8 +65,7 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
   });
 
   it('an append is refused only if S3A’s partitioned committer would replace a partition', async () => {
-    const path = `s3a://${bucket}/team/days`;
-    const night = (day: number, options = {}) =>
+    const night = (day: number, options = {}, path = `s3a://${bucket}/team/days`) =>
       spark.step({
         do: 'save',
         query: `SELECT id, ${day} AS day FROM range(0, 3, 1, 1)`,
@@ -81,6 +80,9 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
     expect(await reader.parquetRows('team/days/')).toMatchObject({ rows: 6 });
     expect((await night(1, { 'commitbridge.conflict-mode': 'append' })).error).toBeUndefined();
     expect(await reader.parquetRows('team/days/')).toMatchObject({ rows: 9 });
+
+    await reader.putObject('team/file');
+    expect((await night(1, {}, `s3a://${bucket}/team/file`)).error).toContain('because it is a file');
   });
 
   it('a session’s other protocol is refused, and S3A’s protocol stays if the session opts out', async () => {

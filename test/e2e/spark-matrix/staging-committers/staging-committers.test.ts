@@ -98,7 +98,7 @@ const advice: Record<
   },
   'a dynamic overwrite of a table': {
     refused: { settings: replacing, isTable: true },
-    text: 'set spark.sql.sources.partitionOverwriteMode=dynamic, and use INSERT OVERWRITE or insertInto',
+    text: 'partitionOverwriteMode=dynamic, and use INSERT OVERWRITE or insertInto with the mode overwrite once the table exists. Unlike saveAsTable, both match columns by position',
     night: {
       mode: 'overwrite',
       days: [2, 3],

@@ -57,7 +57,9 @@ public final class Releases {
     Properties build = new Properties();
     try (InputStream in = new URL(classFile, "build.properties").openStream()) {
       build.load(in);
-      return build.getProperty("version");
+      // A build from a clone has the version of the release before it.
+      String commit = build.getProperty("commit", "");
+      return build.getProperty("version") + (commit.isEmpty() ? "" : " (" + commit + ")");
     } catch (FileNotFoundException e) {
       return "0.2.0 or earlier";
     }

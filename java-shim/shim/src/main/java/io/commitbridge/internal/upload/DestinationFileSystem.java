@@ -136,7 +136,7 @@ public final class DestinationFileSystem extends OutputDirectoryFileSystem {
    * class does it only now, because the directory would make Hadoop reject the retry of a failed job.
    */
   @Override
-  void beforeMoveTo(Path target) throws IOException {
+  void beforeWriteTo(Path target) throws IOException {
     if (isShown(target)) {
       fs.mkdirs(target);
       return;

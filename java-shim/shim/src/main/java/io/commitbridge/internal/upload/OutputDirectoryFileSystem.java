@@ -17,6 +17,9 @@ import org.apache.hadoop.fs.RemoteIterator;
  * does not have them yet. FileOutputCommitter creates them in setupJob, and programs rely on that.
  * For example, {@code FileUtil.copy} would otherwise take the directory's name for that of the
  * copy. A stored directory would make Hadoop reject the retry of a killed job.
+ *
+ * <p>{@code exists} and {@code isDirectory} still give the store's answer. A task that creates the
+ * directory if it is absent may go on to write there without this wrapper.
  */
 @SuppressWarnings("deprecation") // The signatures are those of FileSystem.
 abstract class OutputDirectoryFileSystem extends RoutingFileSystem {
@@ -70,16 +73,6 @@ abstract class OutputDirectoryFileSystem extends RoutingFileSystem {
       throw new FileAlreadyExistsException("Cannot create the file " + file + ", because it is the"
           + " job's output directory or a parent of it. Append a file name to the path");
     }
-  }
-
-  @Override
-  public boolean exists(Path path) throws IOException {
-    return isShown(path) || super.exists(path);
-  }
-
-  @Override
-  public boolean isDirectory(Path path) throws IOException {
-    return isShown(path) ? getFileStatus(path).isDirectory() : super.isDirectory(path);
   }
 
   @Override

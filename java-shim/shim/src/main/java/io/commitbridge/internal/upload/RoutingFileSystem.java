@@ -27,7 +27,7 @@ import org.apache.hadoop.util.Progressable;
 @SuppressWarnings({"deprecation", "rawtypes"}) // The signatures are those of FileSystem.
 abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   /** Called before an operation that needs its target, or the target's parent, to exist. */
-  abstract void beforeMoveTo(Path target) throws IOException;
+  abstract void beforeWriteTo(Path target) throws IOException;
 
   /** Called before a file is created. */
   abstract void beforeCreate(Path file) throws IOException;
@@ -64,7 +64,7 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
       EnumSet<CreateFlag> flags, int bufferSize, short replication, long blockSize,
       Progressable progress) throws IOException {
     beforeCreate(path);
-    beforeMoveTo(path);
+    beforeWriteTo(path);
     return of(path).createNonRecursive(at(path), permission, flags, bufferSize, replication,
         blockSize, progress);
   }
@@ -117,21 +117,21 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
 
   @Override
   public void copyFromLocalFile(boolean delete, Path local, Path path) throws IOException {
-    beforeMoveTo(path);
+    beforeWriteTo(path);
     of(path).copyFromLocalFile(delete, local, at(path));
   }
 
   @Override
   public void copyFromLocalFile(boolean delete, boolean overwrite, Path local, Path path)
       throws IOException {
-    beforeMoveTo(path);
+    beforeWriteTo(path);
     of(path).copyFromLocalFile(delete, overwrite, local, at(path));
   }
 
   @Override
   public void copyFromLocalFile(boolean delete, boolean overwrite, Path[] local, Path path)
       throws IOException {
-    beforeMoveTo(path);
+    beforeWriteTo(path);
     of(path).copyFromLocalFile(delete, overwrite, local, at(path));
   }
 
@@ -265,7 +265,7 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   @Override
   public boolean rename(Path from, Path to) throws IOException {
     if (of(from) == fs) {
-      beforeMoveTo(to);
+      beforeWriteTo(to);
     }
     return ofAny(from, to).rename(at(from), at(to));
   }
@@ -274,7 +274,7 @@ abstract class RoutingFileSystem extends AttributeRoutingFileSystem {
   @Override
   protected void rename(Path from, Path to, Options.Rename... options) throws IOException {
     if (ofAny(from, to) == fs) {
-      beforeMoveTo(to);
+      beforeWriteTo(to);
       super.rename(from, to, options);
     } else {
       // The work path's FileSystem refuses every rename.

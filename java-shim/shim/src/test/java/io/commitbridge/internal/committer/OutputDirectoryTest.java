@@ -50,10 +50,8 @@ class OutputDirectoryTest extends Fixture {
 
   @Test
   @SuppressWarnings("deprecation")
-  void directoryAndItsParentExistButAreNotStored() throws IOException {
+  void directoryAndItsParentAreShownButNotStored() throws IOException {
     for (Path path : Arrays.asList(output, output.getParent())) {
-      assertTrue(fs.exists(path));
-      assertTrue(fs.isDirectory(path));
       assertFalse(fs.isFile(path));
       assertTrue(fs.getFileStatus(path).isDirectory());
       assertEquals(path, fs.globStatus(path)[0].getPath());
@@ -64,6 +62,15 @@ class OutputDirectoryTest extends Fixture {
       assertThrows(FileAlreadyExistsException.class, () -> fs.create(path));
     }
     assertFalse(LocalStoreFileSystem.folder.exists());
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void taskThatCreatesAnAbsentDirectoryStoresIt() throws IOException {
+    assertFalse(fs.exists(output));
+    assertFalse(fs.isDirectory(output));
+    assertTrue(fs.mkdirs(output));
+    assertTrue(new File(LocalStoreFileSystem.folder, uuid + "/out").isDirectory());
   }
 
   @Test
@@ -85,6 +92,6 @@ class OutputDirectoryTest extends Fixture {
   @Test
   void retryWithTheSameConfigurationFindsNoDirectory() throws IOException {
     committer.abortTask(task);
-    assertFalse(fs.exists(output));
+    assertThrows(FileNotFoundException.class, () -> fs.getFileStatus(output));
   }
 }

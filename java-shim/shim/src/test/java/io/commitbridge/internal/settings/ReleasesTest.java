@@ -37,4 +37,13 @@ class ReleasesTest {
           Releases.in(loader));
     }
   }
+
+  @Test
+  void buildsOfOneVersionDifferByTheirCommits() throws IOException {
+    URL[] jars = {jar("a.jar", "0.4.0\ncommit=aa"), jar("b.jar", "0.4.0\ncommit=bb")};
+    try (URLClassLoader loader = new URLClassLoader(jars, null)) {
+      assertEquals(Arrays.asList("0.4.0 (aa) in " + jars[0], "0.4.0 (bb) in " + jars[1]),
+          Releases.in(loader));
+    }
+  }
 }

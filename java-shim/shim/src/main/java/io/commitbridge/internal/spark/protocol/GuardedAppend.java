@@ -13,6 +13,7 @@ import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.proto.v1.ConflictMode;
 import io.commitbridge.proto.v1.ConflictScope;
 import io.commitbridge.proto.v1.JobOptions;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -46,7 +47,7 @@ final class GuardedAppend {
   }
 
   /** Returns the guard of a write that replaces nothing, or null if the write needs none. */
-  static GuardedAppend of(String path, Configuration conf) {
+  static GuardedAppend of(String path, Configuration conf) throws IOException {
     Path destination = Destination.qualify(new Path(path), conf);
     StagingCommitter committer = StagingCommitter.of(destination, conf);
     // For a Hive insert, S3A's committer sees only Hive's new staging directory.
@@ -64,10 +65,19 @@ final class GuardedAppend {
       return null;
     }
     if (S3aProtocol.isDisplaced(conf)) {
-      return append;
+      // The daemon refuses a file at the destination's name only for a plain append.
+      return isFile(destination, conf) ? null : append;
     }
     committer.warn(destination, append.howToReplace());
     return null;
+  }
+
+  private static boolean isFile(Path destination, Configuration conf) throws IOException {
+    try {
+      return destination.getFileSystem(conf).getFileStatus(destination).isFile();
+    } catch (FileNotFoundException e) {
+      return false;
+    }
   }
 
   private static InsertIntoHadoopFsRelationCommand commandOf(String path) {
@@ -112,7 +122,8 @@ final class GuardedAppend {
     String mode = coversPartitions ? "dynamic" : "static";
     return start + (isTable
         ? "set spark.sql.sources.partitionOverwriteMode=" + mode + ", and use INSERT OVERWRITE or"
-            + " insertInto with the mode overwrite"
+            + " insertInto with the mode overwrite once the table exists. Unlike saveAsTable, both"
+            + " match columns by position, so first call df.select(spark.table(NAME).columns)"
         : "write with .mode(\"overwrite\").option(\"partitionOverwriteMode\", \"" + mode + "\")");
   }
 }

@@ -136,7 +136,8 @@ public final class SparkSettings {
 
   private String remedy() {
     return (conf.apply(PLUGIN).isEmpty()
-        ? " Set " + PROTOCOL + "=" + BRIDGE_PROTOCOL + ", which covers every format"
+        ? " Set " + PROTOCOL + "=" + BRIDGE_PROTOCOL + ", which covers every format. If the program's"
+            + " builder sets that key, change it there"
         : " The program sets " + PROTOCOL + " in its session, which overrides the plugin and"
             + " --conf. Set it to " + BRIDGE_PROTOCOL + " there") + OTHERWISE;
   }
