@@ -149,7 +149,6 @@ def test_a_pickled_task_of_a_job_without_the_check_commits(table: Path) -> None:
     "look",
     [
         lambda files: files.exists("t"),
-        lambda files: files.isdir("t"),
         lambda files: files.isfile("t/old.parquet"),
         lambda files: files.find("."),
         lambda files: files.ls("t"),
@@ -162,7 +161,6 @@ def test_a_pickled_task_of_a_job_without_the_check_commits(table: Path) -> None:
     ],
     ids=[
         "exists",
-        "isdir",
         "isfile",
         "find",
         "ls",

@@ -100,6 +100,17 @@ def test_a_job_tests_for_a_partition_before_it_removes_it(
     assert (read(tmp_path), caplog.messages) == ([(1, 20), (1, 21), (2, 20), (2, 21)], [])
 
 
+def test_an_overwrite_makes_a_directory_unless_it_exists(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    for night in (1, 2):
+        with commitbridge.job(tmp_path, **OVERWRITE) as job:
+            if not job.filesystem.isdir("day=1"):
+                job.filesystem.makedirs("day=1")
+            with_pandas(rows_of(1, night), job)
+    assert (read(tmp_path), caplog.messages) == ([(1, 20), (1, 21)], [])
+
+
 def with_pandas(rows: pd.DataFrame, job: commitbridge.Job) -> None:
     rows.to_parquet(".", partition_cols=["day"], filesystem=job.filesystem)
 

@@ -6,7 +6,6 @@ import errno
 import os
 import re
 import shutil
-import sys
 from collections.abc import Callable, Iterator
 from datetime import datetime
 from functools import partial
@@ -146,9 +145,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         if is_checking_for_existing_data(self):  # A write must see all that was there at its start.
             self._view.recent_listing.expire()
             self._checked_for_write = path
-        if (entry := self._lookup(path)) is None and not _is_called_by_library():
-            self._note_missing(path)
-        return entry is not None and entry.is_directory
+        return (entry := self._lookup(path)) is not None and entry.is_directory
 
     def isfile(self, path: Any) -> bool:
         if path == f"{PROTOCOL}://":
@@ -330,13 +327,6 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
 
 def _is_from_duckdb(path: Any) -> bool:
     return bool(os.fspath(path).startswith(f"{PROTOCOL}://"))
-
-
-def _is_called_by_library() -> bool:
-    """Their copies, moves and listings call `isdir` only to interpret a path."""
-    caller = sys._getframe(1).f_back
-    package = str(caller and caller.f_globals.get("__name__")).partition(".")[0]
-    return package in ("commitbridge", "fsspec", "pyarrow")
 
 
 def _is_matched(pattern: re.Pattern[str], file: str) -> bool:
