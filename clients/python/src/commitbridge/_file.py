@@ -181,10 +181,15 @@ class OutputFile(io.BufferedIOBase, BinaryIO):
         self._owner.require()
         shielded((self.wrapper or self).close)
 
+    @property
+    def is_written(self) -> bool:
+        """Whether the file is closed, or was left open by Polars or DuckDB after the last write."""
+        is_done = self.is_written_at_once or (self._polars and self._polars.has_returned)
+        return self.closed or bool(is_done)
+
     def require_closed(self) -> None:
         """Closes the file on behalf of Polars or DuckDB, which leave some files open."""
-        is_done = self.is_written_at_once or (self._polars and self._polars.has_returned)
-        if not self.closed and is_done:
+        if not self.closed and self.is_written:
             self.close_for_library()
         if not self.closed:
             raise CommitbridgeError(

@@ -336,6 +336,7 @@ class Job(OpensFiles):
             if self._receipts.get(receipt.task) != receipt:
                 self._require_open()
                 self._receipts[receipt.task] = receipt
+                self._existing.has_receipts = True
 
     def skip(self, task: Task) -> None:
         """Allows the job to commit without a receipt of this task."""

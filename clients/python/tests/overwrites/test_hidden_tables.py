@@ -78,18 +78,60 @@ def test_a_job_that_catches_the_refusal_does_not_commit(
     ("first", "options"),
     [
         (lambda job: job.filesystem.glob("t/*"), OVERWRITE),
-        (lambda job: write(job, "other/a.parquet", 3), OVERWRITE),
+        (lambda job: job.open("t/open.parquet"), OVERWRITE),
         (write_and_remove, OVERWRITE),
         (lambda job: write(job, "t/_started", 3), OVERWRITE),
         (lambda job: job.filesystem.cat_file("t/old.parquet"), PARTITIONS),
     ],
-    ids=["a warning", "a write to another table", "a removed file", "a marker", "a read by name"],
+    ids=["a warning", "an open file", "a removed file", "a marker", "a read by name"],
 )
 def test_an_earlier_step_does_not_lift_the_refusal(table: Path, first: Any, options: Any) -> None:
     with pytest.raises(CommitbridgeError, match=r"^cannot read .* hides its existing files"):
         with commitbridge.job(table, **options) as job:
             first(job)
             pd.read_parquet("t", filesystem=job.filesystem)
+
+
+@pytest.mark.parametrize("options", [OVERWRITE, PARTITIONS])
+@pytest.mark.parametrize("look", ["read", "ls", "find", "glob"])
+def test_a_log_does_not_pass_for_the_table(
+    table: Path, look: str, options: Any, caplog: pytest.LogCaptureFixture
+) -> None:
+    (table / "t/run.log").write_text("last night")
+    with commitbridge.job(table, **options) as job:
+        job.filesystem.pipe("t/run.log", b"started")
+        if look == "read":
+            guarded_load(job, "t")
+        else:
+            getattr(job.filesystem, look)("t/*" if look == "glob" else "t")
+    (warning,) = caplog.messages
+    assert "t/old.parquet" in warning
+
+
+def test_an_open_file_does_not_pass_for_the_table(table: Path, caplog: Any) -> None:
+    with commitbridge.job(table, **OVERWRITE) as job, job.open("t/merged.parquet"):
+        job.filesystem.glob("t/*.parquet")
+    (warning,) = caplog.messages
+    assert "t/old.parquet" in warning
+
+
+@pytest.mark.parametrize("makes_directory", [False, True])
+@pytest.mark.parametrize("in_task", [False, True])
+def test_a_job_with_output_may_count_an_empty_table(
+    table: Path, in_task: bool, makes_directory: bool, caplog: pytest.LogCaptureFixture
+) -> None:
+    with commitbridge.job(table, **OVERWRITE) as job:
+        if in_task:
+            with job.task(0).attempt() as attempt:
+                write(attempt, "good/a.parquet", 2)
+            job.add(attempt.receipt)
+        else:
+            write(job, "good/a.parquet", 2)
+        if makes_directory:
+            job.filesystem.makedirs("t")
+        with suppress(FileNotFoundError):
+            assert ds.dataset("t", filesystem=job.filesystem).count_rows() == 0
+    assert (files_in(table).keys(), len(caplog.messages)) == ({"good/a.parquet"}, 1)
 
 
 def test_a_second_commit_fails_too(table: Path) -> None:

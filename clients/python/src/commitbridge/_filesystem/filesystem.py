@@ -120,7 +120,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         is_append |= is_duckdb and view.is_repeated_run
         children = view.own_children(name) if is_append else view.children(name)
         if not (is_append or is_duckdb or view.own_file(name)):
-            (on_listing or partial(self._note_listing, name))(name)
+            (on_listing or self._on_listing(name))(name)
         if not children and not (entry := view.require(name)).is_directory:
             found = [_details(spelled, entry)]
         elif spelled:
@@ -156,7 +156,8 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         return entry is not None and not entry.is_directory
 
     def walk(self, path: Any, *args: Any, **kwargs: Any) -> Iterator[Any]:
-        kwargs.setdefault("on_listing", partial(self._note_listing, self._relative(path)))
+        if "on_listing" not in kwargs:
+            kwargs["on_listing"] = self._on_listing(self._relative(path))
         yield from super().walk(path, *args, **{"on_error": _raise_unless_absent, **kwargs})
 
     def glob(self, path: Any, *args: Any, **kwargs: Any) -> Any:
@@ -167,9 +168,9 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         view.add_pattern(expression)
         listed: list[str] = []
         found = super().glob(os.fspath(path), *args, on_listing=listed.append, **kwargs)
-        if not any(view.has_output(self._relative(each)) for each in found):
-            for directory in listed:
-                view.note_listing(directory, partial(_is_matched, expression))
+        own_kinds = view.kinds_written(map(self._relative, found))
+        for directory in listed:
+            view.note_listing(directory, own_kinds, partial(_is_matched, expression))
         return found
 
     def find(self, path: Any, *args: Any, **kwargs: Any) -> Any:
@@ -177,8 +178,9 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         # PyArrow's `FileSelector` lists with these arguments, and so does `glob`.
         is_selector = kwargs.get("withdirs") and kwargs.get("detail") and "on_listing" not in kwargs
         if is_reader or (is_selector and not is_checking_for_existing_data(self)):
-            name = self._relative(path)
-            self._view.refuse_hidden_table(name, is_reader=is_reader)
+            name, view = self._relative(path), self._view
+            if not view.has_begun or (is_reader and not view.has_output):
+                view.refuse_hidden_table(name)
         return super().find(path, *args, **kwargs)
 
     def unstrip_protocol(self, name: str) -> str:
@@ -301,14 +303,13 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         if _is_from_duckdb(path) or path == checked:
             return
         name = self._relative(path)
-        if is_reading_table():
-            self._view.refuse_hidden_table(name, is_reader=True)
+        if is_reading_table() and not self._view.has_output:
+            self._view.refuse_hidden_table(name)
         self._view.note_missing(name, is_sought)
 
-    def _note_listing(self, root: str, directory: str) -> None:
-        """`root` is where the program's search began."""
-        if not self._view.has_output(root):
-            self._view.note_listing(directory)
+    def _on_listing(self, root: str) -> _OnListing:
+        """`root` is where the program's search begins."""
+        return partial(self._view.note_listing, own_kinds=self._view.kinds_written([root]))
 
     def _existing_files(self, paths: list[Any]) -> dict[str, ListedFile]:
         names = set(map(self._relative, paths))

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from itertools import islice
-from posixpath import dirname
+from posixpath import dirname, splitext
 
 from commitbridge._errors import CommitbridgeError
 from commitbridge._table.existing import ExistingFiles
@@ -18,6 +18,11 @@ IsSought = Callable[[str], object]
 """Whether the program's search would have shown it the file with this path."""
 
 
+def kind_of(path: str) -> str:
+    """The suffix tells the files of a table from others, such as a log."""
+    return splitext(path)[1]
+
+
 class HiddenFiles:
     """Call its methods only for paths that the job's conflict mode hides."""
 
@@ -25,15 +30,18 @@ class HiddenFiles:
         self._existing = existing
         self._refusal: str | None = None
 
-    def report(self, path: str, is_sought: IsSought = bool) -> None:
+    def report(
+        self, path: str, is_sought: IsSought = bool, own_kinds: Collection[str] = ()
+    ) -> None:
         """The program may be a reader, which has now missed its rows.
 
         Writers look in the same way, such as Dask in an append, so this is no error by default.
+        A search that shows the job's own files is taken to want no old files of their kinds.
         """
         unchecked, reads = self._existing.unchecked, self._existing.reads
         if not unchecked.would_report or (reads is not None and reads.has_opened_within(path)):
             return
-        if (hidden := self._find(path, is_sought)) is not None:
+        if (hidden := self._find(path, is_sought, own_kinds)) is not None:
             unchecked.report(
                 f"the program has looked for existing files such as {hidden}, which job.filesystem"
                 " hides in this conflict_mode, so a reader has got none of their rows. If the"
@@ -60,14 +68,17 @@ class HiddenFiles:
                 f" read. The program has caught this error: {self._refusal}"
             )
 
-    def _find(self, path: str, is_sought: IsSought) -> str | None:
+    def _find(self, path: str, is_sought: IsSought, own_kinds: Collection[str] = ()) -> str | None:
         if self._existing.is_repeated_run:
             return None
         # An overwrite needs neither a new daemon nor the right to list this path.
         with suppress(CommitbridgeError):
             paths = (file.path for file in self._files_at(path) if has_rows("", file))
-            found = next(filter(is_sought, islice(paths, MAX_UNREQUESTED_ENTRIES)), None)
-            return found or next(paths, None)  # Any file of the unlisted rest may be sought.
+            for count, each in enumerate(islice(paths, MAX_UNREQUESTED_ENTRIES + 1)):
+                # The last file stands for the unlisted rest, of which any file may be sought.
+                may_be_sought = count == MAX_UNREQUESTED_ENTRIES or is_sought(each)
+                if may_be_sought and kind_of(each) not in own_kinds:
+                    return each
         return None
 
     def _files_at(self, path: str) -> Iterable[ListedFile]:

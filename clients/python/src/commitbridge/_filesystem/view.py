@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import os
 import re
+from collections.abc import Collection, Iterable, Iterator
 from datetime import datetime, timezone
 from posixpath import basename
 from typing import BinaryIO, NamedTuple
@@ -12,7 +13,7 @@ from typing import BinaryIO, NamedTuple
 from commitbridge._arguments.paths import parents
 from commitbridge._base.concurrency import new_lock
 from commitbridge._file import OutputFile
-from commitbridge._filesystem.hidden import HiddenFiles, IsSought
+from commitbridge._filesystem.hidden import HiddenFiles, IsSought, kind_of
 from commitbridge._table.existing import ExistingFiles
 from commitbridge._table.overwrite import is_data
 from commitbridge.v1.job_service_pb2 import ListedFile
@@ -62,30 +63,40 @@ class View:
         """
         return self._existing.deletions.replaces_partitions and not self._partitions
 
-    def has_output(self, path: str) -> bool:
-        """Whether the attempt has a data file at or below this path."""
-
-        def has_file(path: str) -> bool:
-            below = (each for each in self._directories.get(path, ()) if is_data(basename(each)))
-            return self.own_file(path) is not None or any(map(has_file, below))
-
+    def kinds_written(self, paths: Iterable[str]) -> set[str]:
+        """The kinds of the attempt's finished data files at or below these paths."""
         with self._lock:
-            return has_file(path)
+            return {kind_of(file) for path in paths for file in self._written_at(path)}
 
-    def refuse_hidden_table(self, directory: str, *, is_reader: bool) -> None:
-        """Raises if a library would read an empty or missing table instead of the old rows.
+    def _written_at(self, path: str) -> Iterator[str]:
+        if (file := self.own_file(path)) is not None and file.is_written:
+            yield path
+        for child in self._directories.get(path, ()):
+            if is_data(basename(child)):
+                yield from self._written_at(child)
 
-        Without `is_reader`, the listing may be a writer's own, once the job has begun to write.
-        """
-        has_begun = self._has_made_directory or bool(self._partitions)
-        may_be_table = (is_reader or not has_begun) and not self.has_output(directory)
-        if may_be_table and self._hides_files_in(directory):
+    @property
+    def has_begun(self) -> bool:
+        """Whether a listing may be a writer's own look at its destination."""
+        return self._has_made_directory or bool(self._partitions)
+
+    @property
+    def has_output(self) -> bool:
+        """Whether a reader may be counting the job's output, of which a part may be empty."""
+        with self._lock:
+            return self._existing.has_receipts or any(self._written_at(""))
+
+    def refuse_hidden_table(self, directory: str) -> None:
+        """Raises if a library would read an empty or missing table instead of the old rows."""
+        if self._hides_files_in(directory):
             self.hidden.refuse_table(directory)
 
-    def note_listing(self, directory: str, is_sought: IsSought = bool) -> None:
-        """The program has listed a directory, and has not found the job's own output."""
+    def note_listing(
+        self, directory: str, own_kinds: Collection[str], is_sought: IsSought = bool
+    ) -> None:
+        """The program has listed a directory, in a search that shows own files of these kinds."""
         if self._hides_files_in(directory):
-            self.hidden.report(directory, is_sought)
+            self.hidden.report(directory, is_sought, own_kinds)
 
     def note_missing(self, path: str, is_sought: IsSought = bool) -> None:
         """The program has not found a path that it may want to read."""

@@ -73,6 +73,8 @@ class ExistingFiles:
     ) -> None:
         self.is_repeated_run = False
         """Whether an earlier run was published. Its changes must not fail this run's writes."""
+        self.has_receipts = False
+        """Whether the job has output of tasks, which no listing shows."""
         self.is_on_disk = destination.startswith("file:")
         self.reads: Reads | None = None
         """None if the commit will not check what was read."""
