@@ -395,21 +395,20 @@ class Job(OpensFiles):
         has_replaced = is_overwrite if changes is None else changes.deleted + changes.replaced > 0
         if not (is_overwrite or has_replaced):
             return
-        replaced = self._replaced(published)
+        replaced = self._replaced()
         was_read = has_replaced and take_reads(self.destination, replaced, self._scanned)
         if was_read and self._named_reads is None:
             self._unchecked.warn("the program has read the old files without this job")
         note_overwrite(self.destination, replaced)
 
-    def _replaced(self, published: Published) -> set[str]:
+    def _replaced(self) -> set[str]:
         """The files and directories in which the commit may have deleted or replaced data."""
         deletions = self._existing.deletions
-        if deletions.replaces_all or (self._receipts and published.paths is None):
+        written = (
+            self._ending.paths if self._receipts else [*(self._own.files if self._own else ())]
+        )
+        if deletions.replaces_all or written is None:
             return {""}
-        written = [*(self._own.files if self._own else ())]
-        if self._receipts:
-            base = self.destination.removeprefix("file://").removeprefix("localhost")
-            written = [path.removeprefix(f"{base}/") for path in published.paths or ()]
         return (
             deletions.files | deletions.directories | deletions.partitions_of(written) | {*written}
         )

@@ -100,6 +100,8 @@ class Ending:
         self.outcome: Outcome = "not published"
         self.committed_by: str | None = None
         """The token of another run with the same idempotency key, if that run was published."""
+        self.paths: Sequence[str] | None = ()
+        """The published files, relative to the destination. None if the daemon did not say."""
         self._client = client
         self._token = token
         self._destination = destination
@@ -132,6 +134,7 @@ class Ending:
             self.mark_repeated(answer.committed_by)
             return _nothing_published()
         self._learn("published")
+        self.paths = answer.published_paths.paths if answer.HasField("published_paths") else None
         return _published(answer, self._destination)
 
     def _request_commit(
