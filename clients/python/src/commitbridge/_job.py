@@ -39,7 +39,7 @@ from commitbridge._table.commit_checks import (
     warn_of_kept_summary,
 )
 from commitbridge._table.existing import Deletions, RemovableFiles
-from commitbridge._table.known_reads import note_overwrite, take_reads
+from commitbridge._table.known_reads import note_addition, note_overwrite, take_reads
 from commitbridge._table.read_check import NamedReads, ReadCheck
 from commitbridge._table.reads import Reads
 from commitbridge._table.unchecked import CHECKED_WAY, Unchecked
@@ -364,6 +364,7 @@ class Job(OpensFiles):
                 raise CommitbridgeError(f"job {self.token} was aborted", "JOB_ABORTED")
             if self.already_committed:
                 self._discard_output()
+                note_addition(self.destination, ())
                 return self._finish(self._ending.discard_repeated())
             if not self._is_sealed:
                 self._prepare()
@@ -393,10 +394,12 @@ class Job(OpensFiles):
     def _warn_of_outside_reads(self, published: Published) -> None:
         is_overwrite, changes = self._existing.deletions.is_destructive, published.changes
         has_replaced = is_overwrite if changes is None else changes.deleted + changes.replaced > 0
-        if not (is_overwrite or has_replaced):
-            return
         replaced = self._replaced()
-        was_read = has_replaced and take_reads(self.destination, replaced, self._scanned)
+        if not (replaced and (is_overwrite or has_replaced)):
+            note_addition(self.destination, replaced)
+            return
+        removed = self._existing.deletions.files
+        was_read = has_replaced and take_reads(self.destination, replaced, self._scanned, removed)
         if was_read and self._named_reads is None:
             self._unchecked.warn("the program has read the old files without this job")
         note_overwrite(self.destination, replaced)

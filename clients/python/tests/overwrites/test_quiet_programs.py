@@ -146,6 +146,45 @@ def test_a_backfill_counts_its_files_after_each_day(
     assert caplog.text.count("It is not checked") == 1
 
 
+def commit_without_replacing(kind: str, table: Path) -> None:
+    options = {} if kind == "new" else PARTITIONS
+    with commitbridge.job(table, idempotency_key="day 1", **options) as job:
+        if kind != "empty":
+            with_pandas(rows_of(1, 1), job)
+
+
+@pytest.mark.parametrize("first_day", ["new", "empty", "repeated"])
+@pytest.mark.parametrize("then", ["next day", "whole table", "compaction"])
+def test_a_list_after_a_day_that_replaces_nothing_counts_only_for_a_rewrite(
+    tmp_path: Path, first_day: str, then: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    table = tmp_path / "t"
+    rows_of(2, 0).to_parquet(table, partition_cols=["day"])
+    if first_day == "repeated":
+        with pytest.MonkeyPatch.context() as earlier_process:
+            earlier_process.setattr("commitbridge._table.known_reads._outputs", {})
+            commit_without_replacing(first_day, table)
+    commit_without_replacing(first_day, table)
+    listed = commitbridge.files(table)
+    options = {"next day": PARTITIONS, "whole table": OVERWRITE, "compaction": {}}[then]
+    with commitbridge.job(table, **options) as job:
+        if then == "compaction":
+            job.filesystem.rm([path for path in listed if "day=2" in path])
+        with_pandas(rows_of(2, 1), job)
+    assert caplog.text.count("It is not checked") == (then != "next day")
+
+
+def test_an_append_does_not_hide_the_rewrite_of_a_listed_day(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    replace_day("pandas", rows_of(1, 1), tmp_path)
+    commitbridge.files(tmp_path)
+    with commitbridge.job(tmp_path) as job:
+        with_pandas(rows_of(2, 1), job)
+    replace_day("pandas", rows_of(1, 2), tmp_path)
+    assert caplog.text.count("It is not checked") == 1
+
+
 @pytest.mark.parametrize(
     ("pattern", "warnings"),
     [("*.parquet", 0), ("in*/*.parquet", 0), ("*/*.parquet", 1), ("**/*.parquet", 1)],

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from glob import has_magic
-from itertools import islice, takewhile
+from itertools import chain, islice, takewhile
 from typing import Any
 
 from commitbridge._arguments.paths import parents, split_uri
@@ -26,13 +26,14 @@ _places: dict[str, None] = {}
 
 
 @dataclass
-class _Overwrite:
+class _Output:
     places: set[str]
     is_listed: bool = False
+    ends_in_addition: bool = False
 
 
-_overwrites: dict[str, _Overwrite] = {}
-"""The latest overwrite of each destination by this process."""
+_outputs: dict[str, _Output] = {}
+"""What this process has written to each destination, from its latest overwrite on."""
 
 
 def note_read(location: str) -> None:
@@ -42,12 +43,12 @@ def note_read(location: str) -> None:
 
 
 def note_listing(directory: str) -> None:
-    """A listing that shows the latest overwrite of a table counts as a read of only that output.
+    """A listing that shows the latest output to a table counts as a read of only that output.
 
     A backfill that counts its files after each day has not read the day that it replaces next.
     """
     place = _canonical(directory)
-    latest = next(filter(None, map(_overwrites.get, (place, *parents(place)))), None)
+    latest = next(filter(None, map(_outputs.get, (place, *parents(place)))), None)
     if latest is not None and any(place in (each, *parents(each)) for each in latest.places):
         latest.is_listed = True
     else:
@@ -56,24 +57,44 @@ def note_listing(directory: str) -> None:
 
 def note_overwrite(destination: str, replaced: Iterable[str]) -> None:
     base = _canonical(destination)
-    _overwrites[base] = _Overwrite(_below(base, islice(replaced, _MAX_OUTPUT_PLACES)))
-    _forget_oldest(_overwrites)
+    _outputs[base] = _Output(_below(base, islice(replaced, _MAX_OUTPUT_PLACES)))
+    _forget_oldest(_outputs)
 
 
-def take_reads(destination: str, replaced: Iterable[str], scanned: Iterable[str] = ()) -> bool:
+def note_addition(destination: str, added: Iterable[str]) -> None:
+    """A backfill may have a day that is new, empty or already committed, and so replaces nothing."""
+    base = _canonical(destination)
+    earlier = _outputs.get(base) or _Output(set())
+    new = _below(base, islice(added, _MAX_OUTPUT_PLACES))
+    # With the marker, even an empty output overlaps a later overwrite of the whole table.
+    places = {f"{base}/_SUCCESS", *islice(chain(new, earlier.places), _MAX_OUTPUT_PLACES)}
+    _outputs[base] = _Output(places, earlier.is_listed, ends_in_addition=True)
+    _forget_oldest(_outputs)
+
+
+def take_reads(
+    destination: str,
+    replaced: Iterable[str],
+    scanned: Iterable[str] = (),
+    removed_files: Iterable[str] = (),
+) -> bool:
     """Forgets the reads that overlap these paths of a destination, and tells if there were any.
 
     `scanned` has the locations of further reads, which concern only the caller's job.
     """
-    paths = _below(_canonical(destination), replaced)
+    base = _canonical(destination)
+    paths = _below(base, replaced)
     above = {parent for path in paths for parent in parents(path)}
 
     def is_replaced(place: str) -> bool:
         return place in above or not paths.isdisjoint((place, *parents(place)))
 
     was_read = any(is_replaced(_canonical(location)) for location in scanned)
-    for latest in [*_overwrites.values()]:
-        if latest.is_listed and any(map(is_replaced, latest.places)):
+    thinned = {parent for file in _below(base, removed_files) for parent in parents(file)}
+    for table, latest in _outputs.copy().items():
+        # A job that removes single files after an append is a compaction, and not the next day.
+        is_compacted = latest.ends_in_addition and table in thinned
+        if latest.is_listed and (is_compacted or any(map(is_replaced, latest.places))):
             latest.is_listed, was_read = False, True
     for place in filter(is_replaced, [*_places]):
         with suppress(KeyError):  # Another job has taken it, and warns.
