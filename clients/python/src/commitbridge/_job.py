@@ -271,7 +271,7 @@ class Job(OpensFiles):
         self._has_no_rows = False
         """A writer sets this if its files hold only a schema. They then do not use up the key."""
         self._scanned: set[str] = set()
-        """A writer sets this to the parts of the destination that its library reads by itself."""
+        """A writer sets this to the paths and patterns that its library reads by itself."""
         self._cancel_warning: Callable[[], object] = _nothing
         version = _protocol_version(options)
         self._check_daemon(version)

@@ -20,7 +20,7 @@ from commitbridge._file import OutputFile
 from commitbridge._job import Job
 from commitbridge._outcome import Published
 from commitbridge._secrets import hiding_secrets
-from commitbridge._table.known_reads import part_read
+from commitbridge._table.known_reads import may_read
 from commitbridge._writers.options import WriterOptions, split_options
 
 if TYPE_CHECKING:
@@ -119,7 +119,7 @@ def _scanned_files(frame: pl.LazyFrame, destination: str, *, needs_all: bool) ->
     lists = re.findall(r"SCAN \[(.+?)(?:, \.\.\. \d+ other sources)?\]", plan)
     # A path may contain the separator.
     files = [path for paths in lists for path in (paths, *paths.split(", "))]
-    if is_shortened and any(part_read(file, destination) for file in files):
+    if is_shortened and any(may_read(file, destination) for file in files):
         # A filter may leave out the partitions that the call replaces.
         scanned = _walk_scans(frame, skips_unknown=False)
         return [destination] if scanned is None else scanned

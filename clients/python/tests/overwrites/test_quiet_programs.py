@@ -201,13 +201,14 @@ def test_dask_warns_only_if_its_pattern_can_match_the_destination(
     assert (read(tmp_path / "t"), len(caplog.messages)) == (expected, warnings)
 
 
-@pytest.mark.parametrize("source", ["path", "filter", "dask"])
+@pytest.mark.parametrize("source", ["path", "filter", "dask", "pattern"])
 def test_a_writer_warns_only_if_it_replaces_the_partition_that_it_scans(
     tmp_path: Path, source: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     def copy(old: int, new: int) -> None:
-        if source == "dask":
-            rows = dd.read_parquet(f"{tmp_path}/day={old}/*.parquet", columns=["n"]).assign(day=new)
+        if source in ("dask", "pattern"):
+            day = f"day={old}*" if source == "pattern" else f"day={old}"
+            rows = dd.read_parquet(f"{tmp_path}/{day}/*.parquet", columns=["n"]).assign(day=new)
             commitbridge.dask.to_parquet(rows, tmp_path, partition_on="day", **PARTITIONS)
             return
         frame = pl.scan_parquet(tmp_path).filter(pl.col("day") == old)

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from glob import has_magic
-from itertools import chain, islice, takewhile
+from itertools import chain, islice
 from typing import Any
 
 from commitbridge._arguments.paths import parents, split_uri
@@ -80,7 +80,7 @@ def take_reads(
 ) -> bool:
     """Forgets the reads that overlap these paths of a destination, and tells if there were any.
 
-    `scanned` has the locations of further reads, which concern only the caller's job.
+    `scanned` has the paths and patterns of further reads, which concern only the caller's job.
     """
     base = _canonical(destination)
     paths = _below(base, replaced)
@@ -89,7 +89,10 @@ def take_reads(
     def is_replaced(place: str) -> bool:
         return place in above or not paths.isdisjoint((place, *parents(place)))
 
-    was_read = any(is_replaced(_canonical(location)) for location in scanned)
+    was_read = any(
+        any(_overlaps(source, path) for path in paths) if has_magic(source) else is_replaced(source)
+        for source in map(_canonical, scanned)
+    )
     thinned = {parent for file in _below(base, removed_files) for parent in parents(file)}
     for table, latest in _outputs.copy().items():
         # A job that removes single files after an append is a compaction, and not the next day.
@@ -103,16 +106,18 @@ def take_reads(
     return was_read
 
 
-def part_read(source: str, destination: str) -> str | None:
-    """Returns the part of a destination that a path, URI or pattern may include, if any."""
-    parts, names = _canonical(source).split("/"), _canonical(destination).split("/")
-    for part, name in zip(parts, names, strict=False):
+def may_read(source: str, destination: str) -> bool:
+    """Whether a path, URI or pattern may include a part of the destination."""
+    return _overlaps(_canonical(source), _canonical(destination))
+
+
+def _overlaps(pattern: str, place: str) -> bool:
+    for part, name in zip(pattern.split("/"), place.split("/"), strict=False):
         if "**" in part:
-            return destination
+            return True
         if part != name and not fnmatchcase(name, part):
-            return None
-    below = takewhile(lambda part: not has_magic(part), parts[len(names) :])
-    return "/".join([destination.rstrip("/"), *below])
+            return False
+    return True
 
 
 def _below(base: str, paths: Iterable[str]) -> set[str]:

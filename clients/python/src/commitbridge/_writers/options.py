@@ -10,7 +10,7 @@ from typing import Any
 
 from commitbridge._arguments.paths import StrPath
 from commitbridge._job import MODES, Job, job
-from commitbridge._table.known_reads import part_read
+from commitbridge._table.known_reads import may_read
 from commitbridge._table.unchecked import CHECKED_WAY
 from commitbridge.v1.job_service_pb2 import CONFLICT_MODE_REPLACE
 
@@ -50,12 +50,12 @@ class WriterOptions:
         return job(self._destination, **self._options, **more)
 
     def check_sources(self, find_sources: FindSources) -> set[str]:
-        """Returns the scanned parts of the destination. Call this before the frame is computed."""
+        """Returns the sources that overlap the destination. Call this before computing the frame."""
         may_warn = self._deletes and self._options.get("check_reads") is None
         if not (self._asked or may_warn):
             return set()
         sources = find_sources()
-        read = {*filter(None, (part_read(source, self._destination) for source in sources or ()))}
+        read = {source for source in sources or () if may_read(source, self._destination)}
         if self.keeps_new_files and (read or sources is None):
             raise ValueError(
                 "keep_new_files is not supported, because this call appends, which would double any"
