@@ -79,6 +79,10 @@ class Daemon:
         )
 
 
+# A rejected endpoint may hold a password. `dataclass` writes this method, so it has no decorator.
+Daemon.__init__ = hiding_secrets(Daemon.__init__)  # type: ignore[method-assign]
+
+
 class PrivateAddress(Daemon):
     """The address of a private daemon, whose settings come from the arguments of a job."""
 

@@ -62,6 +62,7 @@ def test_an_empty_mapping_does_not_stand_for_the_environment(lake: Lake) -> None
         lambda: commitbridge.job(f"s3://key:{SECRET}@lake/t"),
         lambda: commitbridge.job(f"https://127.0.0.1/t?sig={SECRET}"),
         lambda: commitbridge.job("s3://lake/t", daemon=f"http://user:{SECRET}@127.0.0.1:1"),
+        lambda: commitbridge.Daemon(f"http://user:{SECRET}@127.0.0.1:1"),
         lambda: commitbridge.files("s3://lake/t"),
         lambda: commitbridge.spark.configure(None, "s3a://lake/", store={"unknown": 1}),
         lambda: commitbridge.ray.ParquetDatasink("s3://lake/t", mode="?", storage_options=KEYS),
@@ -76,6 +77,16 @@ def test_an_empty_mapping_does_not_stand_for_the_environment(lake: Lake) -> None
 def test_a_failed_call_shows_no_secret(call: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", SECRET)
     assert SECRET not in report_of(call)
+
+
+@pytest.mark.parametrize(
+    "uri", ["s3://key:{}@lake/t/a", "https://127.0.0.1/a?sig={}", "file://HERE//a?sig={}"]
+)
+def test_a_rejected_path_shows_no_secret(tmp_path: Path, uri: str) -> None:
+    uri = uri.replace("HERE", str(tmp_path))
+    with commitbridge.job(tmp_path) as job:
+        assert SECRET not in report_of(lambda: job.open(uri.format(SECRET)))
+        assert SECRET not in report_of(lambda: job.filesystem.open(uri.format(SECRET)))
 
 
 def test_a_failed_read_shows_no_secret(lake: Lake, destination: str) -> None:

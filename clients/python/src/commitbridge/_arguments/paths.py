@@ -6,6 +6,8 @@ import os
 import re
 from collections.abc import Iterator, Sequence
 
+from commitbridge._secrets import without_credentials
+
 StrPath = str | os.PathLike[str]
 
 _URI = re.compile(r"([a-z][a-z0-9+.-]*)://(.*)", re.IGNORECASE | re.DOTALL)
@@ -30,6 +32,12 @@ def parents(path: str) -> Iterator[str]:
         yield path
 
 
+def _shown(path: str) -> str:
+    """Hides the password or signature of a URI. An Azure container before `@` is no secret."""
+    uri = split_uri(path)
+    return without_credentials(path) if uri and re.search(r"(?s):.*@|\?", uri[1]) else path
+
+
 class Paths:
     """Converts paths to a canonical relative form, in which the destination itself is empty."""
 
@@ -51,7 +59,7 @@ class Paths:
         segments = (text if found is None else found).split("/")
         if "" in segments or ".." in segments or segments[-1] == ".":
             raise ValueError(
-                f"{text!r} is not a file path below {self._destination}: use a path such as"
+                f"{_shown(text)!r} is not a file path below {self._destination}: use a path such as"
                 " day=1/part-0.parquet"
             )
         return "/".join(segment for segment in segments if segment != ".")
@@ -96,6 +104,6 @@ class Paths:
 
     def _outside(self, path: str) -> ValueError:
         return ValueError(
-            f"{path} is not below the job's destination, {self._destination}: begin a job there, or"
-            " start a path that is relative to the destination with ./"
+            f"{_shown(path)} is not below the job's destination, {self._destination}: begin a job"
+            " there, or start a path that is relative to the destination with ./"
         )

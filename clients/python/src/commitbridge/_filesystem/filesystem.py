@@ -33,6 +33,7 @@ from commitbridge._filesystem.pyarrow import (
 )
 from commitbridge._filesystem.view import Entry, View, error_of
 from commitbridge._layers import parse_mode
+from commitbridge._secrets import hiding_secrets
 from commitbridge._table.overwrite import is_data
 from commitbridge.v1.job_service_pb2 import ListedFile
 
@@ -64,6 +65,7 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
         self._checked_for_write: object = None
         """The directory that PyArrow is about to write. If it is missing, `exists` comes next."""
 
+    @hiding_secrets
     def open(
         self,
         path: Any,

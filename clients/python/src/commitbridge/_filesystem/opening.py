@@ -9,6 +9,7 @@ from commitbridge._arguments.paths import StrPath
 from commitbridge._file import OutputFile
 from commitbridge._filesystem.output import AttemptOutput
 from commitbridge._layers import TextOutputFile, parse_mode
+from commitbridge._secrets import hiding_secrets
 
 if TYPE_CHECKING:
     from commitbridge._filesystem.filesystem import OutputFileSystem
@@ -58,6 +59,7 @@ class OpensFiles(ABC):
         part_bytes: int | None = None,
     ) -> IO[Any]: ...
 
+    @hiding_secrets
     def open(
         self,
         path: StrPath,
