@@ -238,3 +238,21 @@ def test_calls_of_exists_share_a_listing(
         lake.faults.answer = lambda _, path: sent.append(path)
         assert not any(files.exists(f"day=0/{number}.csv") for number in range(50))
         assert 0 < len(sent) <= 4
+
+
+@pytest.mark.parametrize(("old_files", "is_shared"), [(5, True), (21, False)])
+def test_calls_of_exists_in_a_large_directory_miss_no_file(
+    lake: Lake, destination: str, old_files: int, is_shared: bool, monkeypatch: Any, caplog: Any
+) -> None:
+    monkeypatch.setattr("commitbridge._table.recent_listing.MAX_AGE_SECONDS", 3600)
+    monkeypatch.setattr("commitbridge._table.recent_listing.MAX_FILES", 2)
+    destination += f"-{old_files}"
+    lake.write(destination, {f"t/old-{number}.csv": b"old" for number in range(old_files)})
+    sent: list[str] = []
+    with commitbridge.job(destination, **OVERWRITE) as job:
+        files = job.filesystem
+        lake.faults.answer = lambda _, path: sent.append(path)
+        assert not any(files.exists(f"t/{number}.csv") for number in range(50))
+        assert (len(sent) <= 12, caplog.messages) == (is_shared, [])
+        assert not files.exists("t/old-4.csv")
+        assert "t/old-4.csv" in caplog.text

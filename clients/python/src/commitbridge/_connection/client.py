@@ -187,9 +187,11 @@ class JobClient:
                 return
             request.page_token = page.next_page_token
 
-    def try_first_page(self, path: str, page_size: int) -> ListFilesResponse:
+    def try_page(self, path: str, page_size: int, page_token: str) -> ListFilesResponse:
         """Lists a path recursively, without retries."""
-        request = ListFilesRequest(job=self._job, path=path, recursive=True, page_size=page_size)
+        request = ListFilesRequest(
+            job=self._job, path=path, recursive=True, page_size=page_size, page_token=page_token
+        )
         return self.call("JobService/ListFiles", request, ListFilesResponse, patience=0)
 
     def add_removals(self, files: Iterable[str], directories: Iterable[str]) -> None:

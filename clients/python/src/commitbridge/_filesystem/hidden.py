@@ -11,8 +11,12 @@ from commitbridge._errors import CommitbridgeError
 from commitbridge._table.existing import ExistingFiles
 from commitbridge._table.overwrite import has_rows
 from commitbridge._table.reads import MAX_UNREQUESTED_ENTRIES
+from commitbridge._table.recent_listing import RecentListing
 from commitbridge._table.unchecked import CHECKED_WAY
 from commitbridge.v1.job_service_pb2 import ListedFile
+
+_MAX_PAGES = 10
+"""Limits the memory for the listing of one directory."""
 
 IsSought = Callable[[str], object]
 """Whether the program's search would have shown it the file with this path."""
@@ -26,8 +30,11 @@ def kind_of(path: str) -> str:
 class HiddenFiles:
     """Call its methods only for paths that the job's conflict mode hides."""
 
-    def __init__(self, existing: ExistingFiles) -> None:
+    def __init__(self, existing: ExistingFiles, table_listing: RecentListing) -> None:
         self._existing = existing
+        self._table_listing = table_listing
+        self._latest: tuple[str, RecentListing] | None = None
+        """The directory of the latest lookup in a table that is too large for `_table_listing`."""
         self._refusal: str | None = None
 
     def report(
@@ -82,7 +89,10 @@ class HiddenFiles:
         return None
 
     def _files_at(self, path: str) -> Iterable[ListedFile]:
-        for directory in ("", dirname(path)):
-            if (files := self._existing.recent_listing(directory).files_at(path)) is not None:
-                return files
-        return self._existing.list_all(path)
+        if (files := self._table_listing.files_at(path)) is not None:
+            return files
+        directory, latest = dirname(path), self._latest
+        if latest is None or latest[0] != directory:
+            latest = self._latest = (directory, self._existing.new_listing(directory, _MAX_PAGES))
+        files = latest[1].files_at(path)
+        return self._existing.list_all(path) if files is None else files

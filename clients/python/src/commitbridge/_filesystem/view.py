@@ -33,8 +33,8 @@ class View:
     """
 
     def __init__(self, existing: ExistingFiles) -> None:
-        self.recent_listing = existing.recent_listing()
-        self.hidden = HiddenFiles(existing)
+        self.recent_listing = existing.new_listing("", max_pages=1)
+        self.hidden = HiddenFiles(existing, self.recent_listing)
         self._existing = existing
         self._files: dict[str, OutputFile] = {}
         self._directories: dict[str, set[str]] = {"": set()}

@@ -86,7 +86,6 @@ class ExistingFiles:
         self._storage_options = storage_options or {}
         self._deletions: Deletions | None = None
         self._has_read = False
-        self._recent_listings: dict[str, RecentListing] = {}
 
     @property
     def deletions(self) -> Deletions:
@@ -144,9 +143,8 @@ class ExistingFiles:
         """Lists all files at or below a path, including what the commit will delete."""
         return self._client.list_files(path, recursive=True)
 
-    def recent_listing(self, directory: str = "") -> RecentListing:
-        new = RecentListing(partial(self._client.try_first_page, directory))
-        return self._recent_listings.setdefault(directory, new)
+    def new_listing(self, directory: str, max_pages: int) -> RecentListing:
+        return RecentListing(partial(self._client.try_page, directory), max_pages)
 
     def warn_of_task_reads(self, written: Collection[str]) -> None:
         """A task cannot pass its reads to the job, so it warns if it replaces what it has read."""
