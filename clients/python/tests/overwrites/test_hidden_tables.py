@@ -131,7 +131,7 @@ def test_a_job_with_output_may_count_an_empty_table(
             job.filesystem.makedirs("t")
         with suppress(FileNotFoundError):
             assert ds.dataset("t", filesystem=job.filesystem).count_rows() == 0
-    assert (files_in(table).keys(), len(caplog.messages)) == ({"good/a.parquet"}, 1)
+    assert ([*files_in(table)], len(caplog.messages)) == (["good/a.parquet"], 1)
 
 
 def test_a_second_commit_fails_too(table: Path) -> None:

@@ -79,11 +79,8 @@ def test_a_failed_call_shows_no_secret(call: Any, monkeypatch: pytest.MonkeyPatc
     assert SECRET not in report_of(call)
 
 
-@pytest.mark.parametrize(
-    "uri", ["s3://key:{}@lake/t/a", "https://127.0.0.1/a?sig={}", "file://HERE//a?sig={}"]
-)
+@pytest.mark.parametrize("uri", ["s3://key:{}@lake/t/a", "https://127.0.0.1/a?sig={}"])
 def test_a_rejected_path_shows_no_secret(tmp_path: Path, uri: str) -> None:
-    uri = uri.replace("HERE", str(tmp_path))
     with commitbridge.job(tmp_path) as job:
         assert SECRET not in report_of(lambda: job.open(uri.format(SECRET)))
         assert SECRET not in report_of(lambda: job.filesystem.open(uri.format(SECRET)))

@@ -9,7 +9,7 @@ import os
 import re
 from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from glob import has_magic
 from itertools import chain, islice
@@ -28,7 +28,8 @@ _places: dict[str, None] = {}
 @dataclass
 class _Output:
     places: set[str]
-    is_listed: bool = False
+    listed: set[str] = field(default_factory=set)
+    """The directories whose listing has shown some of the places."""
     ends_in_addition: bool = False
 
 
@@ -50,7 +51,7 @@ def note_listing(directory: str) -> None:
     place = _canonical(directory)
     latest = next(filter(None, map(_outputs.get, (place, *parents(place)))), None)
     if latest is not None and any(place in (each, *parents(each)) for each in latest.places):
-        latest.is_listed = True
+        latest.listed.add(place)
     else:
         note_read(directory)
 
@@ -62,13 +63,13 @@ def note_overwrite(destination: str, replaced: Iterable[str]) -> None:
 
 
 def note_addition(destination: str, added: Iterable[str]) -> None:
-    """A backfill may have a day that is new, empty or already committed, and so replaces nothing."""
+    """Records a commit that replaces nothing, such as a new, empty or repeated day."""
     base = _canonical(destination)
     earlier = _outputs.get(base) or _Output(set())
     new = _below(base, islice(added, _MAX_OUTPUT_PLACES))
     # With the marker, even an empty output overlaps a later overwrite of the whole table.
     places = {f"{base}/_SUCCESS", *islice(chain(new, earlier.places), _MAX_OUTPUT_PLACES)}
-    _outputs[base] = _Output(places, earlier.is_listed, ends_in_addition=True)
+    _outputs[base] = _Output(places, earlier.listed, ends_in_addition=True)
     _forget_oldest(_outputs)
 
 
@@ -94,11 +95,14 @@ def take_reads(
         for source in map(_canonical, scanned)
     )
     thinned = {parent for file in _below(base, removed_files) for parent in parents(file)}
-    for table, latest in _outputs.copy().items():
+    for latest in [*_outputs.values()]:
+        if not (listed := latest.listed.copy()):
+            continue
+        shown = (each for each in latest.places if not listed.isdisjoint((each, *parents(each))))
         # A job that removes single files after an append is a compaction, and not the next day.
-        is_compacted = latest.ends_in_addition and table in thinned
-        if latest.is_listed and (is_compacted or any(map(is_replaced, latest.places))):
-            latest.is_listed, was_read = False, True
+        is_compacted = latest.ends_in_addition and not listed.isdisjoint(thinned)
+        if is_compacted or any(map(is_replaced, shown)):
+            latest.listed, was_read = set(), True
     for place in filter(is_replaced, [*_places]):
         with suppress(KeyError):  # Another job has taken it, and warns.
             del _places[place]

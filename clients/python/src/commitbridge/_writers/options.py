@@ -50,7 +50,7 @@ class WriterOptions:
         return job(self._destination, **self._options, **more)
 
     def check_sources(self, find_sources: FindSources) -> set[str]:
-        """Returns the sources that overlap the destination. Call this before computing the frame."""
+        """Returns the sources that overlap the destination. Call this before the frame runs."""
         may_warn = self._deletes and self._options.get("check_reads") is None
         if not (self._asked or may_warn):
             return set()
