@@ -245,6 +245,12 @@ describe('a key whose rows have changed', () => {
     expect(await verdictOf(twice, silent, among([silent]))).toBe('fault: surplus rows');
   });
 
+  it("excuses no rows that a key's own reload has written, despite a warning", async () => {
+    const reloadedTwice = historyOf([load], [truncate, load, load]);
+    const doubles = atTheEnd({ rows: [101, 111, 101, 111], warnings: everyWarning });
+    expect(await verdictOf(reloadedTwice, doubles)).toBe('fault: surplus rows');
+  });
+
   it('must be refused if another session has recreated the table, and only then', async () => {
     const onServer = { ...history, isServer: true };
     expect(await verdictOf(onServer, warning)).toBe('fault: surplus rows');

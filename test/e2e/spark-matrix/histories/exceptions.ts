@@ -257,7 +257,8 @@ export const wrongRows: Record<string, Exception> = {
       // The rows of a full refresh that runs twice do not change, so no release is asked about its silence.
       const isWarned = incident.warnings.some((warning) => warning.includes('twice'));
       const hasDoubled = ({ step }: Event): boolean =>
-        (isWarned || hasChangedRows(step, steps)) && idsOf(step).some((id) => surplus.includes(id));
+        ((isWarned && keyOf(step) !== keyOf(now.step)) || hasChangedRows(step, steps)) &&
+        idsOf(step).some((id) => surplus.includes(id));
       return (
         // An unseen deletion may have taken the key's other rows too.
         (hasChangedRows(now.step, steps) &&
