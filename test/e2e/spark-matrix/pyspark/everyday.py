@@ -74,6 +74,30 @@ def cumulative_from_glob(t: str, path: str) -> DataFrame:
 
 
 @program
+def cumulative_with_empty_lookup(t: str, path: str) -> DataFrame:
+    by_day(sales()).parquet(path)
+    spark.range(0).write.parquet(f"{path}_ids")
+    known = spark.read.parquet(path).where("day = 2").join(spark.read.parquet(f"{path}_ids"), "id")
+    by_day(known.selectExpr("id", "amount", "3 day").union(spark.sql("select 9L, 90L, 3"))).parquet(path)
+    return spark.read.parquet(path)
+
+
+@program
+def cumulative_hive_table_from_cache(t: str, path: str) -> DataFrame:
+    yesterday = sql(t, HIVE_DAILY).where("day = 2").cache()
+    yesterday.count()
+    yesterday.createOrReplaceTempView("yesterday")
+    spark.sql(f"insert overwrite {t} partition (day = 3) select id, amount + 1 from yesterday")
+    return spark.table(t)
+
+
+@program
+def hive_table_for_its_schema(t: str, path: str) -> DataFrame:
+    sql(t, HIVE_DAILY).limit(0).unionByName(sales().where("id > 1")).write.insertInto(t, overwrite=True)
+    return spark.table(t)
+
+
+@program
 def overwrite_after_count(t: str, path: str) -> DataFrame:
     sales().write.parquet(path)
     sales().limit(spark.read.parquet(path).count() - 1).write.parquet(path, "overwrite")

@@ -46,4 +46,11 @@ describe.each(pipVersions())('everyday programs on PySpark %s', (_name, version)
     expect(await uncheckedWarnings(ours, 'itself')).toHaveLength(1);
     expect(await ours.run('warnings.readlines()')).toEqual([expect.stringContaining('through a Hive SerDe')]);
   });
+
+  it('so does one that is overwritten from a cache of the same day', async () => {
+    await ours.run(`
+      sql("cached", HIVE_DAILY, "cache table today as select * from cached where day = 1")
+      spark.sql("insert overwrite cached table today").collect()`);
+    expect(await ours.run('warnings.readlines()')).toEqual([expect.stringContaining('through a Hive SerDe')]);
+  });
 });

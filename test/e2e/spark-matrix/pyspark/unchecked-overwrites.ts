@@ -43,6 +43,26 @@ export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion
     },
   );
 
+  it.runIf(!version.spark.startsWith('3.'))('a recursive CTE over another partition is silent', async () => {
+    const steps = 'select id, 0 n from v where p = 0 union all select id, n + 1 from r where n < 1';
+    await notebook.run(`
+      parts(t).createOrReplaceTempView("v")
+      dynamic(spark.sql("with recursive r as (${steps}) select id, 1 p from r"), t)`);
+    expect(await uncheckedWarnings(notebook, table())).toEqual([]);
+  });
+
+  it.each([
+    [0, 0],
+    [1, 1],
+  ])('the committer classes replace p=1 with the rows of p=%i, and log %i warnings', async (p, count) => {
+    await notebook.run(`
+      frame = parts(t).where("p = ${p}").select("id").cache()
+      frame.count()
+      ${useCommitters}
+      frame.write.csv(uri(t) + "/p=1", "overwrite")`);
+    expect(await uncheckedWarnings(notebook, table())).toHaveLength(count);
+  });
+
   it.each([
     ['the application has not read the table', 'static(rows(0, 2), t)'],
     [

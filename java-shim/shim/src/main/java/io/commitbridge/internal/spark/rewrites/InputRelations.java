@@ -37,17 +37,12 @@ final class InputRelations {
     this.replaced = replaced;
   }
 
-  /** Whether any part of the query scans the whole destination, or a replaced directory. */
-  boolean scansReplaced() {
-    return anyScansReplaced(Plans.nodes(query));
-  }
-
   /**
-   * Whether all those scans are in uncorrelated scalar subqueries of filters, as in
+   * Whether the query scans them, but only in uncorrelated scalar subqueries of filters, as in
    * {@code WHERE day >= (SELECT max(day) FROM t)}. No old row reaches the output of such a query.
    */
   boolean onlyFiltersByReplaced() {
-    return scansReplaced() && !takesRowsFromReplaced();
+    return anyScansReplaced(Plans.nodes(query)) && !takesRowsFromReplaced();
   }
 
   boolean takesRowsFromReplaced() {

@@ -105,9 +105,10 @@ public final class OverwriteCheck {
   /** Returns true if the answer is unknown. */
   private static boolean scans(QueryExecution query, Path destination) {
     Places replaced = new Places(Collections.singleton(destination));
+    Place place = Place.of(destination);
     try {
-      return new InputRelations(query.analyzed(), Place.of(destination), replaced)
-          .takesRowsFromReplaced();
+      return new InputRelations(query.analyzed(), place, replaced).takesRowsFromReplaced()
+          && new ReplacedScans(query, place, replaced).hasFileScan();
     } catch (UnknownSparkException e) {
       return true;
     }
@@ -131,6 +132,9 @@ public final class OverwriteCheck {
     String cause;
     try {
       List<ReadDirectory> directories = reads.of(replaced);
+      if (directories == null && !keepsNewFiles && !reads.plansScanOf(replaced)) {
+        directories = Collections.emptyList();
+      }
       if (directories != null) {
         logUncheckedReads(replaced, !directories.isEmpty());
         return directories.isEmpty() ? null : new NamedReads(directories, keepsNewFiles);

@@ -4,7 +4,6 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.history.WriteAuthor;
-import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.proto.v1.ReadDirectory;
@@ -20,14 +19,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.QueryPlanningTracker;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
@@ -76,7 +73,7 @@ final class QueryReads {
         .anyMatch(node -> node instanceof LogicalRDD || node instanceof ExternalRDD)) {
       return "its query has a checkpoint or an RDD, which may hold rows of the table";
     }
-    if (hiveScans(Plans.nodes(query.analyzed())).findAny().isPresent()) {
+    if (hasHiveScan(Plans.nodes(query.analyzed()))) {
       return HIVE_SCAN;
     }
     List<ListedScan> scans = QueryScans.of(query.executedPlan());
@@ -94,14 +91,13 @@ final class QueryReads {
     if (inputs.onlyFiltersByReplaced()) {
       return null;
     }
-    if (hiveScans(inputs.nodesOutsideFilterValues()).findAny().isPresent()
-        && !prunesHiveScans(replaced)) {
+    ReplacedScans planned = new ReplacedScans(query, destination, replaced);
+    if (planned.hasHiveScan() && hasHiveScan(inputs.nodesOutsideFilterValues())) {
       return HIVE_SCAN;
     }
     List<ListedScan> scans = QueryScans.of(query.executedPlan());
     scans.removeIf(scan -> !isNear(scan) && !hasRootsIn(scan, replaced));
-    if (scans.isEmpty()
-        && new InputRelations(query.optimizedPlan(), destination, replaced).scansReplaced()) {
+    if (scans.isEmpty() && planned.hasFileScan()) {
       return "its scan of the destination is not in Spark's physical plan, as in a recursive CTE";
     }
     scans.removeIf(scan -> scan.files() == null
@@ -109,19 +105,14 @@ final class QueryReads {
     return selectionIn(scans);
   }
 
-  private Stream<HiveTableRelation> hiveScans(List<LogicalPlan> nodes) {
-    return nodes.stream().filter(HiveTableRelation.class::isInstance)
-        .map(HiveTableRelation.class::cast).filter(scan -> isNear(scan.tableMeta()));
+  /** Whether the query's plan has a file scan that may read the replaced directories. */
+  boolean plansScanOf(Collection<Path> directories) {
+    return new ReplacedScans(query, destination, new Places(directories)).hasFileScan();
   }
 
-  /** Whether the optimizer has limited each Hive scan to partitions that the write keeps. */
-  private boolean prunesHiveScans(Places replaced) {
-    List<HiveTableRelation> scans =
-        hiveScans(Plans.nodes(query.optimizedPlan())).collect(Collectors.toList());
-    // The optimized plan does not show the scans of a cached input.
-    return !scans.isEmpty() && scans.stream().allMatch(scan -> scan.prunedPartitions().isDefined()
-        && ByName.<CatalogTablePartition>list(scan.prunedPartitions().get()).stream()
-            .noneMatch(partition -> replaced.holds(Place.of(new Path(partition.location())))));
+  private boolean hasHiveScan(List<LogicalPlan> nodes) {
+    return nodes.stream().anyMatch(node -> node instanceof HiveTableRelation
+        && isNear(((HiveTableRelation) node).tableMeta(), destination));
   }
 
   /** Describes the first of these scans that leaves files out on purpose, or returns null. */
@@ -138,14 +129,14 @@ final class QueryReads {
   }
 
   private boolean isNear(ListedScan scan) {
-    return isNear(scan.index) || isNear(scan.partitionedTable());
+    return isNear(scan.index) || isNear(scan.partitionedTable(), destination);
   }
 
   private boolean isNear(FileIndex index) {
     return Plans.roots(index).stream().anyMatch(it -> Place.of(it).overlaps(destination));
   }
 
-  private boolean isNear(CatalogTable table) {
+  static boolean isNear(CatalogTable table, Place destination) {
     return table != null && table.storage().locationUri()
         .exists(uri -> Place.of(new Path(uri)).overlaps(destination));
   }
@@ -214,7 +205,7 @@ final class QueryReads {
     if (table == null) {
       return extents.ofPaths();
     }
-    DirectoryReads reads = extents.ofCatalog(table, isNear(table), state, current,
+    DirectoryReads reads = extents.ofCatalog(table, isNear(table, destination), state, current,
         file -> isOlder(file, startMs) || own.writerOf(file) != null);
     List<FileStatus> unknown = extents.filesOfUnknownPartitions();
     if (!unknown.isEmpty()) {
