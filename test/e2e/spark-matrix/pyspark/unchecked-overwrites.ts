@@ -25,6 +25,10 @@ export function uncheckedOverwrites(notebook: Notebook, version: PipSparkVersion
       'saveAsTable with a new column',
       'spark.table(t).localCheckpoint().selectExpr("*", "1 n").write.mode("overwrite").saveAsTable(t, "csv", path=uri(t))',
     ],
+    [
+      'an RDD of its files',
+      'overwrite(spark.sparkContext.textFile(uri(t) + "/*/*.csv").map(lambda id: (id,)).toDF("id string"), t)',
+    ],
     ['the committer classes', `frame = parts(t).localCheckpoint(); ${useCommitters}; static(frame, t)`],
   ])('a rewrite through a copy is logged once, at INFO: %s', async (_subject, write) => {
     await notebook.run(write);

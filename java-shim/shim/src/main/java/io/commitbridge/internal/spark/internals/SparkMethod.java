@@ -47,6 +47,7 @@ public enum SparkMethod {
   COPY_WITH_OPTIONS(".catalyst.analysis.UnresolvedRelation copy(Seq,CaseInsensitiveStringMap)"),
   COPY_WITH_RELATION(".execution.datasources.LogicalRelation copy(BaseRelation)"),
   STAGE_CACHE(".execution.adaptive.AdaptiveExecutionContext stageCache()"),
+  DEPENDENCIES("org.apache.spark.rdd.RDD dependencies()"),
 
   // Scans
   PARTITION_FILTERS(".execution.FileSourceScanExec partitionFilters()"),

@@ -157,6 +157,9 @@ public final class OverwriteCheck {
     } else if (!namesReads && hasRead(destination, replaced)) {
       ReadCheck.inform(destination, "this application has read the destination, but the rows of"
           + " this write do not come from a scan of the files that it replaces");
+    } else if (!namesReads && reads.hasRddOfFiles()) {
+      // Under another committer, such a write would delete its own input before it reads it.
+      ReadCheck.inform(destination, "its query has an RDD, whose files may be in the destination");
     }
   }
 

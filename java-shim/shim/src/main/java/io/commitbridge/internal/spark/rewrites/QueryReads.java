@@ -110,6 +110,10 @@ final class QueryReads {
     return new ReplacedScans(query, destination, new Places(directories)).hasFileScan();
   }
 
+  boolean hasRddOfFiles() {
+    return RddInputs.readFiles(query.analyzed());
+  }
+
   private boolean hasHiveScan(List<LogicalPlan> nodes) {
     return nodes.stream().anyMatch(node -> node instanceof HiveTableRelation
         && isNear(((HiveTableRelation) node).tableMeta(), destination));
