@@ -258,6 +258,18 @@ describe('a key whose rows have changed', () => {
     expect(await verdictOf(history, refusing)).toMatch(/^fault/);
   });
 
+  it('may be skipped after a deduplication although a release refuses, but not after a compaction', async () => {
+    const skipping = atTheEnd({ rows: [101, 111] });
+    const verdictAfter = (query: Rewrite['query'], release: Player): Promise<string> => {
+      const rewrite: Step = { do: 'rewrite', query, via: 'scan', scope: 'days' };
+      const grown = historyOf([load], [rewrite, { ...load, ids: [101, 111, 121] }]);
+      return verdictOf(grown, skipping, among([skipping, release]));
+    };
+    expect(await verdictAfter('deduplicate', refusing)).toBe('admitted: Changed rows');
+    expect(await verdictAfter('deduplicate', perfect)).toMatch(/^fault: lost rows without/);
+    expect(await verdictAfter('compact', refusing)).toMatch(/^fault: lost rows without/);
+  });
+
   it('excuses the loss of its new rows, and of no others', async () => {
     const grown = historyOf([load], [{ ...load, ids: [101, 111, 121] }]);
     const verdictWith = (...left: number[]): Promise<string> =>

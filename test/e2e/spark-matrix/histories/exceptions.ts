@@ -239,6 +239,18 @@ function isSkipped({ hasRows, replacements }: Repetition): boolean {
   return hasRows && replacements.every(({ step }) => step.do === 'rewrite' && step.query !== 'filter');
 }
 
+/**
+ * 0.2.0 refuses every used key after a deduplication, even if the key's rows are unchanged. 0.3.0 skips that correct
+ * program, and so must this release. A skipped write has no rows by which the daemon could tell the two apart.
+ */
+export function isSkippedAfterDeduplication(incident: Incident): boolean {
+  const deduplicates = ({ step }: Event): boolean => step.do === 'rewrite' && step.query === 'deduplicate';
+  return (
+    incident.missing.length > 0 &&
+    losesOnly(incident, (it) => isSkipped(it) && it.replacements.some(deduplicates))
+  );
+}
+
 export const wrongRows: Record<string, Exception> = {
   'Unseen deletion': {
     manual: [keys, '**Unseen deletion**'],

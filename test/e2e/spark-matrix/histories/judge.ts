@@ -1,5 +1,6 @@
 // Compares what a build does in a history with the model, and its refusals with earlier releases.
 import {
+  isSkippedAfterDeduplication,
   listedRefusals,
   newRefusals,
   promisedRefusals,
@@ -68,6 +69,7 @@ async function judgeWrongRows(incident: Incident, played: History, releases: Rel
   if (isSilent(incident) && steps.some((step) => hasChangedRows(step, steps))) {
     for (const release of releases.withOwnDeletions) {
       const its = await firstIncident(played, release);
+      if (its?.error.includes('KEY_IN_DOUBT') && isSkippedAfterDeduplication(incident)) continue;
       // A release that fails at an earlier step shows nothing about this one.
       if (its === undefined || (its.past.length === incident.past.length && !isSilent(its)))
         return ['fault', `${harm} without a warning, unlike in ${release.name}`];
