@@ -2,4 +2,4 @@
  * The mutations that the core misses and a deeper extent catches. `--mutate` fails if the core misses any other
  * mutation, and if it catches one of these.
  */
-export const survivors: readonly string[] = ['rollback deletes before it aborts'];
+export const survivors: readonly string[] = [];
