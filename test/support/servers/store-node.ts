@@ -94,7 +94,9 @@ export class StoreNode {
     const { method, headers, url: path } = request;
     const passed = forward(this.target, { method, headers, path }, (answer) => {
       // A fault may begin between a request's effect and its response.
-      if (response.headersSent || (this.fault !== undefined && this.fault !== 'answers 503')) answer.resume();
+      // On Node 24, `pipeline` throws if the client has gone.
+      const isOver = response.headersSent || response.destroyed;
+      if (isOver || (this.fault !== undefined && this.fault !== 'answers 503')) answer.resume();
       else pipeline(answer, response.writeHead(answer.statusCode!, answer.headers), () => undefined);
     });
     pipeline(request, passed, () => undefined);
