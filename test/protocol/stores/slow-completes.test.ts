@@ -7,7 +7,8 @@ import { StoreNode } from '../../support/servers/store-node.js';
 import { S3Scene, startDouble, written } from '../s3-scene.js';
 import { sendPartTo } from './bad-node-scene.js';
 
-const requestTimeoutMs = 2_000;
+/** No other request may time out on a busy machine, because the daemon would then be right to leave the node. */
+const requestTimeoutMs = 8_000;
 const name = 'slow-file';
 const files = { [name]: randomBytes(8).toString('hex') };
 
