@@ -30,6 +30,17 @@ class FaultyStore:
         self.address = f"127.0.0.1:{self._server.server_port}"
         Thread(target=self._server.serve_forever, daemon=True).start()
 
+    def record(self, destination: str) -> list[str]:
+        """Returns a list that receives the path of each later request for the destination.
+
+        Other requests are left out, because the daemon cleans up after the jobs of earlier tests
+        in the background.
+        """
+        name = destination.rpartition("/")[2]
+        paths: list[str] = []
+        self.answer = lambda _, path: paths.append(path) if name in path else None
+        return paths
+
     def want_equal_parts(self, method: str, path: str) -> tuple[int, str] | None:
         """An `answer` that imitates Cloudflare R2: all parts but the last must have one size."""
         upload = dict(parse_qsl(urlsplit(path).query)).get("uploadId")

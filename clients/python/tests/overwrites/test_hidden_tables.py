@@ -232,10 +232,9 @@ def test_calls_of_exists_share_a_listing(
     monkeypatch.setattr("commitbridge._table.recent_listing.MAX_AGE_SECONDS", 3600)
     monkeypatch.setattr("commitbridge._table.recent_listing.MAX_FILES", 2)
     lake.write(destination, {f"day={day}/old.csv": b"old" for day in range(old_files)})
-    sent: list[str] = []
     with commitbridge.job(destination, **OVERWRITE) as job:
         files = job.filesystem
-        lake.faults.answer = lambda _, path: sent.append(path)
+        sent = lake.faults.record(destination)
         assert not any(files.exists(f"day=0/{number}.csv") for number in range(50))
         assert 0 < len(sent) <= 4
 
@@ -248,10 +247,9 @@ def test_calls_of_exists_in_a_large_directory_miss_no_file(
     monkeypatch.setattr("commitbridge._table.recent_listing.MAX_FILES", 2)
     destination += f"-{old_files}"
     lake.write(destination, {f"t/old-{number}.csv": b"old" for number in range(old_files)})
-    sent: list[str] = []
     with commitbridge.job(destination, **OVERWRITE) as job:
         files = job.filesystem
-        lake.faults.answer = lambda _, path: sent.append(path)
+        sent = lake.faults.record(destination)
         assert not any(files.exists(f"t/{number}.csv") for number in range(50))
         assert (len(sent) <= 12, caplog.messages) == (is_shared, [])
         assert not files.exists("t/old-4.csv")

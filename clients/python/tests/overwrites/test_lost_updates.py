@@ -386,10 +386,9 @@ def test_removing_many_files_takes_few_requests(
 ) -> None:
     paths = [f"day={number % 2}/{number}.csv" for number in range(64)]
     lake.write(destination, dict.fromkeys([*paths, "day=1/kept"], b"x"))
-    requests: list[str] = []
     with commitbridge.job(destination, success_marker=False) as job:
         files = job.filesystem
-        lake.faults.answer = lambda _, path: requests.append(path)
+        requests = lake.faults.record(destination)
         files.rm("*/*.csv" if is_pattern else paths)
-        assert len([path for path in requests if destination[10:] in path]) <= 12
+        assert len(requests) <= 12
     assert lake.read(destination).keys() == {"day=1/kept"}

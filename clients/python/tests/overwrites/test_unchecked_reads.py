@@ -441,8 +441,7 @@ def test_the_search_for_a_scan_of_the_destination_sends_no_request(
     endpoint = {"endpoint_url": f"http://{lake.faults.address}"}
 
     def requests(**options: Any) -> int:
-        sent: list[str] = []
-        lake.faults.answer = lambda _, path: sent.append(path)
+        sent = lake.faults.record(destination)
         if library == "polars":
             frame = pl.scan_parquet(f"{destination}/", storage_options={**keys, **endpoint})
             sink_parquet(frame, tmp_path, **{**OVERWRITE, **options})
@@ -450,7 +449,7 @@ def test_the_search_for_a_scan_of_the_destination_sends_no_request(
             access = {**lake.storage_options, **endpoint, "use_listings_cache": False}
             rows = dd.read_parquet(destination, storage_options=access)
             commitbridge.dask.to_parquet(rows, tmp_path, **{**OVERWRITE, **options})
-        return sum(destination.rpartition("/")[2] in path for path in sent)
+        return len(sent)
 
     requests(check_reads=False)  # Dask caches what it learns about a table.
     assert requests() == requests(check_reads=False) > 0
