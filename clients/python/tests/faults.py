@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
-from typing import Any, Literal, cast
+from typing import Any, Literal, NoReturn, cast
 from urllib.parse import parse_qsl, urlsplit
 
 import grpc
@@ -198,11 +198,34 @@ class UnroutedDaemon(FaultyDaemon):
             try:
                 return call(request)
             except grpc.RpcError as error:
-                failed = cast(grpc.Call, error)
-                context.set_trailing_metadata(failed.trailing_metadata())
-                context.abort(failed.code(), failed.details())
+                _relay(error, context)
 
         return answer
+
+
+class LostRefusalDaemon(FaultyDaemon):
+    """A proxy that loses the first error of each RPC, as a daemon does that dies just then."""
+
+    def __init__(self, directory: Path, endpoint: str) -> None:
+        super().__init__(directory, endpoint, "after")
+
+    def _through(self, method: str, call: Callable[..., bytes]) -> Callable[..., bytes]:
+        def answer(request: bytes | Iterator[bytes], context: grpc.ServicerContext) -> bytes:
+            try:
+                return call(request)
+            except grpc.RpcError as error:
+                if method not in self.failed:
+                    self.failed.add(method)
+                    _refuse(context)
+                _relay(error, context)
+
+        return answer
+
+
+def _relay(error: grpc.RpcError, context: grpc.ServicerContext) -> NoReturn:
+    failed = cast(grpc.Call, error)
+    context.set_trailing_metadata(failed.trailing_metadata())
+    context.abort(failed.code(), failed.details())
 
 
 def _refuse(context: grpc.ServicerContext) -> None:

@@ -41,6 +41,12 @@ def compact(table: str, key: str) -> commitbridge.Job:
     return job
 
 
+def is_stale_read(error: OSError) -> bool:
+    """If a killed daemon did not deliver its refusal, the retry of the commit gets JOB_ABORTED."""
+    reason = getattr(error, "reason", "")
+    return reason == "STALE_READ" or (reason == "JOB_ABORTED" and "its reads" in str(error))
+
+
 def until_published(run: Callable[[], commitbridge.Job]) -> commitbridge.Published:
     while True:
         try:
@@ -48,7 +54,7 @@ def until_published(run: Callable[[], commitbridge.Job]) -> commitbridge.Publish
         except OSError as error:
             # These two come from s3fs, if a file is deleted or replaced while it is open.
             is_outdated = isinstance(error, FileNotFoundError) or error.errno == errno.EBUSY
-            if not is_outdated and getattr(error, "reason", "") != "STALE_READ":
+            if not is_outdated and not is_stale_read(error):
                 raise
 
 

@@ -8,13 +8,16 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import history_worker
 import pytest
 from conftest import Lake
+from faults import LostRefusalDaemon
 from servers import DaemonProcess
+
+import commitbridge
 
 SEED = os.environ.get("COMMITBRIDGE_TEST_SEED", "0")
 
@@ -112,3 +115,23 @@ def test_each_row_is_there_once_and_no_increment_is_lost(
     rows = lake.query(events, "SELECT id FROM rows ORDER BY id")
     assert [row for (row,) in rows] == sorted(f"{key}-{part}" for key in keys for part in "ab")
     assert int(lake.read(state)["counter"]) == 2 * jobs
+
+
+def test_a_writer_runs_again_if_the_refusal_of_its_stale_read_is_lost(
+    lake: Lake, destination: str, tmp_path: Path
+) -> None:
+    lake.write(destination, {"counter": b"0"})
+
+    def increment() -> commitbridge.Job:
+        access = lake.storage_options
+        with commitbridge.job(destination, daemon=proxy.endpoint, storage_options=access) as job:
+            counter = int(job.filesystem.cat("counter"))
+            job.filesystem.pipe("counter", b"%d" % (counter + 1))
+            if counter == 0:
+                lake.write(destination, {"counter": b"10"})
+        return job
+
+    with closing(LostRefusalDaemon(tmp_path, lake.daemon.endpoint)) as proxy:
+        history_worker.until_published(increment)
+    assert "/commitbridge.v1.JobService/CommitJobWithReads" in proxy.failed
+    assert lake.read(destination)["counter"] == b"11"
