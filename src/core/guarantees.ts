@@ -48,8 +48,8 @@ export const weaknesses = {
   conditionalDelete: {
     cause: 'no conditional DELETE',
     effect:
-      'The daemon checks an object and then deletes it, with the same gap. A stalled daemon can also delete a later ' +
-      "job's `_SUCCESS` within 30 s.",
+      'The daemon checks an object and then deletes it, with the same gap. For 30 s, a DELETE from a stalled or ' +
+      'crashed daemon can also remove a newer `_SUCCESS`, of the same job or a later one.',
   },
   stateLacksConditions: {
     cause: 'a staging store with fewer conditions',

@@ -387,6 +387,15 @@ export class Checks {
     return this.world.injector.triggered.some((fault) => fault.includes('(delete)'));
   }
 
+  /** Whether a dead daemon's unconditional DELETE of the old marker may have arrived after the new marker. */
+  mayLateDeleteRemoveMarker(): boolean {
+    const { triggered, failed } = this.world.injector;
+    const isLateDelete = (index: number): boolean => triggered[index]?.endsWith('(delete) late') === true;
+    return (
+      this.mayLoseMarker && failed.some(({ key }, index) => key.endsWith('/_SUCCESS') && isLateDelete(index))
+    );
+  }
+
   private checkJob(token: string, published: readonly Published[]): void {
     const facts = this.factsOfSync(token);
     const remembered = this.collected.get(token);

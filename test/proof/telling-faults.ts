@@ -11,7 +11,7 @@ export function faultName({ faults, recovery }: RunPlan, target: Asked): FaultNa
 
 /**
  * Faults that open a narrow race in a scenario, so the sample always injects them. Each was found because a mutation
- * survived the sample without it. `npm run proof -- --mutate NAME` prints the fault's name in brackets.
+ * survived the sample without it, or because the full proof failed at it. The proof prints a fault's name in brackets.
  */
 export const tellingFaults: Readonly<Record<string, readonly FaultName[]>> = {
   'abortJob right after the decision': ['slow put outcome', 'late put decision, then jobs commit'],
@@ -31,5 +31,7 @@ export const tellingFaults: Readonly<Record<string, readonly FaultName[]>> = {
   'restart without recovery, in publication, as little as a store may': ['late delete data'],
   'the same bytes again, late second commit': ['paused put outcome'],
   'two appends, one marker': ['conflict put _SUCCESS'],
+  'two appends, one marker, like OSS': ['late delete _SUCCESS'],
+  'two jobs with the same keys at once, like OSS': ['outage put closing'],
   'waits, two jobs on one host': ['late put data'],
 };

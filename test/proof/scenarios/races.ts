@@ -306,6 +306,7 @@ export const raceScenarios: readonly Scenario[] = [
     check({ checks, drivers }) {
       for (const { told } of drivers) if (told !== 'committed') checks.violate(`told ${told ?? 'nothing'}`);
       const marked = checks.markerAt('out');
+      if (marked === undefined && checks.mayLateDeleteRemoveMarker()) return;
       if (marked !== 'job-b') checks.violate(`the marker belongs to ${marked ?? 'no job'}`);
     },
   },

@@ -181,6 +181,8 @@ export const setupScenarios: readonly Scenario[] = [
         await job.runTask(0, ['part-0', 'part-1']);
       }
       await Promise.all(jobs.map((job) => job.commit()));
+      // A commit that fails with FOREIGN_OBJECT leaves its rollback to the client's AbortJob.
+      for (const job of jobs) if (job.told === 'failed') await job.abort();
     },
     check({ checks, drivers }) {
       // Each job may have found the other's object at one of its keys. Then both are rolled back and report a failure.

@@ -91,6 +91,10 @@ export const storeScenarios: readonly Scenario[] = [
     },
     ['one job', 'abort overlapping commit', 'restart without recovery, in publication'],
   ),
+  ...on('like OSS', capabilitiesOf('oss'), [
+    'two appends, one marker',
+    'two jobs with the same keys at once',
+  ]),
   ...['job aborted', 'abort of a committed attempt', 'commitJob on two daemons'].map((name): Scenario => {
     const [scenario] = on('pages of two', {}, [name]);
     if (scenario === undefined) throw new Error(name);
