@@ -368,7 +368,9 @@ export class Checks {
       );
       const isShared = new Set(drivers.map(({ options }) => options.token)).size > 1;
       const mayBeLost =
-        (this.mayLoseMarker && (isShared || this.hadLateDelete())) || this.isEmptiedFromOutside(destination);
+        (this.mayLoseMarker && isShared) ||
+        this.mayLateDeleteRemoveMarker() ||
+        this.isEmptiedFromOutside(destination);
       if (areAllDone && marked === undefined && !mayBeLost)
         this.violate(`there is no success marker in ${destination}, though its jobs are done`);
     }
@@ -380,11 +382,6 @@ export class Checks {
       .filter((driver) => driver.destination !== destination)
       .flatMap(({ options }) => this.factsOfSync(options.token))
       .some(({ plan }) => [...(plan?.deletions ?? [])].some(({ key }) => key === `${destination}/_SUCCESS`));
-  }
-
-  /** Whether a fault delayed a DELETE, which could then have removed the job's new marker instead of the old one. */
-  private hadLateDelete(): boolean {
-    return this.world.injector.triggered.some((fault) => fault.includes('(delete)'));
   }
 
   /** Whether a dead daemon's unconditional DELETE of the old marker may have arrived after the new marker. */
