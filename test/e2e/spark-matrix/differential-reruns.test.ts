@@ -48,6 +48,28 @@ describe.each(pipVersions())('PySpark %s with a metastore and keys', (_name, ver
     expect(await notebook.run('ids(spark.table("itself"))')).toEqual([1]);
   });
 
+  it.each([
+    ['loaded', ["load data local inpath '{file}' overwrite into table loaded partition (p = 1)"]],
+    [
+      'left_to_hive',
+      [
+        'set commitbridge.spark.hive-writes = false',
+        'insert overwrite left_to_hive partition (p = 1) select 2',
+      ],
+    ],
+  ])('a key is in doubt after Hive has overwritten the table %s', async (table, statements) => {
+    const append = `insert into ${table} partition (p = 1) select /*+ COMMITBRIDGE_KEY('k') */ 1`;
+    await notebook.run(`
+      file = "${notebook.disk}/${table}.txt"
+      with open(file, "w") as rows_file: rows_file.write("2\\n")
+      spark.sql("create table ${table} (id int) partitioned by (p int) stored as textfile")
+      spark.sql("${append}")
+      other = spark.newSession()`);
+    for (const statement of statements) await notebook.run(`other.sql(f"${statement}").collect()`);
+    await expect(notebook.run(`spark.sql("${append}")`)).rejects.toThrow('KEY_IN_DOUBT');
+    expect(await notebook.run(`ids(other.table("${table}"))`)).toEqual([2]);
+  });
+
   it('recording the drop of 20 partitions takes fewer than one call to the metastore each', async () => {
     const [recorded, plain] = (await notebook.run(`
         metrics = getattr(spark._jvm.org.apache.spark.metrics.source, "HiveCatalogMetrics$")

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { stock } from '../bindings.js';
+import { bindings, stock } from '../bindings.js';
 import type { Notebook } from './notebook.js';
 
 export function ownDeletions(notebook: Notebook): void {
@@ -117,6 +117,14 @@ export function ownDeletions(notebook: Notebook): void {
     await expect(sql(day(1))).rejects.toThrow(inDoubt);
     await sql(day(2), skip, day(1), day(3));
     expect(await ids()).toEqual([1, 2, 3]);
+  });
+
+  it('an overwrite with the committer classes is a deletion', async () => {
+    const settings = Object.entries(bindings.committers).map((pair) => `set ${pair.join(' = ')}`);
+    await sql(create, append, ...settings, 'insert overwrite {t} values (2, 2)');
+    await notebook.run(newSession);
+    await expect(sql(append)).rejects.toThrow(inDoubt);
+    expect(await ids()).toEqual([2]);
   });
 
   it('a rerun is refused at its commit if it writes to a partition that has data', async () => {

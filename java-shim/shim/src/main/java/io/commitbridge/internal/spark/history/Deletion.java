@@ -20,7 +20,8 @@ public final class Deletion {
   public final Path directory;
   final Place place;
   /** A partition's location may be outside its table, which is the destination of a write. */
-  private final Place table;
+  final Place table;
+  private final Path tableDirectory;
   final Kind kind;
   final long nanos;
   final long millis = System.currentTimeMillis();
@@ -36,6 +37,7 @@ public final class Deletion {
     this.directory = directory;
     place = Place.of(directory);
     this.table = Place.of(table);
+    tableDirectory = table;
     this.kind = kind;
     this.session = session == null ? null : new WeakReference<>(session);
     this.nanos = nanos;
@@ -46,6 +48,11 @@ public final class Deletion {
     return OwnDeletion.newBuilder().setDirectory(directory.toString())
         .setAgeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos))
         .setByOtherSession(session != null && session.get() != writingSession).build();
+  }
+
+  /** Returns a deletion of the whole table by no writer's session, which refuses older keys. */
+  Deletion widened() {
+    return new Deletion(tableDirectory, tableDirectory, Kind.FOUND_NOTHING, new Object(), nanos);
   }
 
   boolean affects(Place destination) {

@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.history;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.Deletion.Kind;
 import java.lang.ref.WeakReference;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import org.apache.hadoop.fs.Path;
  */
 public final class DeletionHistory {
   private final Map<String, Deletion> deletions = new LinkedHashMap<>();
+  /** For each table, one deletion that stands for those which no longer fit into the map above. */
+  private final Map<Place, Deletion> forgotten = new LinkedHashMap<>();
   /** When each key was last used for a destination. */
   private final Map<String, Long> uses = new LinkedHashMap<>();
   /** The dropped tables and databases whose directories are not known yet, by their names. */
@@ -33,11 +36,19 @@ public final class DeletionHistory {
   }
 
   public synchronized void add(Deletion deletion) {
-    String name = deletion.kind + " " + deletion.place;
-    Deletion known = deletions.get(name);
-    // A drop by name is added only when a write has located it, which may be after later deletions.
+    putLater(deletions, deletion.kind + " " + deletion.place, deletion);
+    // SetupJob must have room for one forgotten deletion too.
+    if (deletions.size() == History.MAX_ENTRIES) {
+      Deletion oldest = deletions.remove(deletions.keySet().iterator().next());
+      putLater(forgotten, oldest.table, oldest.widened());
+    }
+  }
+
+  /** A drop by name is added only when a write has located it, which may be after later ones. */
+  private static <K> void putLater(Map<K, Deletion> map, K name, Deletion deletion) {
+    Deletion known = map.get(name);
     if (known == null || known.nanos <= deletion.nanos) {
-      History.put(deletions, name, deletion);
+      History.put(map, name, deletion);
     }
   }
 
@@ -88,8 +99,11 @@ public final class DeletionHistory {
    */
   public synchronized List<Deletion> sinceUseOf(Path destination, String key) {
     Long used = uses.get(Place.of(destination) + "\n" + key);
-    return affecting(destination).filter(it -> used == null || it.nanos > used)
-        .collect(Collectors.toList());
+    Place place = Place.of(destination);
+    Stream<Deletion> lastForgotten = forgotten.values().stream().filter(it -> it.affects(place))
+        .sorted(Comparator.comparingLong(it -> -it.nanos)).limit(1);
+    return Stream.concat(affecting(destination), lastForgotten)
+        .filter(it -> used == null || it.nanos > used).collect(Collectors.toList());
   }
 
   /** Whether a table has lost data, and only writes with this key have filled it since. */

@@ -1,17 +1,23 @@
 package io.commitbridge.internal.spark.keys;
 
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.spark.history.Deletion;
+import io.commitbridge.internal.spark.history.Deletion.Kind;
 import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.internals.Catalogs;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.analysis.ResolvedIdentifier;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Identifier;
@@ -24,6 +30,7 @@ import scala.Product;
  * Records each DROP TABLE and DROP DATABASE by name. With IF EXISTS, the first run of a program
  * often finds nothing to drop, and the catalog then reports no event. The names are turned into
  * directories only for a keyed write, so other applications make no call to the metastore for them.
+ * This also records LOAD DATA OVERWRITE, in which Hive deletes without an event.
  */
 public final class DropStatements {
   private static final Logger LOG = LoggerFactory.getLogger(DropStatements.class);
@@ -37,9 +44,25 @@ public final class DropStatements {
       if (name != null && OwnDeletions.isOn(Catalogs.configuration(session))) {
         History.OF_DRIVER.deletions.droppedByName(name, session);
       }
-    } catch (ClassCastException | LinkageError e) {
-      LOG.debug("This version of Spark has another form of {}: {}", plan.nodeName(), e.toString());
+      if (plan.nodeName().equals("LoadDataCommand") && (Boolean) plan.productElement(3)
+          && OwnDeletions.isOn(Catalogs.configuration(session))) {
+        recordLoad(session, plan);
+      }
+    } catch (Exception | LinkageError e) {
+      // The command reports an unknown table itself.
+      LOG.debug("Could not find what {} deletes: {}", plan.nodeName(), e.toString());
     }
+  }
+
+  private static void recordLoad(SparkSession session, LogicalPlan load) {
+    CatalogTable table = Catalogs.table(session, load.productElement(0));
+    Option<?> spec = (Option<?>) load.productElement(4);
+    Stream<URI> locations = spec.isEmpty() ? Stream.of(table.location())
+        : Catalogs.partitions(Catalogs.external(session), table, spec).stream()
+            .map(CatalogTablePartition::location);
+    locations.forEach(location -> History.OF_DRIVER.deletions.add(new Deletion(
+        new Path(table.location()), new Path(location), Kind.FOUND_NOTHING, session,
+        System.nanoTime())));
   }
 
   /** Returns a database and perhaps a table in it, or null if the plan drops neither. */

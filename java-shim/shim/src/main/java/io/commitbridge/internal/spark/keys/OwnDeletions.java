@@ -12,6 +12,7 @@ import io.commitbridge.internal.spark.internals.SparkRule;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.internal.spark.statement.RunningWrite;
+import java.util.Collections;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -65,6 +66,14 @@ public final class OwnDeletions {
 
   /** Records that the running statement has written the destination. */
   public static void written(Path destination, RunningWrite running, Configuration conf) {
+    // With the committer classes Spark deletes, and after Hive's staging directory Hive does. The
+    // commit does not know which partitions those replace.
+    boolean isLeftToOthers = running.id == null
+        || Destination.isHivesName(destination) && !new HiveInsert(conf).isBridged();
+    if (isLeftToOthers && !isAppend(conf)) {
+      Path table = placeOf(destination, conf);
+      overwritten(table, Collections.singleton(table), System.nanoTime(), conf);
+    }
     if (IdempotencyKey.of(conf) != null) {
       HISTORY.used(placeOf(destination, conf), IdempotencyKey.of(conf));
     }

@@ -79,11 +79,15 @@ class DeletionHistoryTest {
   }
 
   @Test
-  void noMoreDeletionsAreKeptThanSetupJobAccepts() {
+  void aFullHistoryReportsItsOldestDeletionsAsOneOfTheirTable() {
     for (int i = 0; i <= History.MAX_ENTRIES; i++) {
       delete("s3a://lake/t/p=" + i, Kind.DELETED);
     }
     assertEquals(10_000, before(TABLE).size());
+    Deletion forgotten = before(new Path("s3a://lake/t/p=0")).get(0);
+    assertEquals(TABLE, forgotten.directory);
+    assertTrue(forgotten.toMessage(session).getByOtherSession());
+    assertEquals(0, before(new Path("s3a://lake/t2")).size());
     assertFalse(history.isEmptied(new Path("s3a://lake/t/p=0")));
   }
 }
