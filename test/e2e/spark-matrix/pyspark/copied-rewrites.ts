@@ -21,6 +21,11 @@ export function copiedRewrites(notebook: Notebook, table: () => string): void {
       'parts(t).write.parquet(scratch, "overwrite") or spark.read.parquet(scratch)',
     ],
     ['a hidden copy in the table', 'static(parts(t), t + "/_tmp") or parts(t + "/_tmp")'],
+    ['a copy in a subdirectory', 'remove(t + "/tmp") or static(parts(t), t + "/tmp") or parts(t + "/tmp")'],
+    [
+      'a copy in another partition',
+      `spark.sql(f"insert overwrite {t} partition (p = 9) select id from {t} where p = 1") and spark.table(t).where("p = 9").selectExpr("id", "1 p")`,
+    ],
     ['a cached copy', 'copied(parts(t)).cache()'],
     ['a copy that was moved', 'moved(parts(t))'],
   ])('an append fails the overwrite from %s, until that is made again', async (_subject, copy) => {
@@ -77,6 +82,10 @@ export function copiedRewrites(notebook: Notebook, table: () => string): void {
 
   it.each([
     ['of another partition', 'copied(parts(t).where("p = 0")).selectExpr("id", "1 p")'],
+    [
+      'that is a partition of the rewritten table',
+      'static(parts(t), t) or parts(t).where("p = 0").selectExpr("id", "1 p")',
+    ],
     ['of other rows, after a copy of the table', 'copied(parts(t)) and copied(rows(1, 2))'],
     [
       'that has only asked the table where to start',

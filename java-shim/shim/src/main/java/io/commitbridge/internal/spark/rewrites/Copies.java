@@ -16,7 +16,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 
 /**
@@ -59,10 +61,10 @@ final class Copies {
       return 1_000 + 50L * inputs.size() + scans.stream().mapToLong(EarlierScan::bytes).sum();
     }
 
-    /** A hidden directory in the destination, such as {@code _tmp}, is no part of it. */
+    /** A subdirectory that is no partition, such as {@code tmp}, is no part of the table. */
     private boolean isPartOf(Place destination) {
       return place != null && (destination.isWithin(place)
-          || place.isWithin(destination) && !place.isHiddenIn(destination));
+          || place.isWithin(destination) && place.below(destination).split("/")[0].contains("="));
     }
   }
 
@@ -124,9 +126,12 @@ final class Copies {
 
   /**
    * Returns the scans behind one input, with a list for each copy, from the latest to the oldest.
-   * Earlier writes to the destination are left out. They are the table itself, and no copy of it.
+   * An earlier write to the destination is the table itself, and no copy of it.
+   *
+   * @param hasSetAside whether the scan of such a write has copied rows to another partition
    */
-  synchronized List<List<EarlierScan>> scansBehind(Set<Copy> input, Place destination) {
+  synchronized List<List<EarlierScan>> scansBehind(
+      Set<Copy> input, Place destination, Predicate<EarlierScan> hasSetAside) {
     Set<Copy> found = new HashSet<>();
     Deque<Copy> pending = new ArrayDeque<>(input);
     while (!pending.isEmpty()) {
@@ -135,9 +140,11 @@ final class Copies {
         pending.addAll(copy.inputs);
       }
     }
+    found.addAll(input);
     List<List<EarlierScan>> scans = new ArrayList<>();
     found.stream().sorted(Comparator.comparingLong(copy -> -copy.number))
-        .forEach(copy -> scans.add(copy.scans));
+        .forEach(copy -> scans.add(!copy.isPartOf(destination) ? copy.scans
+            : copy.scans.stream().filter(hasSetAside).collect(Collectors.toList())));
     return scans;
   }
 }

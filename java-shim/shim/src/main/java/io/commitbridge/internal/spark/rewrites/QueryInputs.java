@@ -6,8 +6,11 @@ import io.commitbridge.internal.spark.history.WriteAuthor;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.rewrites.Copies.Copy;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -35,16 +38,22 @@ final class QueryInputs {
         DateTimeUtils.getZoneId(Catalogs.state(session).conf().sessionLocalTimeZone()));
   }
 
-  /** Returns the session's copies that each input of the query reads. */
-  Set<Set<Copy>> copies() {
+  /** Returns the session's copies that each input of the query reads, with that input's files. */
+  Map<Set<Copy>, List<FileStatus>> copies() {
     WriteAuthor author = WriteAuthor.of(session);
-    Set<Set<Copy>> copies = new HashSet<>();
-    scans.forEach(it -> copies.add(Copies.OF_DRIVER.ofFiles(it.places(), it.files(), author)));
+    Map<Set<Copy>, List<FileStatus>> copies = new HashMap<>();
+    for (Scan scan : scans) {
+      List<FileStatus> files = scan.files();
+      copies.computeIfAbsent(Copies.OF_DRIVER.ofFiles(scan.places(), files, author),
+          any -> new ArrayList<>()).addAll(files == null ? Collections.emptyList() : files);
+    }
     for (LogicalPlan node : relations.nodesOutsideFilterValues) {
       if (node instanceof LogicalRDD) {
-        copies.add(Copies.OF_DRIVER.ofCheckpoint(((LogicalRDD) node).rdd(), author));
+        copies.put(Copies.OF_DRIVER.ofCheckpoint(((LogicalRDD) node).rdd(), author),
+            Collections.emptyList());
       }
     }
+    copies.keySet().removeIf(Set::isEmpty);
     return copies;
   }
 
@@ -66,7 +75,7 @@ final class QueryInputs {
       }
     }
     Set<Copy> inputs = new HashSet<>();
-    copies().forEach(inputs::addAll);
+    copies().keySet().forEach(inputs::addAll);
     Copies.OF_DRIVER.add(new Copy(WriteAuthor.of(session), place, id, earlier, inputs), rdd);
   }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -151,9 +152,11 @@ final class QueryReads {
       }
     }
     // A copy has missed the very files that such a job must keep.
-    for (Set<Copy> input : keepsNewFiles ? Collections.<Set<Copy>>emptySet() : inputs.copies()) {
-      CopiedReads copied =
-          new CopiedReads(Copies.OF_DRIVER.scansBehind(input, destination), replaced);
+    Map<Set<Copy>, List<FileStatus>> copies =
+        keepsNewFiles ? Collections.emptyMap() : inputs.copies();
+    for (Map.Entry<Set<Copy>, List<FileStatus>> input : copies.entrySet()) {
+      CopiedReads copied = new CopiedReads(Copies.OF_DRIVER.scansBehind(
+          input.getKey(), destination, hasSetAside(input.getValue(), replaced)), replaced);
       if (copied.isNear()) {
         all.add(copied.find(ownWrites(replaced, Long.MAX_VALUE)));
         hasNamedCopies = true;
@@ -167,6 +170,21 @@ final class QueryReads {
     }
     return isPlanned && !hasRun && (keepsNewFiles || plansScanOf(directories)) ? null
         : DirectoryReads.merge(all, destination, replaced.places);
+  }
+
+  /** Tests that files are outside both the replaced directories and the scan that made them. */
+  private Predicate<EarlierScan> hasSetAside(List<FileStatus> files, Replaced replaced) {
+    Replaced aside = new Replaced(destination,
+        files.stream().map(it -> it.getPath().getParent()).collect(Collectors.toSet()), session,
+        conf);
+    if (files.isEmpty() || aside.places.overlaps(replaced.places)) {
+      return scan -> false;
+    }
+    return scan -> {
+      DirectoryReads reads = new DirectoryReads();
+      scan.scope.cover(reads, aside);
+      return reads.places().isEmpty();
+    };
   }
 
   private OwnWrites ownWrites(Replaced replaced, long endedByMs) {

@@ -24,7 +24,7 @@ class CopiesTest {
   }
 
   private int scansBehind(Set<Copy> input) {
-    return copies.scansBehind(input, TABLE).stream().mapToInt(List::size).sum();
+    return copies.scansBehind(input, TABLE, any -> false).stream().mapToInt(List::size).sum();
   }
 
   @Test
