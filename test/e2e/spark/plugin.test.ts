@@ -1,11 +1,14 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bundleJar } from '../../support/java/bundle-jar.js';
 import { startCommand } from '../../node/lakes.js';
 import { prefixPolicy, type AwsSettings } from '../../support/aws-rules/index.js';
 import { Observer, StoreReader } from '../../support/observer/index.js';
 import { freePort, listens, repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
 import { defaultSpark, installHadoopCloudJar, SparkRun } from '../../support/spark/index.js';
+import { bindings } from '../spark-matrix/bindings.js';
 import { Gate } from './gate.js';
 
 const bucket = 'lake';
@@ -84,6 +87,45 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
     await reader.putObject('team/file');
     expect((await night(1, {}, `s3a://${bucket}/team/file`)).error).toContain('because it is a file');
   });
+
+  it('such an append is refused under the committer classes too', async () => {
+    const append = {
+      do: 'save',
+      query: 'SELECT 1 AS id',
+      format: 'parquet',
+      path: `s3a://${bucket}/team/classes`,
+      mode: 'append',
+      conf: { ...bindings.committers, ...replacing },
+    } as const;
+    expect((await spark.step(append)).error).toBeUndefined();
+    expect((await spark.step(append)).error).toMatch(/was refused.*"partitionOverwriteMode", "static"/);
+  });
+
+  it.each(['parquet', 'csv'] as const)(
+    'a dynamic overwrite of %s replaces its partition on a scheme that has the manifest committer',
+    async (format) => {
+      const directory = await mkdtemp(join(tmpdir(), 'commitbridge-unbridged-'));
+      onTestFinished(() => rm(directory, { recursive: true }));
+      const table = { path: `file://${directory}/t`, format };
+      const conf = {
+        // As in a cluster that has named no protocol before.
+        [protocol]: 'io.commitbridge.spark.BridgeCommitProtocol',
+        'commitbridge.spark.other-protocol': '',
+        'spark.sql.parquet.output.committer.class': 'org.apache.parquet.hadoop.ParquetOutputCommitter',
+        'spark.sql.sources.partitionOverwriteMode': 'dynamic',
+        'mapreduce.outputcommitter.factory.scheme.file':
+          'org.apache.hadoop.mapreduce.lib.output.committer.manifest.ManifestCommitterFactory',
+      };
+      const save = { do: 'save', ...table, partition_by: 'p' } as const;
+      for (const step of [
+        { ...save, query: 'select id, id p from range(0, 2, 1, 1)' },
+        { ...save, query: 'select 5L id, 1L p', mode: 'overwrite', conf } as const,
+      ])
+        expect((await spark.step(step)).error).toBeUndefined();
+      const { texts } = await spark.step({ do: 'load', ...table, schema: 'id long, p long' });
+      expect(texts).toEqual(['[0,0]', '[5,1]']);
+    },
+  );
 
   it('a session’s other protocol is refused, and S3A’s protocol stays if the session opts out', async () => {
     const path = `s3a://${bucket}/team/c`;
