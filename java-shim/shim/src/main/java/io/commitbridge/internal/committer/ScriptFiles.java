@@ -16,20 +16,22 @@ import org.apache.hadoop.mapreduce.TaskAttemptContext;
  * of them needs credentials for the store.
  */
 final class ScriptFiles {
+  /** Entries of the form NAME=VALUE, separated by spaces. They override the job's properties. */
+  private static final String ENVIRONMENT = "stream.addenvironment";
+
   /** Null unless a Streaming task is running. */
   private File directory;
 
   void setupTask(Configuration conf) throws IOException {
-    if (directory != null
-        || ScriptDirectory.COMMANDS.stream().allMatch(key -> conf.getRaw(key) == null)) {
+    if (directory != null || !ScriptDirectory.isStreaming(conf)) {
       return;
     }
     directory = Files.createTempDirectory("commitbridge-script-").toFile();
     String uri = "file://" + directory.getAbsolutePath();
     // Streaming would cut the value at the space. A script that uses the work path gets an error.
     if (!uri.contains(" ")) {
-      String given = conf.getRaw(ScriptDirectory.ENVIRONMENT);
-      conf.set(ScriptDirectory.ENVIRONMENT, "mapreduce_task_output_dir=" + uri
+      String given = conf.getRaw(ENVIRONMENT);
+      conf.set(ENVIRONMENT, "mapreduce_task_output_dir=" + uri
           + " mapred_work_output_dir=" + uri
           + (given == null || given.isEmpty() ? "" : " " + given));
     }

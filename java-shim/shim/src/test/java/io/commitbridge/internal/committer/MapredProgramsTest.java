@@ -11,8 +11,6 @@ import io.commitbridge.testing.Fixture;
 import io.commitbridge.testing.LocalStoreFileSystem;
 import java.io.File;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -278,14 +276,11 @@ class MapredProgramsTest extends Fixture {
   }
 
   @Test
-  void outputDirectoryIsCreatedOnlyForAStreamingScriptThatNamesIt() throws Exception {
-    File script = new File(folder, "script.sh");
+  void outputDirectoryIsCreatedOnlyForAStreamingJob() throws Exception {
     File output = new File(folder, "table");
-    job.set("stream.reduce.streamprocessor", URLEncoder.encode("sh " + script, "UTF-8"));
-    Files.write(script.toPath(), Collections.singleton("cat " + DESTINATION + "_lookup"));
     setUpJob(DESTINATION);
     assertFalse(output.exists());
-    Files.write(script.toPath(), Collections.singleton("hadoop fs -put a b $mapred_output_dir"));
+    job.set("stream.reduce.streamprocessor", "script");
     FileOutputCommitter master = setUpJob(DESTINATION);
     assertTrue(output.isDirectory());
     master.abortJob(jobContext(), 3);
