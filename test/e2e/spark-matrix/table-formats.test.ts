@@ -180,7 +180,7 @@ describe.each([
 });
 
 it("beside Delta's catalog, a failed saveAsTable keeps a Parquet table, and Delta's tables are replaced as in stock", async () => {
-  const save = (side: Side, format: SaveStep['format'], query: string): SparkStep => {
+  const save = (side: Side, format: SaveStep['format'], query: string): SaveStep => {
     const path = `${stores.s3}/${side}/saved-${format}`;
     return { do: 'save', table: 'saved', mode: 'overwrite', format, query, path };
   };
@@ -196,5 +196,8 @@ it("beside Delta's catalog, a failed saveAsTable keeps a Parquet table, and Delt
   expect(await replace('parquet', 'select 2 id, 3 added')).toEqual(['[2,3]']);
   expect(await replace('delta', 'select 4 id')).toEqual(['[4]']);
   expect(await replace('delta', 'select 5 id')).toEqual(['[5]']);
+  const outside = { ...save('bridged', 'json', 'select 0 id'), path: 's3a://outside/saved' };
+  expect((await bridged.step(outside)).error).toContain('OUTSIDE_ROOTS');
+  expect((await bridged.step(sql('select * from saved'))).texts).toEqual(['[5]']);
   expect(await replace('json', 'select 6 id')).toEqual(['[6]']);
 });

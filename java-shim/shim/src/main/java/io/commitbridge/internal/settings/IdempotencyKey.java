@@ -11,8 +11,8 @@ public final class IdempotencyKey {
   public static final String NEEDS_PROTOCOL = "only Spark's DataFrame and SQL writes support it,"
       + " with spark.sql.sources.commitProtocolClass=io.commitbridge.spark.BridgeCommitProtocol."
       + " Use such a write";
-  public static final String OVERWRITES = "it is a static or saveAsTable overwrite, in which Spark"
-      + " may drop partitions or files itself. Use a dynamic partition overwrite";
+  public static final String OVERWRITES = "it is a static or saveAsTable overwrite, after which"
+      + " Spark may drop partitions itself. Use a dynamic partition overwrite";
   /** Set if the application has deleted data before the write. The value is the key, if any. */
   private static final String FOLLOWS_DELETION = "commitbridge.internal.follows-deletion";
   private static final Logger LOG = LoggerFactory.getLogger(IdempotencyKey.class);

@@ -50,7 +50,7 @@ public final class SaveAsTable {
   public void holdDrops() {
     try {
       if (!SparkCommand.SAVE_AS_TABLE.exists() && SparkRule.TABLE_DROPS.isSupported()) {
-        HeldDrops.install(session, name -> isBound(name) && isPlain(name));
+        HeldDrops.install(session, this::isBound);
       }
     } catch (UnknownSparkException e) {
       LoggerFactory.getLogger(SaveAsTable.class).warn(
