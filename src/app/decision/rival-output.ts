@@ -30,7 +30,8 @@ export async function refuseRivalOutput(job: Job, own: OutputDirectories): Promi
 /**
  * Returns the key of the destination's success marker, or of a data file that a daemon has published. The
  * job's own tasks may have written other files there without the committer. A subdirectory may be the
- * separate output of another job, so it counts only if this job writes to it too, and if it has no marker.
+ * separate output of another job, so it counts only if it has no marker, and if it is a partition or this
+ * job writes to it too.
  */
 async function findRivalOutput(
   job: Job,
@@ -57,7 +58,8 @@ async function findRivalOutput(
   for (const key of files)
     if ((await root.store.head({ bucket, key }))?.metadata[commitbridgeIdName] !== undefined) return key;
   for (const subdirectory of subdirectories) {
-    if (!(await own.has({ ...destination, key: subdirectory.slice(0, -1) }))) continue;
+    const isPartition = subdirectory.includes('=', prefix.length);
+    if (!isPartition && !(await own.has({ ...destination, key: subdirectory.slice(0, -1) }))) continue;
     const key = await findRivalOutput(job, own, subdirectory);
     if (key !== undefined) return key;
   }

@@ -134,7 +134,7 @@ describe('a job whose destination was absent', () => {
     await expectRefusal(late, await publish({}), {});
   });
 
-  it.each(['p0', 'day=1/hour=2/p0'])(
+  it.each(['p0', 'day=1/hour=2/p0', 'day=2/hour=1/p0'])(
     'is refused if a run without a marker has published %s',
     async (name) => {
       const late = await start({ 'day=1/hour=2/q0': 'late' }, absent);
