@@ -2,6 +2,7 @@ import { PackedList } from '../../core/collections/packed-list.js';
 import { ListedDirectories, type Position } from '../../core/destination/listed-directories.js';
 import { CommitterError, msg } from '../../core/errors.js';
 import { maxListingMs } from '../../core/layout/change-layout.js';
+import type { DamageName } from '../../core/layout/damage-layout.js';
 import { defaultStagingKey } from '../../core/layout/staging-layout.js';
 import { formatUri, overlaps, parseUri, type StoreUri } from '../../core/uri.js';
 import { repairCommand } from '../../core/text/job-command.js';
@@ -31,6 +32,11 @@ export interface CommittedFiles {
   readonly unservedDirectories: number[];
   /** Names the unfinished jobs that the list omits. A repair may still publish them. */
   readonly warnings: string[];
+}
+
+interface ListedDamage {
+  readonly root: Root;
+  readonly names: readonly DamageName[];
 }
 
 const maxDirectories = 100_000;
@@ -111,15 +117,13 @@ class Listing {
 
   /** @throws Disturbed */
   async run(): Promise<{ readonly found: Iterable<FoundFile>; readonly omitted: readonly ListedChange[] }> {
-    await this.#untilNoMore((jobs) => jobs.findEnded());
-    // A damage record is written before its job ends, so this order misses no partly published job.
-    const mended = await this.#refuseDamage();
+    const mended = await this.#refuseDamage(await this.#findEndedAndDamage());
     const earlier = new Set(this.#stagings.flatMap(({ publishedEarlier }) => [...publishedEarlier]));
     const corrections = new Corrections(this.ctx, this.directories, earlier);
     // Reading these now avoids listing a large table again and again while one job disturbs every try.
     await corrections.read(this.#openJobs);
     const listed = await this.#list();
-    await this.#untilNoMore((jobs) => jobs.findPublished());
+    while (await this.#pass((jobs) => jobs.findPublished()));
     await corrections.read(this.#openJobs);
     const published = new Set(this.#stagings.flatMap((jobs) => [...jobs.published]));
     const omitted = corrections.omitted(published);
@@ -132,14 +136,31 @@ class Listing {
     return { found: corrections.apply(listed, published), omitted };
   }
 
+  /**
+   * A damage record is written before its job ends. The last pass finds no further job that has ended, so the
+   * damage that is listed beside it includes that of every ended job.
+   */
+  async #findEndedAndDamage(): Promise<ListedDamage[]> {
+    for (;;) {
+      const [hasFound, damage] = await Promise.all([
+        this.#pass((jobs) => jobs.findEnded()),
+        mapLimit(this.#stagings, this.ctx.options.recordConcurrency, async ({ root }) => ({
+          root,
+          names: await listDamage(root),
+        })),
+      ]);
+      if (!hasFound) return damage;
+    }
+  }
+
   /** Returns the damage records that do not affect the directories, or no longer do. */
-  async #refuseDamage(): Promise<Damage[]> {
+  async #refuseDamage(listed: readonly ListedDamage[]): Promise<Damage[]> {
     const { ctx, directories } = this;
-    const near = await mapLimit(this.#stagings, ctx.options.recordConcurrency, async ({ root }) =>
+    const near = await mapLimit(listed, ctx.options.recordConcurrency, ({ root, names }) =>
       Damage.read(
         ctx,
         root,
-        (await listDamage(root)).filter(({ area }) => directories.overlaps(area)),
+        names.filter(({ area }) => directories.overlaps(area)),
       ),
     );
     for (const damage of near.flat()) {
@@ -156,13 +177,14 @@ class Listing {
     return this.#stagings.flatMap(({ open }) => [...open.values()]);
   }
 
-  /** One pass is not atomic. It could find a job, but miss an earlier one on which that job has built. */
-  async #untilNoMore(find: (jobs: ConcurrentJobs) => Promise<boolean>): Promise<void> {
-    for (;;) {
-      const found = await mapLimit(this.#stagings, this.ctx.options.recordConcurrency, find);
-      this.#requireTime();
-      if (!found.includes(true)) return;
-    }
+  /**
+   * Repeat this until it returns false. One pass is not atomic, so it could find a job, but miss an earlier
+   * one on which that job has built.
+   */
+  async #pass(find: (jobs: ConcurrentJobs) => Promise<boolean>): Promise<boolean> {
+    const found = await mapLimit(this.#stagings, this.ctx.options.recordConcurrency, find);
+    this.#requireTime();
+    return found.includes(true);
   }
 
   async #list(): Promise<Iterable<FoundFile>> {

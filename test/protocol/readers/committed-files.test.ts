@@ -310,13 +310,13 @@ describe('the requests that a listing adds to a flat listing', () => {
     return reader.faults.calls.filter(({ key }) => key !== 't/').map(({ op }) => op);
   }
 
-  it('are three, and five after any number of recent commits, although another table is busy', async () => {
+  it('are three, and six after any number of recent commits, although another table is busy', async () => {
     await (await new SharedTable(memory, `s3a://${bucket}/busy`).job(['a', 'b'], append)).dieHalfway();
     await put('t/old');
     expect(await added()).toEqual(Array(3).fill('list'));
     const on = await commit(['first'], append);
     for (const name of 'abcdefgh') await commit([name], append, { on });
-    expect(await added()).toEqual(Array(5).fill('list'));
+    expect(await added()).toEqual(Array(6).fill('list'));
   });
 
   it('are four next to thousands of recent commits to other tables', async () => {
