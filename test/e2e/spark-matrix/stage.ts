@@ -234,6 +234,10 @@ export class Stage {
     return texts;
   }
 
+  async put(key: string, text: string): Promise<void> {
+    await this.reader(bucket).putObject(key, text);
+  }
+
   async delete(directory: string): Promise<void> {
     await this.reader(bucket).purge(`${directory}/`);
   }

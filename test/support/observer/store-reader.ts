@@ -32,8 +32,8 @@ export class StoreReader extends TableReader {
   }
 
   /** Writes an object, as other software would. */
-  async putObject(key: string): Promise<void> {
-    await this.client.send(new PutObjectCommand({ Bucket: this.bucket, Key: key, Body: key }));
+  async putObject(key: string, text = key): Promise<void> {
+    await this.client.send(new PutObjectCommand({ Bucket: this.bucket, Key: key, Body: text }));
   }
 
   /** Opens an upload, as other software would. */

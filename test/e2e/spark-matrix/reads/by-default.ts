@@ -4,7 +4,7 @@ import type { Daemon } from '../../../support/daemon/daemon.js';
 import type { StepConf } from '../../../support/spark/index.js';
 import { Gate } from '../../spark/gate.js';
 import { plainReads } from '../bindings.js';
-import { daemonFor, uri, type Stage } from '../stage.js';
+import { bucket, daemonFor, uri, type Stage } from '../stage.js';
 
 const view = (path: string): string =>
   `create or replace temporary view v (id int) using csv options (path '${uri(path)}')`;
@@ -99,6 +99,23 @@ export function defaultReads(stage: () => Stage): void {
     onTestFinished(() => denied.remove());
     expect(await rows(conf, `${byName} where p = 0`)).toHaveLength(2);
     expect(await complaints(conf, byName, byName, ...byPath)).toEqual([]);
+  });
+
+  it('by default, damage in one partition fails only the queries that scan it', async () => {
+    await create('damaged', 'damaged/table');
+    const daemon = await daemonFor(stage().access, 'damaged');
+    const lost = { uri: `s3://${bucket}/damaged/table/p=1/lost.csv`, absent: true };
+    const header = { format: 'commitbridge/damage/1', destination: `s3://${bucket}/damaged/table` };
+    const record = [{ ...header, pending: 1, visible: 1 }, lost, lost].map((line) => JSON.stringify(line));
+    await stage().put('.state-of-damaged/jobs/.queue/.left-/job.1', `${record.join('\n')}\n`);
+    const conf = { 'commitbridge.endpoints': daemon.endpoint };
+
+    for (const table of ['damaged', 'v']) {
+      const query = (filter: string) => [view('damaged/table'), `select * from ${table} where ${filter}`];
+      expect(await rows(conf, ...query('p = 0'))).toEqual(['[1,0]']);
+      for (const filter of ['p = 1', 'id > 0'])
+        expect(await stage().fails({ do: 'sql', conf, statements: query(filter) })).toContain('is damaged');
+    }
   });
 
   it('by default, a read fails if Spark has inferred its schema from an unfinished job', async () => {

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.spark.consistent;
 
+import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.ListingSettings;
 import io.commitbridge.internal.spark.internals.Plans;
@@ -55,11 +56,18 @@ public final class ConsistentReads {
       }
     }
     tables.entrySet().removeIf(table -> table.getKey().find(directories(table.getValue())) != null);
-    Listing listing = lister.list(tables.values());
-    tables.forEach((kept, scans) -> {
-      kept.keep(directories(scans), listing);
-      kept.share(directories(scans), listing);
-    });
+    try {
+      Listing listing = lister.list(tables.values());
+      tables.forEach((kept, scans) -> {
+        kept.keep(directories(scans), listing);
+        kept.share(directories(scans), listing);
+      });
+    } catch (CommitbridgeException e) {
+      // Only a query's filter tells whether it reads the half published partitions.
+      if (isStrict) {
+        throw e;
+      }
+    }
   }
 
   /** Returns an optimized query with the committed files in its scans. */
@@ -80,8 +88,10 @@ public final class ConsistentReads {
     Map<Object, Integer> fileSets = new HashMap<>();
     for (Map.Entry<LogicalPlan, FileScan> entry : scans.entrySet()) {
       FileScan scan = entry.getValue();
-      replacements.put(entry.getKey(), scan.withFiles(
-          (LogicalRelation) entry.getKey(), chosen.get(scan), oldestNanos, fileSets));
+      if (chosen.containsKey(scan)) {
+        replacements.put(entry.getKey(), scan.withFiles(
+            (LogicalRelation) entry.getKey(), chosen.get(scan), oldestNanos, fileSets));
+      }
     }
     return replacements.isEmpty() ? plan : Plans.replace(plan, replacements);
   }
@@ -193,7 +203,7 @@ public final class ConsistentReads {
         scans.forEach(scan -> chosen.put(scan, kept));
       }
     });
-    Listing current = lister.list(listed.values());
+    Listing current = listOrLeaveToSpark(listed.values());
     for (Map.Entry<KeptListings, List<FileScan>> table : listed.entrySet()) {
       List<FileScan> scans = table.getValue();
       Listing listing = choose(table.getKey(), scans, current);
@@ -203,6 +213,21 @@ public final class ConsistentReads {
       }
     }
     return chosen;
+  }
+
+  /**
+   * If a directory is half published, this removes the tables whose filters select only partitions
+   * that Spark has listed correctly. They keep Spark's files for this query.
+   */
+  private Listing listOrLeaveToSpark(Collection<List<FileScan>> tables) throws IOException {
+    try {
+      return lister.list(tables);
+    } catch (CommitbridgeException e) {
+      if (isStrict || !tables.removeIf(scans -> scans.stream().allMatch(lister::confirms))) {
+        throw e;
+      }
+      return lister.list(tables);
+    }
   }
 
   /** Returns the files that the scans of one table had before, unless the query would then fail. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
@@ -196,6 +197,13 @@ final class FileScan {
   boolean opensAny(Listing listing, Set<Path> files) throws IOException {
     return Plans.selectedFiles(committedIndex(listing.files), filters).stream()
         .anyMatch(file -> files.contains(file.getPath()));
+  }
+
+  /** Returns null unless the scan has a filter, and Spark has inferred its partitions. */
+  List<Path> selectedPartitions() {
+    return filters.isEmpty() || directories.isEmpty() || catalogPartitions().isDefined() ? null
+        : Plans.selectedFiles(index, filters).stream().map(file -> file.getPath().getParent())
+            .distinct().collect(Collectors.toList());
   }
 
   private String obstacle() {

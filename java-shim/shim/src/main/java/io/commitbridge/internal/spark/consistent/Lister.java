@@ -114,6 +114,18 @@ final class Lister {
     }
   }
 
+  /** Whether Spark has exactly the committed files of the partitions that a scan selects. */
+  boolean confirms(FileScan scan) {
+    List<Path> selected = scan.selectedPartitions();
+    try {
+      return selected != null && (selected.isEmpty()
+          || Stores.impatient(conf).listCommittedFiles(selected, scan::hasListed).entrySet()
+              .stream().allMatch(it -> scan.hasListed(it.getKey(), it.getValue())));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static boolean hasReason(Exception error, List<String> reasons) {
     return error instanceof CommitbridgeException
         && reasons.contains(((CommitbridgeException) error).getReason());
