@@ -34,6 +34,7 @@
     <grpc.version>1.86.0</grpc.version>
     <!-- protoc and the runtime must be of one version: generated code checks it at class load. -->
     <protobuf.version>4.37.1</protobuf.version>
+    <httpclient.version>5.6.5</httpclient.version>
     <junit.version>5.14.4</junit.version>
   </properties>
 

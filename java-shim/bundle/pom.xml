@@ -26,6 +26,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -48,6 +53,29 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
+            <!-- At DEBUG, the client would log signed URLs and data. So it gets a silent SLF4J of its own. -->
+            <id>silent-http-client</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>org.apache.httpcomponents.*:*</include>
+                  <include>org.slf4j:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>org.slf4j</pattern>
+                  <shadedPattern>${shaded}.org.slf4j</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+          <execution>
             <phase>package</phase>
             <goals>
               <goal>shade</goal>
@@ -57,6 +85,9 @@
               <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
               <artifactSet>
                 <excludes>
+                  <!-- The first execution has added these. -->
+                  <exclude>org.apache.httpcomponents.*:*</exclude>
+                  <exclude>org.slf4j:*</exclude>
                   <!-- Annotations that nothing reads at run time. -->
                   <exclude>com.google.code.findbugs:jsr305</exclude>
                   <exclude>com.google.errorprone:error_prone_annotations</exclude>
@@ -76,6 +107,10 @@
                 <relocation>
                   <pattern>com.google</pattern>
                   <shadedPattern>${shaded}.com.google</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.hc</pattern>
+                  <shadedPattern>${shaded}.org.apache.hc</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.perfmark</pattern>
@@ -105,6 +140,7 @@
                     <exclude>META-INF/DEPENDENCIES</exclude>
                     <exclude>**/module-info.class</exclude>
                     <exclude>**/*.proto</exclude>
+                    <exclude>org/publicsuffix/**</exclude>
                   </excludes>
                 </filter>
                 <filter>

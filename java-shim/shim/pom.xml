@@ -13,6 +13,7 @@
   <description>The committers and the FileSystem, with their dependencies under their own names.</description>
 
   <properties>
+    <argLine/>
     <!-- The oldest Spark that is supported. Nothing of Scala's or Spark's gets into the jar. -->
     <spark.version>3.5.8</spark.version>
     <scala.binary.version>2.12</scala.binary.version>
@@ -130,6 +131,11 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <version>${httpclient.version}</version>
+    </dependency>
+    <dependency>
       <!-- gRPC uses it too, so keep it at gRPC's version. -->
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
@@ -225,6 +231,13 @@
           <compilerArgs>
             <arg>-Xlint:-options</arg>
           </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>${argLine} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
         </configuration>
       </plugin>
     </plugins>

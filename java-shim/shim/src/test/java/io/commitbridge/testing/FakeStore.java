@@ -38,6 +38,8 @@ public final class FakeStore implements AutoCloseable {
   public final AtomicInteger signatures = new AtomicInteger();
   public final AtomicInteger inFlight = new AtomicInteger();
   public final AtomicInteger maxInFlight = new AtomicInteger();
+  /** The start of each signed URL. */
+  public volatile String origin;
   public volatile boolean sendEtag = true;
   /** The error code of those answers. */
   public volatile String code = "TestError";
@@ -60,11 +62,11 @@ public final class FakeStore implements AutoCloseable {
     server.setExecutor(pool);
     server.createContext("/", this::handle);
     server.start();
+    origin = "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
   public String url(String uploadId, int part) {
-    return "http://127.0.0.1:" + server.getAddress().getPort() + "/" + uploadId + "/" + part
-        + "?X-Amz-Signature=secret" + signatures.incrementAndGet();
+    return origin + "/" + uploadId + "/" + part + "?X-Amz-Signature=secret" + signatures.incrementAndGet();
   }
 
   public byte[] bytes(String uploadId) {

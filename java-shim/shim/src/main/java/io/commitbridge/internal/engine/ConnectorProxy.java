@@ -1,9 +1,6 @@
 package io.commitbridge.internal.engine;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 
@@ -13,8 +10,8 @@ public final class ConnectorProxy {
 
   public final String username;
   public final String password;
-  private final String host;
-  private final int port;
+  public final String host;
+  public final int port;
 
   private interface Source {
     String value(String name) throws IOException;
@@ -46,16 +43,5 @@ public final class ConnectorProxy {
 
   public String url() {
     return "http://" + host + ":" + port;
-  }
-
-  /** Looks up the proxy's host name on each call, because its IP address may change. */
-  public InetSocketAddress address() {
-    return new InetSocketAddress(host, port);
-  }
-
-  /** The value of the header Proxy-Authorization, or null if the proxy has no user. */
-  public String authorization() {
-    byte[] login = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return username.isEmpty() ? null : "Basic " + Base64.getEncoder().encodeToString(login);
   }
 }

@@ -43,6 +43,7 @@ final class AttemptUploads {
   private final int smallFiles;
   /** Fair, or what needs many permits waits for ever beside what needs few. */
   private final Semaphore permits = new Semaphore(ALL, true);
+  private final UploadBudget budget = new UploadBudget();
   private final Executor threads;
   /** The last file that failed or was given up: a hint, commitTask asks all. */
   private volatile OutputFile failed;
@@ -54,7 +55,7 @@ final class AttemptUploads {
     smallFiles = Math.min(smallFileParallelism, MAX_PARALLELISM);
   }
 
-  /** Threads for any number of attempts, each of which bounds its own. They end by themselves. */
+  /** Threads for any number of attempts. {@link UploadBudget} bounds them. They end by themselves. */
   static Executor newThreads() {
     return new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD_MS, TimeUnit.MILLISECONDS,
         new SynchronousQueue<>(), AttemptUploads::thread);
@@ -77,7 +78,14 @@ final class AttemptUploads {
   void begin(OutputFile file, long bytes, boolean isWide, Progress progress,
       Callable<List<UploadedPart>> upload) throws IOException {
     int held = isWide ? shareOf(bytes, WIDE_PART_BYTES, WIDE_PARTS) : permitsFor(file, bytes);
-    acquire(held, progress, "Writing " + file.uri);
+    String what = "Writing " + file.uri;
+    acquire(ms -> permits.tryAcquire(held, ms, TimeUnit.MILLISECONDS), progress, what);
+    try {
+      acquire(budget::tryTake, progress, what);
+    } catch (IOException | RuntimeException | Error e) {
+      permits.release(held);
+      throw e;
+    }
     start(file, held, upload);
   }
 
@@ -85,6 +93,10 @@ final class AttemptUploads {
   boolean tryOpenAhead(OutputFile file, UploadSession session) {
     int held = permitsFor(file, 0);
     if (permits.hasQueuedThreads() || !permits.tryAcquire(held)) {
+      return false;
+    }
+    if (!budget.tryTake()) {
+      permits.release(held);
       return false;
     }
     start(file, held, () -> {
@@ -123,11 +135,13 @@ final class AttemptUploads {
         } finally {
           // On a full heap, even recording the failure can fail. No thread may wait for ever then.
           file.opening.countDown();
+          budget.release();
           permits.release(held);
         }
       });
     } catch (RuntimeException | Error e) {
       // No thread could be had, so nobody else gives these back, and commitTask waits for all.
+      budget.release();
       permits.release(held);
       throw e;
     }
@@ -135,7 +149,8 @@ final class AttemptUploads {
 
   /** Waits until no upload is in flight, and throws as soon as one has failed. */
   void await(Progress progress) throws IOException {
-    acquire(ALL, progress, "Waiting for uploads");
+    acquire(ms -> permits.tryAcquire(ALL, ms, TimeUnit.MILLISECONDS), progress,
+        "Waiting for uploads");
     permits.release(ALL);
     requireNotFailed();
   }
@@ -168,22 +183,25 @@ final class AttemptUploads {
     return (int) Math.min(partsAtOnce, counted) * (ALL / partsAtOnce);
   }
 
-  private void acquire(int count, Progress progress, String what) throws IOException {
+  private interface Limit {
+    boolean tryTake(long waitMs) throws InterruptedException;
+  }
+
+  private void acquire(Limit limit, Progress progress, String what) throws IOException {
     try {
       requireNotFailed();
-      // With a time, since without one it would go ahead of those who wait.
-      if (!permits.tryAcquire(count, 0, TimeUnit.MILLISECONDS)) {
-        waitFor(count, progress);
+      if (!limit.tryTake(0)) {
+        waitFor(limit, progress);
       }
     } catch (InterruptedException e) {
       throw Retry.interrupted(what);
     }
   }
 
-  private void waitFor(int count, Progress progress) throws IOException, InterruptedException {
+  private void waitFor(Limit limit, Progress progress) throws IOException, InterruptedException {
     opens.somebodyWaits();
     try {
-      while (!permits.tryAcquire(count, POLL_MS, TimeUnit.MILLISECONDS)) {
+      while (!limit.tryTake(POLL_MS)) {
         requireNotFailed();
         progress.tick();
       }

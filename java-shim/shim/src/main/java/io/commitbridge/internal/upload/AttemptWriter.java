@@ -10,10 +10,12 @@ import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -31,6 +33,7 @@ public final class AttemptWriter {
 
   private final Settings settings;
   private final BufferSpace space;
+  private final Map<URI, SendWindow> windows = new ConcurrentHashMap<>();
   /** Not the JVM's: a thread acts as the user who started it, and Hadoop has a FileSystem for each. */
   private final Executor uploadThreads = AttemptUploads.newThreads();
 
@@ -65,7 +68,8 @@ public final class AttemptWriter {
     UploadSession session = new UploadSession(
         new DaemonClient(settings, progress), location.work.job(), attempt(location), file,
         settings);
-    PartUploader uploader = new PartUploader(settings, session);
+    PartUploader uploader = new PartUploader(settings, session,
+        windows.computeIfAbsent(new Path(file.uri).toUri().resolve("/"), any -> new SendWindow()));
     file.sentBy(uploader);
     OutputFile before = attempt.put(file);
     if (before != null) {

@@ -1,33 +1,38 @@
 package io.commitbridge.internal.upload;
 
+import com.google.common.base.Throwables;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.ConnectorProxy;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
+import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
+import org.apache.hc.client5.http.classic.methods.HttpPut;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.auth.BasicScheme;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.EndpointDetails;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.ParseException;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.util.Timeout;
 
-/**
- * One HTTP PUT to a presigned URL. HttpURLConnection with a fixed length, because that is Java 8's
- * own and costs the least CPU a byte of what Java has.
- */
+/** Sends the parts of one file to presigned URLs, with one try per call. */
 final class PartPut {
   private static final int MAX_ERROR_BYTES = 8 * 1024;
   private static final Pattern CODE = Pattern.compile("<Code>([^<]{1,100})</Code>");
@@ -38,29 +43,12 @@ final class PartPut {
   private static final String STALLED = "Stalled";
   private static final Pattern QUERY = Pattern.compile("\\?\\S*");
 
-  static {
-    // Java keeps five idle connections to a host and closes the others, so that an executor's tasks
-    // would shake hands for every few files. It has no setting but this one, which it reads once.
-    System.getProperties().putIfAbsent("http.maxConnections", "256");
-  }
-
   private final Settings settings;
-  private final Opener opener;
-  private final Set<HttpURLConnection> active =
-      Collections.newSetFromMap(new ConcurrentHashMap<>());
+  private final Set<HttpPut> active = ConcurrentHashMap.newKeySet();
   private volatile boolean stopped;
 
   PartPut(Settings settings) {
-    this(settings, PartPut::open);
-  }
-
-  PartPut(Settings settings, Opener opener) {
     this.settings = settings;
-    this.opener = opener;
-  }
-
-  interface Opener {
-    HttpURLConnection open(SignedPart part, ConnectorProxy proxy) throws IOException;
   }
 
   /** What came of a PUT. */
@@ -97,6 +85,10 @@ final class PartPut {
       return code.equals(STALLED);
     }
 
+    boolean isThrottled() {
+      return status == 503 || status == 429;
+    }
+
     /** By the signature or the credentials behind it: another one may do. */
     boolean isSignatureRefused() {
       return status == 403 || ENDED_CREDENTIALS.contains(code);
@@ -124,77 +116,55 @@ final class PartPut {
     }
   }
 
-  /** Disconnects the PUTs in flight, and every later one. */
+  /** Disconnects the PUTs in flight and every later one, without waiting for a write. */
   void stop() {
     stopped = true;
-    for (HttpURLConnection connection : active) {
-      disconnect(connection);
-    }
+    active.forEach(HttpPut::cancel);
   }
 
   /**
-   * The sender, the write watchdog and {@link #stop} can disconnect at the same time. The JDK checks
-   * its socket for null and then uses it without a lock, so the slower thread can find it gone.
+   * Sends one try of a part.
+   *
+   * @param asksFirst whether the store may refuse the part before it gets any of its bytes
+   * @param proxy null for the JVM's proxy settings
    */
-  private static void disconnect(HttpURLConnection connection) {
-    try {
-      connection.disconnect();
-    } catch (NullPointerException alreadyDisconnected) {
-      return;
-    }
-  }
-
-  /** If {@code proxy} is null, the JVM's proxy settings apply. */
-  Answer send(SignedPart part, PartBuffer buffer, long timeoutMs, ConnectorProxy proxy)
-      throws IOException {
-    requireNotStopped();
-    HttpURLConnection connection = opener.open(part, proxy);
-    active.add(connection);
-    boolean connected = false;
+  Answer send(SignedPart part, PartBuffer buffer, long timeoutMs, boolean asksFirst,
+      ConnectorProxy proxy) throws IOException {
+    HttpPut request = requestFor(part);
+    HttpClientContext context = contextFor(proxy);
+    context.setRequestConfig(RequestConfig.custom().setExpectContinueEnabled(asksFirst)
+        .setAuthenticationEnabled(false).setResponseTimeout(Timeout.ofMilliseconds(timeoutMs))
+        .build());
+    StallTimer timer = new StallTimer(timeoutMs, request::cancel);
+    request.setEntity(new EntityTemplate(
+        buffer.length(), null, null, out -> buffer.writeTo(timer.watch(out))));
+    active.add(request);
     try {
       requireNotStopped();
-      connection.setRequestMethod("PUT");
-      connection.setDoOutput(true);
-      connection.setInstanceFollowRedirects(false);
-      connection.setUseCaches(false);
-      connection.setConnectTimeout(settings.uploadConnectTimeoutMs);
-      connection.setReadTimeout((int) Math.min(Integer.MAX_VALUE, timeoutMs));
-      connection.setFixedLengthStreamingMode(buffer.length());
-      for (Map.Entry<String, String> header : part.getHeadersMap().entrySet()) {
-        connection.setRequestProperty(header.getKey(), header.getValue());
-      }
-      try (OutputStream out = new TimedOutput(connection.getOutputStream(),
-          timeoutMs, () -> disconnect(connection))) {
-        connected = true;
-        buffer.writeTo(out);
-      }
-      Answer answer = read(connection);
-      if (answer.isStored()
-          && ReportedChecksums.differ(connection.getHeaderFields(), buffer)) {
-        return new Answer(HttpURLConnection.HTTP_BAD_REQUEST, null, "BadDigest",
-            "the checksum that the store reported does not match the bytes that were sent");
-      }
-      return answer;
-    } catch (IOException e) {
-      disconnect(connection);
-      requireNotStopped();
-      if (e instanceof CommitbridgeException) {
-        // The local buffer failed, not the store.
-        throw e;
-      }
-      String code = connected && e instanceof SocketTimeoutException ? STALLED : "";
-      return new Answer(-1, null, code, e.getClass().getSimpleName() + ": "
-          + QUERY.matcher(String.valueOf(e.getMessage())).replaceAll(""));
-    } catch (RuntimeException e) {
-      // The JDK throws this if stop() takes the socket away in the middle of a call.
-      requireNotStopped();
+      return StoreClients.of(settings)
+          .execute(request, context, response -> answerOf(response, context, buffer));
+    } catch (CommitbridgeException e) {
+      // The local buffer failed, not the store.
       throw e;
+    } catch (IOException | RuntimeException e) {
+      // The client throws either kind if the request is cancelled.
+      requireNotStopped();
+      EndpointDetails node = context.getEndpointDetails();
+      if (timer.hasFired() || node != null && e instanceof SocketTimeoutException) {
+        StoreAddresses.failed(node.getRemoteAddress());
+        return new Answer(-1, null, STALLED, "the upload timed out, because it made no progress"
+            + " for " + timeoutMs / 1000 + " s");
+      }
+      Throwables.throwIfUnchecked(e);
+      return new Answer(-1, null, "", e.getClass().getSimpleName() + ": "
+          + QUERY.matcher(String.valueOf(e.getMessage())).replaceAll(""));
     } finally {
-      active.remove(connection);
+      timer.close();
+      active.remove(request);
     }
   }
 
-  private static HttpURLConnection open(SignedPart part, ConnectorProxy proxy) throws IOException {
+  private static HttpPut requestFor(SignedPart part) throws IOException {
     String url = part.getUrl();
     if (!url.startsWith("http://") && !url.startsWith("https://")) {
       // Not the whole of it: it may hold a signature.
@@ -202,43 +172,50 @@ final class PartPut {
           + " scheme '" + url.replaceAll(":.*", "") + "'. Configure the daemon with a store that"
           + " presigns http or https URLs");
     }
-    // For TLS, the socket factory connects to the proxy.
-    HttpURLConnection connection = (HttpURLConnection) (proxy == null
-        ? new URL(url).openConnection()
-        : new URL(url).openConnection(url.startsWith("https")
-            ? Proxy.NO_PROXY : new Proxy(Proxy.Type.HTTP, proxy.address())));
-    if (connection instanceof HttpsURLConnection) {
-      HttpsURLConnection https = (HttpsURLConnection) connection;
-      https.setSSLSocketFactory(LingeringSocketFactory.of(https.getSSLSocketFactory(), proxy));
-    } else if (proxy != null && proxy.authorization() != null) {
-      connection.setRequestProperty("Proxy-Authorization", proxy.authorization());
-    }
-    return connection;
+    // The signature covers the path and the query as they are, so nothing may parse them.
+    int pathStart = url.indexOf('/', "https://".length());
+    HttpPut request = new HttpPut(url.substring(0, pathStart));
+    request.setPath(url.substring(pathStart));
+    part.getHeadersMap().forEach(request::setHeader);
+    request.removeHeaders(HttpHeaders.CONTENT_LENGTH);
+    return request;
   }
 
-  private static Answer read(HttpURLConnection connection) throws IOException {
-    int status = connection.getResponseCode();
-    boolean stored = status >= 200 && status < 300;
-    String body = "";
-    try (InputStream in = stored ? connection.getInputStream() : connection.getErrorStream()) {
-      if (in != null) {
-        // Read to its end, or the connection isn't used again.
-        body = drain(in);
+  private static HttpClientContext contextFor(ConnectorProxy proxy) {
+    HttpClientContext context = HttpClientContext.create();
+    if (proxy != null) {
+      HttpHost host = new HttpHost(proxy.host, proxy.port);
+      context.setAttribute(StoreClients.PROXY, host);
+      if (!proxy.username.isEmpty()) {
+        BasicScheme login = new BasicScheme();
+        login.initPreemptive(
+            new UsernamePasswordCredentials(proxy.username, proxy.password.toCharArray()));
+        context.resetAuthExchange(host, login);
+        // Another login must not reuse this one's tunnel.
+        context.setUserToken(Arrays.asList(proxy.username, proxy.password));
       }
     }
-    String code = find(CODE, body);
-    String message = find(MESSAGE, body);
-    return new Answer(status, connection.getHeaderField("ETag"), code, "the store answered " + status
-        + (code.isEmpty() ? "" : " " + code) + (message.isEmpty() ? "" : " (" + message + ")"));
+    return context;
   }
 
-  private static String drain(InputStream in) throws IOException {
-    ByteArrayOutputStream kept = new ByteArrayOutputStream();
-    byte[] chunk = new byte[1024];
-    for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-      kept.write(chunk, 0, Math.min(count, MAX_ERROR_BYTES - kept.size()));
+  private static Answer answerOf(ClassicHttpResponse response, HttpClientContext context,
+      PartBuffer buffer) throws IOException, ParseException {
+    int status = response.getCode();
+    if (context.getHttpRoute().isTunnelled() && context.getSSLSession() == null) {
+      return new Answer(-1, null, "", "the proxy answered CONNECT with " + status);
     }
-    return new String(kept.toByteArray(), StandardCharsets.UTF_8);
+    String body = response.getEntity() == null ? ""
+        : EntityUtils.toString(response.getEntity(), StandardCharsets.UTF_8, MAX_ERROR_BYTES);
+    String code = find(CODE, body);
+    String message = find(MESSAGE, body);
+    Header etag = response.getLastHeader(HttpHeaders.ETAG);
+    Answer answer = new Answer(status, etag == null ? null : etag.getValue(), code,
+        "the store answered " + status + (code.isEmpty() ? "" : " " + code)
+            + (message.isEmpty() ? "" : " (" + message + ")"));
+    return answer.isStored() && ReportedChecksums.differ(response, buffer)
+        ? new Answer(HttpStatus.SC_BAD_REQUEST, null, "BadDigest",
+            "the checksum that the store reported does not match the bytes that were sent")
+        : answer;
   }
 
   private static String find(Pattern pattern, String body) {

@@ -12,9 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +27,12 @@ final class PartUploader {
   private final CountDownLatch stopped = new CountDownLatch(1);
   /** Calls that take parts through the daemon, by the number of the part. */
   private final Map<Integer, Future<?>> streams = new ConcurrentHashMap<>();
-  /**
-   * The first tries of a file's parts share this lock, and a part that is retried holds it alone.
-   * On a slow link or a throttling store, the other parts could otherwise fail each of its retries.
-   */
-  private final ReadWriteLock sharedTurns = new ReentrantReadWriteLock(true);
-  /** After a stall, wide parts are sent alone. On a slow link, they would all stall again. */
-  private volatile boolean hasStalled;
+  private final SendWindow window;
 
-  PartUploader(Settings settings, UploadSession session) {
+  PartUploader(Settings settings, UploadSession session, SendWindow window) {
     this.settings = settings;
     this.session = session;
+    this.window = window;
     this.put = new PartPut(settings);
   }
 
@@ -69,45 +61,7 @@ final class PartUploader {
   }
 
   private UploadedPart put(int number, PartBuffer buffer) throws IOException {
-    SignedPart signed;
-    PartPut.Answer answer;
-    // Few large parts are in flight at once, so each of them gets a lock that no other part uses.
-    ReadWriteLock turns = session.isParallel() ? sharedTurns : new ReentrantReadWriteLock();
-    Lock first = take(hasStalled && session.isWide(number) ? turns.writeLock() : turns.readLock());
-    try {
-      signed = session.part(number, buffer);
-      answer = send(signed, buffer, settings.uploadReadTimeoutMs);
-    } finally {
-      first.unlock();
-    }
-    if (answer.isStored()) {
-      return stored(number, buffer, answer);
-    }
-    if (!answer.mayRepeat() && !answer.isSignatureRefused()) {
-      throw failed(number, answer.text, answer.advice());
-    }
-    if (answer.isStalled()) {
-      hasStalled = true;
-    }
-    Lock alone = take(turns.writeLock());
-    try {
-      return stored(number, buffer, retry(number, buffer, signed, answer));
-    } finally {
-      alone.unlock();
-    }
-  }
-
-  private Lock take(Lock lock) throws IOException {
-    try {
-      lock.lockInterruptibly();
-      return lock;
-    } catch (InterruptedException e) {
-      throw Retry.interrupted("Uploading " + session.uri());
-    }
-  }
-
-  private UploadedPart stored(int number, PartBuffer buffer, PartPut.Answer answer)
-      throws IOException {
+    PartPut.Answer answer = new Tries(number, buffer).run();
     session.done(number);
     if (answer.etag == null) {
       throw failed(number, "the store's response has no ETag header", "");
@@ -116,55 +70,97 @@ final class PartUploader {
         .setSizeBytes(buffer.length()).build();
   }
 
-  /** Returns the response that stored the part. The retry window starts with this call. */
-  private PartPut.Answer retry(int number, PartBuffer buffer, SignedPart firstUrl,
-      PartPut.Answer firstAnswer) throws IOException {
-    SignedPart signed = firstUrl;
-    long firstFailure = Retry.nowMs();
-    int failures = 0;
-    int refused = 0;
-    long timeoutMs = settings.uploadReadTimeoutMs;
-    long windowMs = settings.uploadRetryTimeoutMs;
-    PartPut.Answer answer = firstAnswer;
-    for (; !answer.isStored(); answer = send(signed, buffer, timeoutMs)) {
-      long now = Retry.nowMs();
+  /** The tries of one part. */
+  private final class Tries {
+    private final int number;
+    private final PartBuffer buffer;
+    private boolean isInWindow;
+    private int failures;
+    private int refusals;
+    private long timeoutMs = settings.uploadReadTimeoutMs;
+    private long firstFailureMs;
+    /** The time that does not count against the retry timeout. */
+    private long excusedMs;
+
+    Tries(int number, PartBuffer buffer) {
+      this.number = number;
+      this.buffer = buffer;
+    }
+
+    /** Returns the response that stored the part. */
+    PartPut.Answer run() throws IOException {
+      try {
+        enterWindow();
+        SignedPart signed = session.part(number, buffer);
+        PartPut.Answer answer = send(signed, false);
+        firstFailureMs = Retry.nowMs();
+        excusedMs = 0;
+        while (!answer.isStored()) {
+          pause(delayAfter(answer));
+          isInWindow = !window.leaveIfCrowded();
+          enterWindow();
+          signed = answer.isSignatureRefused()
+              ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
+          // A store that refuses a part early resets the connection, which destroys its response.
+          answer = send(signed, answer.status < 0 || answer.isSignatureRefused());
+        }
+        return answer;
+      } finally {
+        if (isInWindow) {
+          window.leave();
+        }
+      }
+    }
+
+    private void enterWindow() throws IOException {
+      long startMs = Retry.nowMs();
+      try {
+        isInWindow = isInWindow || window.enter(() -> stopped.getCount() == 0);
+      } catch (InterruptedException e) {
+        throw Retry.interrupted("Uploading " + session.uri());
+      }
+      if (!isInWindow) {
+        throw PartPut.stopped();
+      }
+      excusedMs += Retry.nowMs() - startMs;
+    }
+
+    private PartPut.Answer send(SignedPart part, boolean asksFirst) throws IOException {
+      long startMs = Retry.nowMs();
+      PartPut.Answer answer = new PartRoutes(settings, session.uri())
+          .send(proxy -> put.send(part, buffer, timeoutMs, asksFirst, proxy));
+      long quickMs = settings.uploadReadTimeoutMs / 2;
+      window.note(answer, quickMs == 0 || Retry.nowMs() - startMs < quickMs);
+      return answer;
+    }
+
+    /** Returns the pause before the next try, and throws if there must be none. */
+    private long delayAfter(PartPut.Answer answer) throws IOException {
       failures++;
       LOG.debug("A part was not stored: uri={} part={} failures={} answer={}", session.uri(),
           number, failures, answer.text);
-      if (answer.isSignatureRefused() && refused < MAX_REFUSED) {
-        refused++;
-        pause(refused == 1 ? 0 : Retry.delayMs(refused));
-        signed = session.signAgain(number, buffer, signed);
-        continue;
+      if (answer.isSignatureRefused() && refusals++ < MAX_REFUSED) {
+        return refusals == 1 ? 0 : Retry.delayMs(refusals);
       }
       if (!answer.mayRepeat()) {
         throw failed(number, answer.text, answer.advice());
       }
       if (answer.isStalled()) {
         // Java cannot see bytes leave the buffers of its socket or of a proxy, so a very slow link
-        // looks stalled. The next try waits longer, and the added time does not cost the part a try.
-        windowMs += timeoutMs - settings.uploadReadTimeoutMs;
+        // looks stalled. The next try waits longer, and the added time costs the part no try.
+        excusedMs += timeoutMs - settings.uploadReadTimeoutMs;
         timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_FACTOR * settings.uploadReadTimeoutMs);
       }
-      long left = firstFailure + windowMs - now;
-      if (left <= 0) {
-        throw failed(number, answer.text + "; tried " + failures + " times in "
-            + (now - firstFailure) / 1000 + " s", ". Check that this host can reach the store. If"
-            + " the store recovers slowly, raise " + ConfKeys.UPLOAD_RETRY_TIMEOUT + ". If only the"
-            + " daemon can reach it, set " + ConfKeys.DATA_PLANE + "=stream");
+      long triedMs = Retry.nowMs() - firstFailureMs;
+      long leftMs = settings.uploadRetryTimeoutMs + excusedMs - triedMs;
+      if (leftMs <= 0) {
+        throw failed(number, answer.text + "; tried " + failures + " times in " + triedMs / 1000
+            + " s", ". Check that this host can reach the store. If the store recovers slowly,"
+            + " raise " + ConfKeys.UPLOAD_RETRY_TIMEOUT + ". If only the daemon can reach it, set "
+            + ConfKeys.DATA_PLANE + "=stream");
       }
-      pause(Math.min(left, Retry.delayMs(failures)));
-      // A store that refuses early cuts the connection, and its 403 is lost, so sign again.
-      signed = answer.status < 0 && failures > 1
-          ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
+      return Math.min(leftMs, Retry.delayMs(failures));
     }
-    return answer;
-  }
-
-  private PartPut.Answer send(SignedPart part, PartBuffer buffer, long timeoutMs)
-      throws IOException {
-    return new PartRoutes(settings, session.uri())
-        .send(proxy -> put.send(part, buffer, timeoutMs, proxy));
   }
 
   private CommitbridgeException failed(int number, String what, String advice) {
@@ -172,7 +168,7 @@ final class PartUploader {
         "Part " + number + " of " + session.uri() + " could not be stored: " + what + advice);
   }
 
-  /** Ends early where it was stopped: the next PUT says so. */
+  /** Ends early if the upload is stopped. The next try then reports that. */
   private void pause(long ms) throws IOException {
     try {
       stopped.await(ms, TimeUnit.MILLISECONDS);

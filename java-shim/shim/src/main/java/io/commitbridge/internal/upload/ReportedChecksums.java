@@ -3,12 +3,12 @@ package io.commitbridge.internal.upload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.Checksum;
 import org.apache.hadoop.util.PureJavaCrc32C;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpMessage;
 
 /**
  * Verifies a part against the store's response. Cloud Storage and OSS report a checksum of the
@@ -21,17 +21,16 @@ final class ReportedChecksums {
   private ReportedChecksums() {
   }
 
-  /** Returns whether a checksum in these response headers differs from that of the bytes sent. */
-  static boolean differ(Map<String, List<String>> headers, PartBuffer buffer) throws IOException {
-    for (Map.Entry<String, List<String>> header : headers.entrySet()) {
-      if ("x-oss-hash-crc64ecma".equalsIgnoreCase(header.getKey())) {
-        String sent = Long.toUnsignedString(buffer.checksum(new Crc64()));
-        return !sent.equals(header.getValue().get(0));
-      }
-      if ("x-goog-hash".equalsIgnoreCase(header.getKey())) {
-        Matcher reported = CRC32C.matcher(String.join(",", header.getValue()));
-        return reported.find()
-            && !base64((int) buffer.checksum(newCrc32c())).equals(reported.group(1));
+  /** Returns whether a checksum in the response's headers differs from that of the bytes sent. */
+  static boolean differ(HttpMessage response, PartBuffer buffer) throws IOException {
+    Header crc64 = response.getFirstHeader("x-oss-hash-crc64ecma");
+    if (crc64 != null) {
+      return !Long.toUnsignedString(buffer.checksum(new Crc64())).equals(crc64.getValue());
+    }
+    for (Header hashes : response.getHeaders("x-goog-hash")) {
+      Matcher reported = CRC32C.matcher(hashes.getValue());
+      if (reported.find()) {
+        return !base64((int) buffer.checksum(newCrc32c())).equals(reported.group(1));
       }
     }
     return false;

@@ -72,63 +72,11 @@ class ParallelPartsTest extends UploadFixture {
   }
 
   @Test
-  void largePartIsRetriedWhileAnotherIsInFlight() throws IOException {
-    daemon.knowsParallelParts = false;
-    store.gate = new Semaphore(0);
-    store.statuses.add(503);
-    write(work, "x", bytes(16 * MIB));
-    store.awaitPuts(2);
-    store.gate.release();
-    store.awaitPuts(3);
-    store.gate.release(2);
-    assertEquals(2, committed().getPartsCount());
-  }
-
-  @Test
   void parallelismOfOneKeepsTheLargeParts() throws IOException {
     reopen(ConfKeys.UPLOAD_PARALLELISM, "1");
     write(work, "x", bytes(9 * MIB));
     committed();
     assertFalse(daemon.calls(OpenFileRequest.class).get(0).getParallelParts());
-  }
-
-  @Test
-  void failedPartsAreRetriedOneAtATime() throws Exception {
-    daemon.partBytes = MIB;
-    store.gate = new Semaphore(0);
-    store.statuses.addAll(Collections.nCopies(8, 503));
-    write(work, "x", bytes(8 * MIB));
-    store.awaitPuts(8);
-    store.gate.release(8);
-    for (int retried = 1; retried <= 8; retried++) {
-      store.awaitPuts(8 + retried);
-      if (retried == 1) {
-        store.maxInFlight.set(1);
-      }
-      Await.until(store.gate::hasQueuedThreads);
-      assertEquals(8 + retried, store.puts.size());
-      store.gate.release();
-    }
-    assertEquals(8, committed().getPartsCount());
-    assertEquals(1, store.maxInFlight.get());
-    assertArrayEquals(bytes(8 * MIB), store.bytes("u1"));
-  }
-
-  @Test
-  void partsAreSentAloneAfterOneHasStalled() throws Exception {
-    reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "2s");
-    store.gate = new Semaphore(0);
-    Path path = new Path(work, "x");
-    try (OutputStream out = fileSystem(path).create(path)) {
-      out.write(bytes(16 * MIB));
-      store.awaitPuts(3);
-      store.gate.release(1_000);
-      Await.until(() -> store.inFlight.get() == 0 && BufferSpace.reserved() == 0);
-      store.maxInFlight.set(0);
-      out.write(bytes(32 * MIB));
-    }
-    assertEquals(6, committed().getPartsCount());
-    assertEquals(1, store.maxInFlight.get());
   }
 
   @Test

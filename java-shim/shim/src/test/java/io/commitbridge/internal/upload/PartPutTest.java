@@ -22,9 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,16 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 class PartPutTest {
   /** More than the buffers of two sockets take. */
   private static final int COUNT = 32 * 1024 * 1024;
-  /** It also limits the TLS handshake, which can take over a second on a busy machine. */
   private static final int TIMEOUT_MS = 4_000;
   private static final int PAUSE_MS = 300;
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-  private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
+  private SSLContext usual;
   private PartBuffer buffer;
   private PartPut put;
 
   @BeforeEach
   void make() throws Exception {
+    usual = SSLContext.getDefault();
     Configuration conf = new Configuration(false);
     put = new PartPut(new Settings(conf));
     buffer = new PartBuffer(new BufferSpace(new Settings(conf)));
@@ -55,17 +54,17 @@ class PartPutTest {
   void restore() {
     FakeClock.uninstall();
     buffer.release();
-    HttpsURLConnection.setDefaultSSLSocketFactory(usual);
+    SSLContext.setDefault(usual);
   }
 
   private PartPut.Answer send(String scheme, int port) {
     SignedPart part = SignedPart.newBuilder().setUrl(scheme + "://127.0.0.1:" + port + "/").build();
     return assertTimeoutPreemptively(
-        Duration.ofMinutes(2), () -> put.send(part, buffer, TIMEOUT_MS, null));
+        Duration.ofMinutes(2), () -> put.send(part, buffer, TIMEOUT_MS, false, null));
   }
 
   private static void requireTimedOut(PartPut.Answer answer) {
-    assertEquals("SocketTimeoutException: Write timed out", answer.text);
+    assertEquals("the upload timed out, because it made no progress for 4 s", answer.text);
     assertTrue(answer.mayRepeat());
   }
 
@@ -79,7 +78,7 @@ class PartPutTest {
   @Test
   void writeThatStandsStillEndsWithTls(@TempDir Path folder) throws Exception {
     TestCertificate certificate = new TestCertificate(folder, "store");
-    HttpsURLConnection.setDefaultSSLSocketFactory(certificate.context().getSocketFactory());
+    SSLContext.setDefault(certificate.context());
     try (ServerSocket silent =
         certificate.context().getServerSocketFactory().createServerSocket(0, 1, LOOPBACK)) {
       Thread server = new Thread(() -> {
@@ -101,7 +100,7 @@ class PartPutTest {
   @Test
   void slowConnectionIsLeftAloneAndUsedAgain(@TempDir Path folder) throws Exception {
     TestCertificate certificate = new TestCertificate(folder, "store");
-    HttpsURLConnection.setDefaultSSLSocketFactory(certificate.context().getSocketFactory());
+    SSLContext.setDefault(certificate.context());
     Set<SocketAddress> clients = ConcurrentHashMap.newKeySet();
     FakeClock clock = FakeClock.install();
     AtomicInteger pauses = new AtomicInteger();
@@ -130,6 +129,11 @@ class PartPutTest {
       assertEquals(200, send("https", server.getAddress().getPort()).status);
       assertTrue(pauses.get() * PAUSE_MS > 2 * TIMEOUT_MS, "longer than the timeout");
       assertEquals(1, clients.size(), clients.toString());
+
+      String otherName = "https://localhost:" + server.getAddress().getPort() + "/";
+      PartPut.Answer refused =
+          put.send(SignedPart.newBuilder().setUrl(otherName).build(), buffer, 0, false, null);
+      assertTrue(refused.text.startsWith("SSLHandshakeException"), refused.text);
     } finally {
       server.stop(0);
     }

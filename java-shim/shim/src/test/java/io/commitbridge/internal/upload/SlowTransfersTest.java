@@ -81,9 +81,9 @@ class SlowTransfersTest extends UploadFixture {
         sizes.add(count);
       }
     };
-    try (OutputStream out = new TimedOutput(slow, 10_000, () -> { })) {
-      out.write(new byte[MIB]);
-    }
+    StallTimer timer = new StallTimer(10_000, () -> { });
+    timer.watch(slow).write(new byte[MIB]);
+    timer.close();
     assertEquals(Collections.nCopies(128, 8 * 1024), sizes);
   }
 

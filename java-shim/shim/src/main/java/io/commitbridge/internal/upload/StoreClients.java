@@ -1,0 +1,78 @@
+package io.commitbridge.internal.upload;
+
+import io.commitbridge.internal.settings.Settings;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import org.apache.hc.client5.http.HttpRoute;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.TlsConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.io.HttpClientConnectionManager;
+import org.apache.hc.client5.http.routing.HttpRoutePlanner;
+import org.apache.hc.client5.http.routing.RoutingSupport;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.ssl.SSLContexts;
+import org.apache.hc.core5.util.TimeValue;
+import org.apache.hc.core5.util.Timeout;
+
+/** The HTTP clients that send parts. All tasks of a JVM share their connections. */
+final class StoreClients {
+  /** The attribute of a request's context that names a proxy to use in place of the JVM's. */
+  static final String PROXY = "commitbridge.proxy";
+  /** S3 closes an idle connection after about 20 s. */
+  private static final TimeValue MAX_IDLE = TimeValue.ofSeconds(10);
+  private static final Map<List<Object>, CloseableHttpClient> CLIENTS = new ConcurrentHashMap<>();
+
+  private StoreClients() {}
+
+  /** A client uses the JVM's trust store and proxy settings, and repeats no request. */
+  static CloseableHttpClient of(Settings settings) {
+    SSLContext tls = SSLContexts.createSystemDefault();
+    return CLIENTS.computeIfAbsent(
+        Arrays.asList(tls, settings.uploadConnectTimeoutMs, settings.uploadReadTimeoutMs),
+        any -> create(tls, settings));
+  }
+
+  private static CloseableHttpClient create(SSLContext tls, Settings settings) {
+    HttpRoutePlanner ofJvm = new SystemDefaultRoutePlanner(null);
+    return HttpClients.custom().setConnectionManager(pool(tls, settings))
+        .setRoutePlanner((store, context) -> {
+          HttpHost proxy = (HttpHost) context.getAttribute(PROXY);
+          boolean isSecure = store.getSchemeName().equals("https");
+          return proxy == null ? ofJvm.determineRoute(store, context)
+              : new HttpRoute(RoutingSupport.normalize(store, null), null, proxy, isSecure);
+        })
+        .evictIdleConnections(MAX_IDLE).disableAutomaticRetries().disableRedirectHandling()
+        .disableContentCompression().disableAuthCaching().disableCookieManagement()
+        // The default registry would load the list of public suffixes, which the jar leaves out.
+        .setDefaultCookieSpecRegistry(name -> null).build();
+  }
+
+  private static HttpClientConnectionManager pool(SSLContext tls, Settings settings) {
+    TlsSocketStrategy secure =
+        new DefaultClientTlsStrategy(tls, HostnameVerificationPolicy.BUILTIN, null);
+    PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
+        new DefaultHttpClientConnectionOperator(StoreAddresses::newSocket, null,
+            StoreAddresses.RESOLVER, scheme -> scheme.equals("https") ? secure : null),
+        null, null, null, null);
+    // UploadBudget bounds the connections.
+    pool.setMaxTotal(Integer.MAX_VALUE);
+    pool.setDefaultMaxPerRoute(Integer.MAX_VALUE);
+    pool.setDefaultConnectionConfig(ConnectionConfig.custom()
+        .setConnectTimeout(Timeout.ofMilliseconds(settings.uploadConnectTimeoutMs)).build());
+    // The first handshakes of a busy JVM can take longer than the connect timeout.
+    pool.setDefaultTlsConfig(TlsConfig.custom()
+        .setHandshakeTimeout(Timeout.ofMilliseconds(settings.uploadReadTimeoutMs)).build());
+    return pool;
+  }
+}
