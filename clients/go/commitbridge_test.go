@@ -158,9 +158,16 @@ func TestSixteenPartsOfALargeFileAreInFlight(t *testing.T) {
 	expectPeak(t, key, destination, 145<<20, "parts: 16, MiB: 128")
 }
 
-func TestPartsThatFailedTogetherAreRetriedOneAtATime(t *testing.T) {
+func TestPartsThatWereThrottledOnceAreRetriedTogether(t *testing.T) {
 	key, destination := folder(t)
-	lake(t, "throttle/"+key+"/file?parts=4")
+	lake(t, "throttle/"+key+"/file?parts=4&times=1")
+	lake(t, "watch/"+key+"/file?parts=4")
+	expectPeak(t, key, destination, 32<<20, "parts: 4, MiB: 32")
+}
+
+func TestPartsThatKeepFailingAreRetriedOneAtATime(t *testing.T) {
+	key, destination := folder(t)
+	lake(t, "throttle/"+key+"/file?parts=4&times=3")
 	lake(t, "watch/"+key+"/file?parts=1")
 	expectPeak(t, key, destination, 32<<20, "parts: 1, MiB: 8")
 }

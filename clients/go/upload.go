@@ -24,6 +24,8 @@ const (
 	expiryMargin = 10 * time.Second
 	// signatureTries limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
 	signatureTries = 6
+	// A part that the store has refused this often waits for its turn. A few refusals are normal, and delay no other part.
+	refusalsBeforeTurn = 3
 )
 
 var sending = semaphore.NewWeighted(bytesAtOnce)
@@ -46,7 +48,7 @@ type upload struct {
 	group *errgroup.Group
 	ctx   context.Context
 
-	// turn is held by the one part that is being retried. See takeTurn.
+	// turn is held by one of the parts that stall or keep failing. See takeTurn.
 	turn *semaphore.Weighted
 
 	mutex  sync.Mutex
@@ -88,7 +90,7 @@ func (u *upload) send(body []byte) error {
 	if err := sending.Acquire(u.ctx, weight); err != nil {
 		return u.orFirst(err)
 	}
-	// A new part would compete with those that are being retried.
+	// A new part would compete with those that take turns.
 	endTurn, err := u.takeTurn()
 	if err != nil {
 		sending.Release(weight)
@@ -105,9 +107,9 @@ func (u *upload) send(body []byte) error {
 	return nil
 }
 
-// takeTurn waits until the parts that failed earlier are stored. Parts that fail together on a slow link or a throttling
-// store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they take no turns: few
-// large parts fit into bytesAtOnce, and a program that sets PartBytes has chosen their number.
+// takeTurn waits until the parts that took their turn earlier are stored. Parts that fail together on a slow link or a
+// throttling store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they take no
+// turns: few large parts fit into bytesAtOnce, and a program that sets PartBytes has chosen their number.
 func (u *upload) takeTurn() (end func(), err error) {
 	if !u.pending.GetParallelParts() {
 		return func() {}, nil
@@ -136,10 +138,10 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 	}
 	var waits backoffs
 	signed := u.known(number)
-	for refusals := 0; ; {
+	for tries, refusals, hasTurn := 1, 0, false; ; tries++ {
 		// Get a new signature for every retry. A store that rejects a signature may close the connection early, so the client
 		// sees a network error instead of the 403.
-		if waits.failures > 0 || signed.GetUrl() == "" || time.Until(signed.GetExpireTime().AsTime()) <= expiryMargin {
+		if tries > 1 || signed.GetUrl() == "" || time.Until(signed.GetExpireTime().AsTime()) <= expiryMargin {
 			var err error
 			if signed, err = u.sign(number, checksumsToSign(u.pending.GetPartChecksum(), body)); err != nil {
 				return "", err
@@ -154,11 +156,12 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 			refusals++
 			again = refusals < signatureTries
 		}
-		// The time for retries starts only with the part's turn.
-		if again && waits.failures == 0 {
+		if again && !hasTurn && (refused.status == 0 || tries >= refusalsBeforeTurn) {
 			if endTurn, err := u.takeTurn(); err == nil {
 				defer endTurn()
 			}
+			// The wait for the turn does not count against the time for retries.
+			hasTurn, waits = true, backoffs{}
 		}
 		if !again || !waits.wait(u.ctx, 0) {
 			text := fmt.Sprintf("part %d of %s was not stored: %s", number, u.pending.GetUri(), refused)

@@ -81,9 +81,10 @@ const answers: Record<string, (key: string, query: URLSearchParams) => Promise<s
         return { do: 'respond', status: Number(query.get('status')), body: errorBody(code, 'by a test') };
       });
     },
-    /** Rejects the first `parts` parts of an object together. */
+    /** Rejects the first `parts` parts of an object together, `times` times each. */
     throttle: async (key, query) => {
-      throttleParts(observer, key, Number(query.get('parts')));
+      for (let round = 0; round < Number(query.get('times')); round++)
+        throttleParts(observer, key, Number(query.get('parts')));
     },
     /** Holds an object's parts until `parts` are in flight. `peak` returns the most that were, and their size. */
     watch: async (key, query) => void peaks.set(key, watchParts(observer, key, Number(query.get('parts')))),

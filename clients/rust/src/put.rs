@@ -1,4 +1,4 @@
-use std::sync::LazyLock;
+use std::{sync::LazyLock, time::Duration};
 
 use bytes::Bytes;
 use http::{Request, StatusCode, header};
@@ -19,17 +19,23 @@ use crate::{
 
 type Http = Client<HttpsConnector<HttpConnector>, Pieces>;
 
+/// The addresses of a store share this time, so one that never answers leaves time for the others.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+
 static STORE: LazyLock<Result<Http, String>> = LazyLock::new(|| {
     let builder = HttpsConnectorBuilder::new().with_provider_and_native_roots(cryptography());
     let connector = builder.map_err(|error| format!("cannot load the system's CA certificates: {error}"))?;
-    let connector = connector.https_or_http().enable_http1().build();
+    let mut sockets = HttpConnector::new();
+    sockets.enforce_http(false);
+    sockets.set_connect_timeout(Some(CONNECT_TIMEOUT));
+    let connector = connector.https_or_http().enable_http1().wrap_connector(sockets);
     Ok(Client::builder(TokioExecutor::new()).build(connector))
 });
 
 /// A failed PUT of a part.
 pub(crate) struct Refusal {
     /// None if there was no response, or if the response had the wrong checksum.
-    status: Option<StatusCode>,
+    pub status: Option<StatusCode>,
     code: String,
     pub text: String,
 }

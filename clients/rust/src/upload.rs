@@ -26,6 +26,8 @@ const SIGNED_AT_ONCE: i32 = 8;
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
 /// Limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
 const SIGNATURE_TRIES: u32 = 6;
+/// A part that the store has refused this often waits for its turn. A few refusals are normal, and delay no other part.
+const REFUSALS_BEFORE_TURN: u32 = 3;
 /// S3's smallest part. A file up to this size is opened only at its end, so that OpenFile can sign its checksum.
 const SMALL_FILE_BYTES: u64 = 5 << 20;
 
@@ -63,7 +65,7 @@ pub(crate) async fn receive(
         let is_last = part.len() < size;
         if !part.is_empty() || number == 1 {
             let permit = reserve(part.len(), upload.pending.streamed).await;
-            // A new part would compete with those that are being retried.
+            // A new part would compete with those that take turns.
             drop(upload.take_turn().await?);
             let upload = upload.clone();
             sending.spawn(async move {
@@ -93,7 +95,7 @@ struct Upload {
     client: Arc<AttemptClient>,
     pending: PendingFile,
     signed: Mutex<HashMap<i32, SignedPart>>,
-    /// Held by the one part that is being retried. If that part fails for good, it leaves its error here.
+    /// Held by one of the parts that stall or keep failing. If that part fails for good, it leaves its error here.
     turn: Mutex<Option<Error>>,
 }
 
@@ -111,9 +113,10 @@ impl Upload {
         Ok(Self { client, pending, signed: Mutex::new(signed), turn: Mutex::new(None) })
     }
 
-    /// Waits until the parts that failed earlier have ended. Parts that fail together on a slow link or a throttling
-    /// store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they take no
-    /// turns: few large parts are in flight anyway, and a program that sets `part_bytes` has chosen their number.
+    /// Waits until the parts that took their turn earlier have ended. Parts that fail together on a slow link or a
+    /// throttling store may succeed one at a time. If the daemon has not sized the parts to be sent in parallel, they
+    /// take no turns: few large parts are in flight anyway, and a program that sets `part_bytes` has chosen their
+    /// number.
     async fn take_turn(&self) -> Result<Option<Turn<'_>>, Error> {
         if !self.pending.parallel_parts {
             return Ok(None);
@@ -157,9 +160,12 @@ impl Upload {
             };
             refusals += u32::from(refusal.is_signature_rejected());
             let again = if refusal.is_signature_rejected() { refusals < SIGNATURE_TRIES } else { refusal.may_repeat() };
-            // The time for retries starts only with the part's turn.
-            if again && turn.is_none() {
+            if again && turn.is_none() && (refusal.status.is_none() || waits.failures + 1 >= REFUSALS_BEFORE_TURN) {
                 *turn = self.take_turn().await?;
+                if turn.is_some() {
+                    // The wait for the turn does not count against the time for retries.
+                    waits = Backoff::new(PATIENCE);
+                }
             }
             if !again || !waits.wait(Duration::ZERO).await {
                 let text = format!("part {number} of {} was not stored: {}", self.pending.uri, refusal.text);

@@ -111,8 +111,15 @@ async fn sixteen_parts_of_a_large_file_are_in_flight() {
 }
 
 #[tokio::test]
-async fn parts_that_failed_together_are_retried_one_at_a_time() {
-    ask("throttle/throttled/file?parts=4");
+async fn parts_that_were_throttled_once_are_retried_together() {
+    ask("throttle/throttled-once/file?parts=4&times=1");
+    ask("watch/throttled-once/file?parts=4");
+    assert_eq!(peak_of_upload("throttled-once", 32 << 20).await, "parts: 4, MiB: 32");
+}
+
+#[tokio::test]
+async fn parts_that_keep_failing_are_retried_one_at_a_time() {
+    ask("throttle/throttled/file?parts=4&times=3");
     ask("watch/throttled/file?parts=1");
     assert_eq!(peak_of_upload("throttled", 32 << 20).await, "parts: 1, MiB: 8");
 }

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import socket
 import threading
 from collections.abc import Callable
 from functools import partial
 from typing import TypeVar
 
 import urllib3
+from urllib3.connection import HTTPConnection
 
 from commitbridge._base.concurrency import can_share_sockets
 from commitbridge._base.limits import affordable_threads
@@ -21,6 +23,12 @@ PARTS_AT_ONCE = 64
 STREAMED_AT_ONCE = 8
 """The limit for parts that pass through the daemon, which has one short queue for all clients."""
 _LARGEST_SPARE_BYTES = 16 * 1024 * 1024
+
+_SOCKET_OPTIONS = list(HTTPConnection.default_socket_options)
+if hasattr(socket, "TCP_SYNCNT"):
+    # Linux then leaves an address that never answers after 15 s instead of 127 s. The connect
+    # timeout cannot do that, because urllib3 also applies it to sending.
+    _SOCKET_OPTIONS.append((socket.IPPROTO_TCP, socket.TCP_SYNCNT, 3))
 
 _Result = TypeVar("_Result")
 
@@ -40,6 +48,7 @@ class Transfers:
             num_pools=2,  # Each host keeps its idle sockets, and macOS allows 256 open files.
             maxsize=threads,
             retries=False,
+            socket_options=_SOCKET_OPTIONS,
             ssl_context=store_context(),
             cert_reqs="CERT_REQUIRED",  # Older urllib3 does not verify certificates by default.
         )
