@@ -1,3 +1,4 @@
+import { VersionNamingStore } from '../adapters/decorators/version-naming-store.js';
 import { StoreProbe, type StoreProbeOptions } from '../adapters/probe/store-probe.js';
 import { StoredFindings } from '../adapters/probe/stored-findings.js';
 import type { RootConfig, StoreConfig } from '../config/config.js';
@@ -46,7 +47,9 @@ export function buildProbe(
   ];
   const testsStaging = isS3Compatible && staging !== undefined;
   const isRemote = type !== 'file' && type !== 'memory';
-  return new StoreProbe(store, {
+  const namesVersions = staging?.scheme === 's3' && deps.isPrivate !== true;
+  const probed = namesVersions ? new VersionNamingStore(store, staging, deps.logger) : store;
+  return new StoreProbe(probed, {
     name,
     places,
     outputs,
@@ -56,7 +59,7 @@ export function buildProbe(
     isReachable: roots.some((root) => root.absentStagings !== undefined),
     stored:
       isRemote && staging !== undefined
-        ? new StoredFindings(store, clock, staging, settingsOf(config))
+        ? new StoredFindings(probed, clock, staging, settingsOf(config))
         : undefined,
     ...deps,
   });

@@ -1,4 +1,5 @@
 import { onTestFinished } from 'vitest';
+import type { Logger } from '../../src/ports/logger.js';
 import { sendPartByFetch } from '../conformance/put-by-fetch.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { startServed, type Settings } from '../support/daemon/served-daemon.js';
@@ -44,8 +45,8 @@ export class S3Scene {
   }
 
   /** Starts a daemon, and returns a function that makes jobs for it. */
-  async serve(): Promise<(options?: TestJobOptions) => TestJob> {
-    const daemon = await startServed(this.#settings);
+  async serve(logger?: Logger): Promise<(options?: TestJobOptions) => TestJob> {
+    const daemon = await startServed(this.#settings, logger);
     const client = new DaemonClient(daemon.address);
     onTestFinished(() => {
       client.close();

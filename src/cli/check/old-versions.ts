@@ -1,4 +1,5 @@
 import type { RootConfig } from '../../config/config.js';
+import { oldVersionsAdvice } from '../../core/layout/old-versions.js';
 import type { ObjectRef, ObjectStore } from '../../ports/object-store.js';
 import { ok, type Outcome } from './findings.js';
 
@@ -15,29 +16,8 @@ export async function checkOldVersions(
   // Cloudflare R2 has no versioning, but gives a version ID in its response to a PUT.
   if ((await store.get(object))?.isVersioned !== true)
     return ok('the store reports no versions of job state');
-  const prefix = staging.key === '' ? '' : `${staging.key}/`;
-  const rules = await store.lifecycle(staging.bucket);
-  const covering = (rules ?? []).filter((rule) => prefix.startsWith(rule.prefix));
-  // S3 also removes delete markers under a rule that expires objects by their age.
-  const removesMarkers = covering.some(
-    (rule) => rule.removesDeleteMarkers === true || (rule.expirationDays ?? 0) > 0,
-  );
-  if (removesMarkers && covering.some((rule) => rule.removesOldVersions))
-    return ok('a lifecycle rule removes old versions and delete markers of job state');
-  const rule = {
-    Status: 'Enabled',
-    Filter: { Prefix: prefix },
-    NoncurrentVersionExpiration: { NoncurrentDays: 1 },
-    Expiration: { ExpiredObjectDeleteMarker: true },
-  };
-  const advice =
-    rules === undefined
-      ? 'Its lifecycle rules cannot be read. Make sure that they include'
-      : 'Add this lifecycle rule';
-  return {
-    status: 'warn',
-    message:
-      `bucket ${staging.bucket} is versioned, so every job leaves old versions and delete markers in the staging root, ` +
-      `which slow down the listings of later commits. ${advice}: ${JSON.stringify(rule)}`,
-  };
+  const message = oldVersionsAdvice(staging, await store.lifecycle(staging.bucket));
+  return message === undefined
+    ? ok('a lifecycle rule removes old versions and delete markers of job state')
+    : { status: 'warn', message };
 }
