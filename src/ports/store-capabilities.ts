@@ -33,6 +33,8 @@ export interface StoreCapabilities {
   readonly presign: boolean;
   /** A presigned URL can be restricted to uploading a single part. */
   readonly partUrls: boolean;
+  /** Each presigned URL may cost a request to a service that has a quota. */
+  readonly dearSignatures?: true;
   /** `list` returns keys in byte order, and can start after any key at no extra cost. */
   readonly seekableListing: boolean;
   /**

@@ -53,6 +53,12 @@ afterEach(async () => {
 const storeOf = (options = {}) =>
   new GcsObjectStore({ ...double.options, ...options }, new SystemClock(), double.identity.fetch);
 
+it('signatures count as dear only with the credentials of the machine', () => {
+  const hmac = { kind: 'static', accessKeyId: 'id', secretAccessKey: 'secret' };
+  const stores = [{ kind: 'default-chain' }, hmac].map((credentials) => storeOf({ credentials }));
+  expect(stores.map(({ capabilities }) => capabilities.dearSignatures)).toEqual([true, undefined]);
+});
+
 async function storeByFile(content: string | Buffer) {
   const path = join(home, 'key.json');
   await writeFile(path, content);

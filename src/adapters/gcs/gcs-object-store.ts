@@ -43,7 +43,12 @@ export class GcsObjectStore extends RestObjectStore {
     const connection = new RestConnection(signer, options, clock);
     const hasToken = credentials.kind !== 'static';
     super(
-      { ...GCS_CAPABILITIES, ...(hasToken && { realDirectories: 'by-bucket' }), ...options.capabilities },
+      {
+        ...GCS_CAPABILITIES,
+        ...(hasToken && { realDirectories: 'by-bucket' }),
+        ...(credentials.kind === 'default-chain' && { dearSignatures: true }),
+        ...options.capabilities,
+      },
       dialect,
       connection,
     );

@@ -4,6 +4,7 @@ export interface PartLimits {
   readonly maxParts: number;
   readonly maxObjectBytes: number;
   readonly equalParts: boolean;
+  readonly dearSignatures?: true;
 }
 
 export const defaultFirstPartBytes = 8 * 1024 * 1024;
@@ -26,6 +27,8 @@ const largestSerialMultiple = 8;
  * small part also frees its memory sooner, for a writer that waits with the rest of a Parquet row group.
  */
 const parallelStart = [1];
+/** IAM's quota of 1,000 signatures per second would limit a project to 8 GiB/s with the smallest parts. */
+const dearlySignedStart = [1, 2, 4];
 /** With shorter runs, files of a few GiB would get larger parts than those of a serial client. */
 const parallelRunLengths = [1_000, 500, 300];
 
@@ -78,7 +81,8 @@ export class PartPlan {
   /** Smaller parts must not reduce the largest file, so their runs may have to be shorter. */
   #parallelGrowth(serial: Growth): Growth | undefined {
     const wantedBytes = Math.min(this.limits.maxObjectBytes, this.#maxFileBytes(serial));
-    return this.#slowestGrowth(parallelStart, parallelRunLengths, wantedBytes);
+    const start = this.limits.dearSignatures === true ? dearlySignedStart : parallelStart;
+    return this.#slowestGrowth(start, parallelRunLengths, wantedBytes);
   }
 
   #slowestGrowth(start: Growth['start'], lengths: readonly number[], fileBytes: number): Growth | undefined {

@@ -279,6 +279,11 @@ describe('PartPlan', () => {
     expect([1, 2, 3, 4, 5].map((part) => plan.sizeOf(part) / MiB)).toEqual(sizes);
   });
 
+  it('a parallel client gets larger parts if each signature costs a request', () => {
+    const plan = new PartPlan({ ...s3, dearSignatures: true }, 8 * MiB, 0, true);
+    expect([1, 2, 3, 4].map((part) => plan.sizeOf(part) / MiB)).toEqual([8, 16, 32, 32]);
+  });
+
   it('every part is 64 MiB if the store requires parts of equal size', () => {
     const plan = new PartPlan({ ...s3, equalParts: true }, 8 * MiB);
     expect(new Set([1, 1_000, 5_000, 10_000].map((part) => plan.sizeOf(part)))).toEqual(new Set([64 * MiB]));
