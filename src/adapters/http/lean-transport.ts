@@ -19,24 +19,11 @@ export interface TransportOptions extends SocketOptions {
   readonly maxSockets?: number;
 }
 
-export interface Transport {
-  readonly sendsLazyBodies?: true;
-  /** @throws StoreError if no complete response arrives. */
-  send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer>;
-  /**
-   * Opens connections for `count` concurrent requests, if the origin has had a request before. It never
-   * rejects.
-   */
-  connectAhead?(origin: string, count: number): Promise<void>;
-  close(): void;
-}
-
 /**
  * An HTTP client for requests and responses that fit in memory. It costs a thirtieth of a request through an
  * SDK. It sets no request deadlines, because TimeoutStore does that.
  */
-export class LeanTransport implements Transport {
-  readonly sendsLazyBodies = true;
+export class LeanTransport {
   private readonly pools = new Map<string, Http1Pool>();
   private isClosed = false;
 
@@ -45,6 +32,7 @@ export class LeanTransport implements Transport {
     private readonly clock: Pick<Clock, 'after' | 'monotonicMs'>,
   ) {}
 
+  /** @throws StoreError if no complete response arrives. */
   send(request: HttpRequest, signal: CallSignal | undefined, onHead?: OnHead): Promise<HttpAnswer> {
     const fail = (error: unknown): Promise<never> => Promise.reject(transportFailure(error, signal));
     try {
@@ -54,6 +42,7 @@ export class LeanTransport implements Transport {
     }
   }
 
+  /** Opens connections for `count` concurrent requests, if the origin has had a request before. */
   async connectAhead(origin: string, count: number): Promise<void> {
     await this.pools.get(origin)?.connectAhead(count);
   }

@@ -1,7 +1,6 @@
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner';
-import { buildQueryString, HttpRequest as AwsRequest } from '@smithy/core/protocols';
-import { NodeHttpHandler } from '@smithy/node-http-handler';
+import { buildQueryString, type HttpRequest as AwsRequest } from '@smithy/core/protocols';
 import type { Clock } from '../../ports/clock.js';
 import type { PreparedRequest } from '../../ports/object-store.js';
 import type { HttpRequest } from '../http/lean-transport.js';
@@ -12,12 +11,10 @@ import { S3ObjectStore } from '../s3/s3-object-store.js';
 import type { S3StoreOptions } from '../s3/s3-options.js';
 import { S3Signer } from '../s3/s3-signer.js';
 import { commandOf, type AwsCommand } from './aws-commands.js';
-import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
-/** Returns an S3 adapter in which the AWS SDK builds, signs and sends every request. */
+/** Returns an S3 adapter in which the AWS SDK builds and signs every request. */
 export function awsSdkStore(options: S3StoreOptions, clock: Clock): S3ObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, sendByAwsSdk, clock);
-  const connection = new RestConnection(new AwsSdkSigner(options, clock), options, clock, transport);
+  const connection = new RestConnection(new AwsSdkSigner(options, clock), options, clock);
   return new S3ObjectStore(options, clock, connection);
 }
 
@@ -25,6 +22,7 @@ export function awsSdkStore(options: S3StoreOptions, clock: Clock): S3ObjectStor
 const ofSender = /^(host|content-length|expect|(x-amz-)?user-agent|amz-sdk-.*|x-amzn-trace-id)$/;
 
 class AwsSdkSigner extends S3Signer {
+  readonly needsBodyInMemory = true;
   private readonly clients = new WeakMap<S3ClientConfig, { client: S3Client; credentials: AwsCredentials }>();
 
   /**
@@ -84,8 +82,7 @@ class AwsSdkSigner extends S3Signer {
       credentials: { ...credentials },
       maxAttempts: 1,
       responseChecksumValidation: 'WHEN_REQUIRED',
-      // For `Expect: 100-continue` the SDK opens a socket of its own, without the store's `caFile` and
-      // `proxy`.
+      // The transport sends the body at once.
       expectContinueHeader: false,
     });
     this.clients.set(config, { client, credentials });
@@ -110,15 +107,3 @@ function bodyOf({ body }: AwsRequest): Uint8Array | undefined {
 function rethrow(error: unknown): never {
   throw toStoreError(error);
 }
-
-export const sendByAwsSdk: SdkSend = async ({ origin, ...request }, agent, abortSignal) => {
-  const { protocol, hostname, port } = new URL(origin);
-  const address = { protocol, hostname, ...(port !== '' && { port: Number(port) }) };
-  const handler = new NodeHttpHandler({ httpAgent: agent, httpsAgent: agent });
-  const { response } = await handler.handle(new AwsRequest({ ...address, ...request }), { abortSignal });
-  return {
-    status: response.statusCode,
-    headers: response.headers,
-    body: response.body as AsyncIterable<Buffer>,
-  };
-};

@@ -1,9 +1,6 @@
-import { buffer } from 'node:stream/consumers';
 import OSS, { type Sender } from 'ali-oss';
-import urllib from 'urllib';
 import type { Clock } from '../../ports/clock.js';
 import { StoreError, type PreparedRequest } from '../../ports/object-store.js';
-import { pieceBytes } from '../http/http1/connection.js';
 import type { HttpRequest } from '../http/lean-transport.js';
 import { splitUrl } from '../http/url-encoding.js';
 import { addressingOf } from '../oss/oss-addresses.js';
@@ -12,16 +9,16 @@ import type { OssCredentials, OssStoreOptions } from '../oss/oss-options.js';
 import { OssSigner, withContentType } from '../oss/oss-signer.js';
 import { RestConnection, type RestRequest } from '../rest/rest-connection.js';
 import { callOss } from './oss-calls.js';
-import { SdkTransport, type SdkSend } from './sdk-transport.js';
 
-/** Returns an OSS adapter in which ali-oss builds, signs and sends every request. */
+/** Returns an OSS adapter in which ali-oss builds and signs every request. */
 export function ossSdkStore(options: OssStoreOptions, clock: Clock): OssObjectStore {
-  const transport = (): SdkTransport => new SdkTransport(options, sendByOssSdk, clock);
-  const connection = new RestConnection(new OssSdkSigner(options, clock), options, clock, transport);
+  const connection = new RestConnection(new OssSdkSigner(options, clock), options, clock);
   return new OssObjectStore(options, clock, undefined, connection);
 }
 
 class OssSdkSigner extends OssSigner {
+  readonly needsBodyInMemory = true;
+
   constructor(
     private readonly options: OssStoreOptions,
     private readonly clock: Clock,
@@ -98,23 +95,3 @@ function rethrow(cause: unknown): never {
   if (cause instanceof StoreError) throw cause;
   throw new StoreError('invalid', `ali-oss cannot sign the request: ${(cause as Error).message}`, { cause });
 }
-
-/** The longest timer that Node allows. TimeoutStore sets the real deadline. */
-const noTimeoutMs = 2 ** 31 - 1;
-
-export const sendByOssSdk: SdkSend = async ({ origin, path, method, headers, body }, agent, signal) => {
-  // If a streamed request fails, urllib prints its URL. So a presigned request is never streamed.
-  const isStreamed = Number(headers['content-length']) > pieceBytes && !/signature=/i.test(path);
-  const payload = body && (isStreamed ? { stream: body } : { content: await buffer(body) });
-  const { status, res } = await urllib.request(`${origin}${path}`, {
-    method,
-    headers,
-    ...payload,
-    agent,
-    httpsAgent: agent as never,
-    timeout: noTimeoutMs,
-    streaming: true,
-    beforeRequest: (options: object) => Object.assign(options, { signal }),
-  });
-  return { status, headers: res.headers, body: res };
-};

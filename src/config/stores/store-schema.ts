@@ -69,7 +69,7 @@ export const store = section('One store: an endpoint with one set of credentials
   signature: oneOf(['v1', 'v4'], '`oss`: version of the request signature. Default: `v4`.').optional(),
   client: oneOf(
     ['fast', 'sdk'],
-    '`s3` and `oss`: with `sdk`, the official SDK builds, signs and sends every request. That takes more CPU time. Use it if the store rejects the built-in client. Default: `fast`.',
+    '`s3` and `oss`: with `sdk`, the official SDK builds and signs every request. That takes more CPU time. Use it if the store rejects the built-in signer. Default: `fast`.',
   ).optional(),
   maxConnections: integer(
     1,

@@ -6,9 +6,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { TimeoutStore } from '../../../src/adapters/decorators/timeout-store.js';
 import { Cancellation } from '../../../src/adapters/http/cancellation.js';
 import { LeanTransport } from '../../../src/adapters/http/lean-transport.js';
-import { sendByAwsSdk } from '../../../src/adapters/sdk/aws-sdk.js';
-import { sendByOssSdk } from '../../../src/adapters/sdk/oss-sdk.js';
-import { SdkTransport } from '../../../src/adapters/sdk/sdk-transport.js';
 import type { CallOptions, ObjectStore, StoreError } from '../../../src/ports/object-store.js';
 import { VirtualClock } from './virtual-clock.js';
 
@@ -76,11 +73,7 @@ it('a hung part gets no time for a busy link if later parts finish', async () =>
   expect(await hung).toBe('timeout');
 });
 
-it.each([
-  ['the built-in HTTP client', () => new LeanTransport({}, new VirtualClock())],
-  ['the HTTP client of the AWS SDK', () => new SdkTransport({}, sendByAwsSdk, new VirtualClock())],
-  ['the HTTP client of ali-oss', () => new SdkTransport({}, sendByOssSdk, new VirtualClock())],
-])('%s reports progress while it sends and while it receives', async (_name, newTransport) => {
+it('the HTTP client reports progress while it sends and while it receives', async () => {
   const progressed = vi.fn();
   let whileSending = 0;
   const server = createServer((request, response) => {
@@ -90,7 +83,7 @@ it.each([
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const http = newTransport();
+  const http = new LeanTransport({}, new VirtualClock());
   onTestFinished(() => {
     http.close();
     server.close();

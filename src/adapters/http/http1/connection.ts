@@ -12,7 +12,7 @@ import type { Link, NodeWatch } from './node-watch.js';
 const maxCopiedBytes = 64 * 1024;
 
 /** A larger body is written in pieces, because a socket reports only the end of a write. */
-export const pieceBytes = 256 * 1024;
+const pieceBytes = 256 * 1024;
 
 /**
  * How long the server is assumed to keep an idle connection open, unless its Keep-Alive header gives a

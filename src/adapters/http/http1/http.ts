@@ -44,6 +44,8 @@ export function headText({ origin, method, path, headers, body }: HttpRequest): 
   let head = `${method} ${path} HTTP/1.1\r\n`;
   let hasHost = false;
   for (const name in headers) {
+    // An SDK's signer sets this header too.
+    if (name.length === 14 && name.toLowerCase() === 'content-length') continue;
     const value = headers[name] ?? '';
     if (notInHeader.test(value))
       throw new UnsendableRequest(`the header ${name} contains a character that HTTP does not allow`);

@@ -28,8 +28,7 @@ export class Link {
   hasSucceeded = false;
   /** The node did not accept the connection, or finish its handshake, in time. */
   hasTimedOut = false;
-  /** A counter, because an SDK may begin the next request before it has reported the end of the last. */
-  requests = 0;
+  isBusy = false;
   busySinceMs = 0;
 
   constructor(readonly socket: Socket) {}
@@ -82,7 +81,7 @@ export class NodeWatch {
   }
 
   began(link: Link): void {
-    link.requests++;
+    link.isBusy = true;
     link.busySinceMs = this.clock.monotonicMs();
   }
 
@@ -90,7 +89,7 @@ export class NodeWatch {
   responded(link: Link, method: string | undefined, status: number): void {
     const { address } = link;
     const isWrite = method !== 'GET' && method !== 'HEAD';
-    link.requests--;
+    link.isBusy = false;
     if (address === undefined) return;
     if (link.isRetired) this.retire(link);
     else if (nodeErrors.has(status)) this.countError(address, isWrite);
@@ -108,7 +107,7 @@ export class NodeWatch {
   /** Reports a request that has ended without a complete response. */
   failed(link: Link, signal?: CallSignal): void {
     const { address } = link;
-    link.requests--;
+    link.isBusy = false;
     if (address === undefined || link.isRetired) return;
     if (signal?.aborted !== true) {
       if (link.hasTimedOut) this.suspect(address);
@@ -155,7 +154,7 @@ export class NodeWatch {
 
   private retire(link: Link): void {
     link.isRetired = true;
-    if (link.requests === 0) link.socket.destroy();
+    if (!link.isBusy) link.socket.destroy();
   }
 
   /** Only silence casts doubt on a silent request. A node that resets or sends errors is still running. */
@@ -177,7 +176,7 @@ export class NodeWatch {
       for (const { link, bytes } of this.addresses.isServed ? before : []) {
         if (link.address !== address || link.bytes !== bytes) continue;
         link.isRetired = true;
-        link.socket.destroy(link.requests === 0 ? undefined : new SilentNode());
+        link.socket.destroy(link.isBusy ? new SilentNode() : undefined);
       }
       this.endSilentRequests(address);
     };

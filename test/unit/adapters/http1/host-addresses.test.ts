@@ -3,8 +3,6 @@ import { isIP, type LookupFunction } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { HostAddresses } from '../../../../src/adapters/http/http1/host-addresses.js';
 import { LeanTransport, type TransportOptions } from '../../../../src/adapters/http/lean-transport.js';
-import { sendByAwsSdk } from '../../../../src/adapters/sdk/aws-sdk.js';
-import { SdkTransport } from '../../../../src/adapters/sdk/sdk-transport.js';
 import { VirtualClock } from '../virtual-clock.js';
 import { startRawServer } from './raw-server.js';
 
@@ -91,19 +89,13 @@ it('failed addresses come last for an hour, in the order of their failures', asy
 });
 
 /** Each request needs a new connection. The server listens only on 127.0.0.1, and the clock stands still. */
-async function transportTo(
-  answers: string[][],
-  optionsFor: (port: string) => TransportOptions = () => ({}),
-  client = 'fast',
-) {
+async function transportTo(answers: string[][], optionsFor: (port: string) => TransportOptions = () => ({})) {
   const server = await startRawServer(({ socket }) => socket.end('HTTP/1.1 200 OK\r\n\r\n'));
   const { port } = new URL(server.origin);
   const hosts: string[] = [];
   const lookup: LookupFunction = (host, _options, callback) =>
     setImmediate(callback, null, recordsOf(answers[hosts.push(host) - 1] ?? []));
-  const [options, clock] = [{ lookup, ...optionsFor(port) }, new VirtualClock()];
-  const transport =
-    client === 'sdk' ? new SdkTransport(options, sendByAwsSdk, clock) : new LeanTransport(options, clock);
+  const transport = new LeanTransport({ lookup, ...optionsFor(port) }, new VirtualClock());
   onTestFinished(() => {
     transport.close();
     return server.stop();
@@ -112,14 +104,11 @@ async function transportTo(
   return { hosts, get: async () => (await transport.send(request, undefined)).status };
 }
 
-it.each(['fast', 'sdk'])(
-  'the %s client shares a lookup, and skips an address that refuses connections',
-  async (client) => {
-    const { get, hosts } = await transportTo([['127.0.0.2', '127.0.0.1']], undefined, client);
-    expect([await get(), await get(), await get()]).toEqual([200, 200, 200]);
-    expect(hosts).toEqual(['store.test']);
-  },
-);
+it('connections share a lookup, and skip an address that refuses them', async () => {
+  const { get, hosts } = await transportTo([['127.0.0.2', '127.0.0.1']]);
+  expect([await get(), await get(), await get()]).toEqual([200, 200, 200]);
+  expect(hosts).toEqual(['store.test']);
+});
 
 it('a host whose address refuses a connection is looked up again at once', async () => {
   const { get } = await transportTo([['127.0.0.2'], ['127.0.0.1']]);

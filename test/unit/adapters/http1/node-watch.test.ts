@@ -4,9 +4,6 @@ import type { AddressInfo, LookupFunction } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withDeadline } from '../../../../src/adapters/decorators/deadline.js';
 import { LeanTransport } from '../../../../src/adapters/http/lean-transport.js';
-import { sendByAwsSdk } from '../../../../src/adapters/sdk/aws-sdk.js';
-import { sendByOssSdk } from '../../../../src/adapters/sdk/oss-sdk.js';
-import { SdkTransport } from '../../../../src/adapters/sdk/sdk-transport.js';
 import { VirtualClock } from '../virtual-clock.js';
 
 const requestTimeoutMs = 30_000;
@@ -23,11 +20,7 @@ async function startNode(address: string, port = 0) {
   return Object.assign(node, { server, port: (server.address() as AddressInfo).port });
 }
 
-describe.each([
-  ['the HTTP client', undefined],
-  ['the AWS SDK', sendByAwsSdk],
-  ['the OSS SDK', sendByOssSdk],
-])('%s', (_name, sendBySdk) => {
+describe('the HTTP client', () => {
   /** Both nodes are listed, and the first has served a request. */
   async function scene() {
     const first = await startNode('127.0.0.1');
@@ -39,11 +32,8 @@ describe.each([
         listed.length === 0 ? Object.assign(new Error('no name server'), { code: 'EAI_AGAIN' }) : null,
         listed.map(({ address }) => ({ address, family: 4 })),
       );
-    const [options, clock] = [{ lookup, requestTimeoutMs }, new VirtualClock()];
-    const transport =
-      sendBySdk === undefined
-        ? new LeanTransport(options, clock)
-        : new SdkTransport(options, sendBySdk, clock);
+    const clock = new VirtualClock();
+    const transport = new LeanTransport({ lookup, requestTimeoutMs }, clock);
     onTestFinished(() => transport.close());
     const request = {
       origin: `http://store.test:${first.port}`,
