@@ -83,7 +83,7 @@ export class CommitterApp {
       background,
       throttle: new CommitThrottle(clock),
       partBuffers: new PartBuffers(),
-      partMemory: new MemoryBudget(batchLimits.maxStreamedBytes),
+      partMemory: new MemoryBudget(2 * batchLimits.maxStreamedBytes),
       gates: new DestinationGates(({ root, token, destination }) =>
         Predecessors.find(this.context, { root, token, destination }).then((found) => found.predecessors),
       ),

@@ -100,7 +100,7 @@ export const batchLimits = {
   maxSignedParts: 1_000,
   /** How many additional files one OpenFile call can open. */
   maxMoreUris: 63,
-  /** The limit on one streamed part, and also on all streamed parts that the daemon buffers at once. */
+  /** The limit on one streamed part. The daemon buffers twice as much at once. */
   maxStreamedBytes: 64 * 1024 * 1024,
 } as const;
 

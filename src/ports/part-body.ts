@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import { StoreError } from './store-error.js';
 
 /**
@@ -37,4 +38,10 @@ export async function* piecesOf(body: PartBody, pieceBytes: number): AsyncGenera
       yield body.subarray(start, start + pieceBytes);
     }
   }
+}
+
+export async function crc32Of(body: PartBody): Promise<number> {
+  let value = 0;
+  for await (const piece of piecesOf(body, 1024 * 1024)) value = crc32(piece, value);
+  return value;
 }

@@ -1,5 +1,6 @@
-import type { ObjectAttributes } from '../core/records/object-attributes.js';
 // The arguments and results of the calls of an object store.
+import type { ObjectAttributes } from '../core/records/object-attributes.js';
+import type { PartChecksum } from '../core/uploads/part-checksum.js';
 import type { CallSignal } from './call-signal.js';
 import type { StoreErrorKind } from './store-error.js';
 
@@ -37,6 +38,8 @@ export interface CallOptions {
   readonly onRepeat?: (failure: Error) => void;
   /** The request shows that this daemon is alive, so it must not queue behind requests that hang. */
   readonly isUrgent?: boolean;
+  /** For `uploadPart`: a checksum that the store verifies. Without it, the adapter computes an MD5. */
+  readonly checksum?: PartChecksum | undefined;
 }
 
 export interface InitiateOptions {

@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.js';
 import { StoreError, type CompletedPart, type PreparedRequest } from '../../ports/object-store.js';
 import type { PartBody } from '../../ports/part-body.js';
 import { LeanTransport, type HttpAnswer, type HttpRequest } from '../http/lean-transport.js';
-import type { Transport, TransportOptions } from '../http/lean-transport.js';
+import type { TransportOptions } from '../http/lean-transport.js';
 import { StoreTime } from '../http/store-time.js';
 import { splitUrl, type Query } from '../http/url-encoding.js';
 import { checkedDownload } from './checked-download.js';
@@ -58,6 +58,7 @@ interface Expiring {
  * requests.
  */
 export interface Signer<Credentials> {
+  readonly needsBodyInMemory?: true;
   credentials(): Promise<Credentials>;
   /** Reports that the store rejected these credentials, so that they are fetched again. */
   refused(credentials: Credentials): Promise<void>;
@@ -88,9 +89,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   /** Whether a response had a request ID. If so, all of the store's responses are expected to have one. */
   namesRequests = false;
   private readonly time: StoreTime;
-  private readonly requests: Transport;
-  /** Part uploads have their own connections, so that large transfers do not delay small requests. */
-  private readonly parts: Transport;
+  private readonly transport: LeanTransport;
   /** Where each bucket last responded. */
   private readonly origins = new Map<string, string>();
 
@@ -98,15 +97,13 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     private readonly signer: Signer<Credentials>,
     options: TransportOptions,
     private readonly clock: Clock,
-    newTransport = (): Transport => new LeanTransport(options, clock),
   ) {
     this.time = new StoreTime(clock);
-    this.requests = newTransport();
-    this.parts = newTransport();
+    this.transport = new LeanTransport(options, clock);
   }
 
   get sendsLazyBodies(): boolean {
-    return this.parts.sendsLazyBodies === true;
+    return this.signer.needsBodyInMemory !== true;
   }
 
   /** Sends a request. An error response is thrown as a {@link StoreError}, unless `isExpected` accepts it. */
@@ -127,10 +124,9 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     isExpected?: (answer: HttpAnswer) => boolean,
   ): Promise<HttpAnswer> {
     const credentials = await this.signer.credentials();
-    const transport = request.isPart === true ? this.parts : this.requests;
     for (let hasMoved = false; ; hasMoved = true) {
       const signed = await this.signer.sign(request, credentials, this.time.nowMs());
-      const answer = await this.transmit(transport, signed, signal);
+      const answer = await this.transmit(signed, signal);
       if (request.jsonPath === undefined) this.origins.set(request.bucket, signed.origin);
       const isRefused = answer.status >= 300 && isExpected?.(answer) !== true;
       if (!isRefused || hasMoved || this.signer.hasMoved?.(request.bucket, signed, answer) !== true)
@@ -172,7 +168,7 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
     const { url, headers, signedBy, needs } = prepared;
     const request = { method, headers, body, ...splitUrl(url) };
     const credentials = signedBy === undefined ? await this.signer.credentials() : (signedBy as Credentials);
-    const answer = await this.transmit(this.requests, request, signal);
+    const answer = await this.transmit(request, signal);
     return this.checkResponse(answer, { method, needs, headers }, credentials).catch((error: unknown) => {
       throw failureOfSignedUrl(error);
     });
@@ -181,12 +177,11 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
   /** Does nothing for a bucket that has never responded, because its address may still be wrong. */
   async connectAhead(bucket: string, count: number): Promise<void> {
     const origin = this.origins.get(bucket);
-    if (origin !== undefined) await this.requests.connectAhead?.(origin, count);
+    if (origin !== undefined) await this.transport.connectAhead(origin, count);
   }
 
   close(): void {
-    this.requests.close();
-    this.parts.close();
+    this.transport.close();
   }
 
   /**
@@ -194,13 +189,9 @@ export class RestConnection<Credentials extends Expiring = Expiring> {
    * effect. The retry decorator is not used, because it would retry a real directory at the key until its
    * patience ends.
    */
-  private async transmit(
-    transport: Transport,
-    request: HttpRequest,
-    signal: CallSignal | undefined,
-  ): Promise<HttpAnswer> {
+  private async transmit(request: HttpRequest, signal: CallSignal | undefined): Promise<HttpAnswer> {
     for (let tries = 1; ; tries++) {
-      const answer = await transport.send(request, signal, this.time.listen());
+      const answer = await this.transport.send(request, signal, this.time.listen());
       if (tries === maxDirectoryTries || !mayBeDirectoryRace(answer)) return answer;
     }
   }

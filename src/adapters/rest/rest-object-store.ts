@@ -92,7 +92,9 @@ export abstract class RestObjectStore implements ObjectStore {
     call?: CallOptions,
   ): Promise<PartInfo> {
     checkPartNumber(this.capabilities, partNumber);
-    const headers = checksumHeaders({ algorithm: 'md5', value: await hashPart('md5', body) });
+    const headers = checksumHeaders(
+      call?.checksum ?? { algorithm: 'md5', value: await hashPart('md5', body) },
+    );
     const answer = await this.send({ headers, body, ...partRequest(upload, partNumber) }, call);
     return { partNumber, etag: header(answer, 'etag'), sizeBytes: body.byteLength };
   }

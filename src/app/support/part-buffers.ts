@@ -1,4 +1,4 @@
-/** Twice as many as fit in the memory budget at the default part size. */
+/** As many as fit in the memory budget at the default part size. */
 const maxKept = 16;
 
 /**
@@ -16,7 +16,7 @@ export class PartBuffers {
    * must overwrite all of it. If `work` fails, the buffer is not reused.
    *
    * A store request that timed out may still read the buffer after its retry has succeeded. That is harmless.
-   * An HTTP request has lost its connection and carries a Content-MD5, and a disk never publishes what such a
+   * An HTTP request has lost its connection and carries a checksum, and a disk never publishes what such a
    * request wrote.
    */
   async use<T>(bytes: number, work: (buffer: Uint8Array) => Promise<T>): Promise<T> {

@@ -1,9 +1,11 @@
 import { inHadoop } from '../../core/text/advice.js';
 import { CommitterError, msg } from '../../core/errors.js';
+import { crc32Bytes, verifyCrc32, type PartChecksum } from '../../core/uploads/part-checksum.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import type { Clock } from '../../ports/clock.js';
 import { isStoreError, type PartInfo } from '../../ports/object-store.js';
-import type { LazyBody, PartBody } from '../../ports/part-body.js';
+import { crc32Of, type LazyBody, type PartBody } from '../../ports/part-body.js';
+import { partChecksumOf, type StoreCapabilities } from '../../ports/store-capabilities.js';
 import { batchLimits } from '../context.js';
 import type { JobRef } from '../records/job-directory.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
@@ -11,7 +13,6 @@ import { parseFile, type FileRef } from '../requests/file-ref.js';
 import { explainNameClash } from '../support/store-errors.js';
 import type { TaskContext } from './context.js';
 import { noteUpload } from './note-upload.js';
-import { verifyCrc32 } from '../../core/uploads/part-checksum.js';
 
 export interface UploadPartInput {
   readonly job: JobRef;
@@ -29,7 +30,7 @@ export interface UploadPartInput {
   readonly onRepeat?: (() => void) | undefined;
 }
 
-type PartInput = Omit<UploadPartInput, 'crc32' | 'read'>;
+type PartInput = Omit<UploadPartInput, 'read'>;
 
 /** Each waiting call has buffered about a megabyte outside the memory budget, so their number is limited. */
 const maxWaiting = 64;
@@ -78,8 +79,9 @@ async function storePart(
   const store = ctx.roots.storeOf(upload);
   refuseOutOfRange(input, store.capabilities.maxParts);
   try {
-    const part = await withBody((body) =>
+    const part = await withBody(async (body) =>
       store.uploadPart(upload, input.partNumber, body, {
+        checksum: await cheapChecksum(store.capabilities, body, input.crc32),
         ...(input.signal && { signal: input.signal }),
         ...(input.onRepeat && { onRepeat: input.onRepeat }),
       }),
@@ -93,6 +95,19 @@ async function storePart(
       cause,
     });
   }
+}
+
+/**
+ * A CRC-32 takes a tenth of the CPU time of an MD5. If the client has sent one, the store verifies the bytes'
+ * whole way.
+ */
+async function cheapChecksum(
+  store: StoreCapabilities,
+  body: PartBody,
+  ofClient = 0,
+): Promise<PartChecksum | undefined> {
+  if (partChecksumOf(store) !== 'crc32') return undefined;
+  return { algorithm: 'crc32', value: crc32Bytes(ofClient || (await crc32Of(body))) };
 }
 
 function refuseOutOfRange({ partNumber, sizeBytes }: PartInput, maxParts: number): void {

@@ -3,7 +3,7 @@ import type { LeanTransport } from '../../adapters/http/lean-transport.js';
 import { hashPart } from '../../adapters/system/hash-threads.js';
 import { crc32Bytes, type ChecksumAlgorithm } from '../../core/uploads/part-checksum.js';
 import { canonicalScheme, schemeOf } from '../../core/uri.js';
-import { inMemory, piecesOf, type PartBody } from '../../ports/part-body.js';
+import { crc32Of, inMemory, type PartBody } from '../../ports/part-body.js';
 import { decodeAlgorithm, encodeAlgorithm } from '../../rpc/checksums.js';
 import type { PartChecksum } from '../../rpc/generated/commitbridge/v1/PartChecksum.js';
 import type { PendingFile__Output } from '../../rpc/generated/commitbridge/v1/PendingFile.js';
@@ -17,7 +17,6 @@ import { putPart } from './put-part.js';
 import { uploadService, wireTask } from './wire.js';
 
 const messageBytes = 256 * 1024;
-const checksumPieceBytes = 256 * 1024;
 /** A 403 may mean that the signature has expired. After this many tries it means that access is denied. */
 const triesOfSignatures = 3;
 
@@ -126,12 +125,6 @@ async function checksumsOf(
   if (algorithm === undefined || body === undefined) return [];
   const value = algorithm === 'md5' ? await hashPart('md5', body) : crc32Bytes(await crc32Of(body));
   return [{ algorithm: encodeAlgorithm(algorithm), value }];
-}
-
-async function crc32Of(body: PartBody): Promise<number> {
-  let value = 0;
-  for await (const piece of piecesOf(body, checksumPieceBytes)) value = crc32(piece, value);
-  return value;
 }
 
 function* partMessages(header: UploadPartHeader, body: Uint8Array): Generator<UploadPartRequest> {

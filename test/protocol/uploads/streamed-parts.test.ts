@@ -14,7 +14,7 @@ import {
 
 afterEach(closeAllDaemons);
 
-const allMemory = 64 * 1024 * 1024;
+const largestPart = 64 * 1024 * 1024;
 const both = ['DATA_PLANE_DIRECT', 'DATA_PLANE_STREAM'] as const;
 
 async function scene(options: Parameters<typeof startMemoryDaemon>[0] = {}) {
@@ -59,8 +59,8 @@ it('without presigned URLs, parts are uploaded through the daemon and have a fix
 it('with presigned URLs, parts go through the daemon only on request, and its memory limit caps their size', async () => {
   const { file, open } = await scene({ capabilities: {} });
   expect(file.streamed).toBe(false);
-  const opened = await open(['DATA_PLANE_STREAM'], 2 * allMemory);
-  expect([opened.file?.streamed, opened.signedParts[0]?.sizeBytes]).toEqual([true, String(allMemory)]);
+  const opened = await open(['DATA_PLANE_STREAM'], 2 * largestPart);
+  expect([opened.file?.streamed, opened.signedParts[0]?.sizeBytes]).toEqual([true, String(largestPart)]);
 });
 
 it('a part whose CRC-32 differs is not written, and can be sent again', async () => {
@@ -89,7 +89,7 @@ it('UploadPart rejects an invalid stream without sending a store request', async
   await expectError(send({ sizeBytes: -1 }), 'INVALID_FIELD', /size_bytes/);
   await expectError(send({ partNumber: 0 }, 'a'), 'INVALID_FIELD', /part_number/);
   await expectError(send({}, 'a', ''), 'INVALID_FIELD', /bytes of data/);
-  await expectError(send({ sizeBytes: allMemory + 1 }), 'LIMIT_EXCEEDED');
+  await expectError(send({ sizeBytes: largestPart + 1 }), 'LIMIT_EXCEEDED');
   await expectError(send({ file: { ...file, uploadId: 'other' } }, 'a'), 'FORGED_HANDLE');
   await expectError(daemon.client.uploadPartStream().end(), 'INVALID_FIELD', /header/);
   expect(daemon.faults.calls).toEqual([]);
@@ -114,12 +114,12 @@ it('UploadPart fails with ATTEMPT_ABORTED after the attempt was aborted', async 
 
 it('parts queue for memory, excess parts are rejected, and a cancelled part frees its memory', async () => {
   const { daemon, begin, send } = await scene();
-  const large = begin({ sizeBytes: allMemory }, 'a');
+  const large = [1, 100].map((partNumber) => begin({ partNumber, sizeBytes: largestPart }, 'a'));
   await daemon.client.getServerInfo({});
   const waiting = Array.from({ length: 64 }, (_, index) => send({ partNumber: index + 2 }, 'b'));
   await expect.poll(() => daemon.app.context.partMemory.waiting).toBe(64);
   await expectError(send({}, 'c'), 'STORE_UNAVAILABLE', /more daemons/);
-  large.cancel();
+  for (const call of large) call.cancel();
   expect(await Promise.all(waiting)).toHaveLength(64);
 });
 
@@ -133,11 +133,11 @@ it('a stalled UploadPart stream times out and frees its memory', async () => {
     return () => void silences.delete(run);
   };
   const { begin, send } = await scene({ clock });
-  const still = begin({ sizeBytes: allMemory });
-  await expect.poll(() => silences.size).toBe(1);
+  const still = [1, 2].map((partNumber) => begin({ partNumber, sizeBytes: largestPart }));
+  await expect.poll(() => silences.size).toBe(2);
   for (const run of silences) run();
   await send({}, 'rows');
-  await expectError(still.end(), 'STORE_UNAVAILABLE', /sent no data/);
+  for (const call of still) await expectError(call.end(), 'STORE_UNAVAILABLE', /sent no data/);
 });
 
 it('the server has an 8 MiB connection window and buffers one message per unread call', async () => {
