@@ -53,7 +53,7 @@ describe.each(pipVersions())('PySpark %s with a metastore and keys', (_name, ver
     [
       'left_to_hive',
       [
-        'set commitbridge.spark.hive-writes = false',
+        'set `commitbridge.spark.hive-writes` = false',
         'insert overwrite left_to_hive partition (p = 1) select 2',
       ],
     ],

@@ -195,9 +195,13 @@ it("beside Delta's catalog, a failed saveAsTable keeps a Parquet table, and Delt
 
   expect(await replace('parquet', 'select 2 id, 3 added')).toEqual(['[2,3]']);
   expect(await replace('delta', 'select 4 id')).toEqual(['[4]']);
-  expect(await replace('delta', 'select 5 id')).toEqual(['[5]']);
+  // This Delta cannot overwrite its own table with saveAsTable on this Spark.
+  for (const [side, spark] of sparks)
+    expect((await spark.step(save(side, 'delta', 'select 5 id'))).error).toContain(
+      'does not support truncate',
+    );
   const outside = { ...save('bridged', 'json', 'select 0 id'), path: 's3a://outside/saved' };
   expect((await bridged.step(outside)).error).toContain('OUTSIDE_ROOTS');
-  expect((await bridged.step(sql('select * from saved'))).texts).toEqual(['[5]']);
+  expect((await bridged.step(sql('select * from saved'))).texts).toEqual(['[4]']);
   expect(await replace('json', 'select 6 id')).toEqual(['[6]']);
 });

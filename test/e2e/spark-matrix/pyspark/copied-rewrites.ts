@@ -24,7 +24,7 @@ export function copiedRewrites(notebook: Notebook, table: () => string): void {
     ['a copy in a subdirectory', 'remove(t + "/tmp") or static(parts(t), t + "/tmp") or parts(t + "/tmp")'],
     [
       'a copy in another partition',
-      `spark.sql(f"insert overwrite {t} partition (p = 9) select id from {t} where p = 1") and spark.table(t).where("p = 9").selectExpr("id", "1 p")`,
+      'dynamic(parts(t).where("p = 1").selectExpr("id", "9 p"), t) or parts(t).where("p = 9").selectExpr("id", "1 p")',
     ],
     ['a cached copy', 'copied(parts(t)).cache()'],
     ['a copy that was moved', 'moved(parts(t))'],

@@ -107,7 +107,7 @@ export function defaultReads(stage: () => Stage): void {
     const lost = { uri: `s3://${bucket}/damaged/table/p=1/lost.csv`, absent: true };
     const header = { format: 'commitbridge/damage/1', destination: `s3://${bucket}/damaged/table` };
     const record = [{ ...header, pending: 1, visible: 1 }, lost, lost].map((line) => JSON.stringify(line));
-    await stage().put('.state-of-damaged/jobs/.queue/.left-/job.1', `${record.join('\n')}\n`);
+    await stage().put('.state-of-damaged/.queue/.left-/job.1', `${record.join('\n')}\n`);
     const conf = { 'commitbridge.endpoints': daemon.endpoint };
 
     for (const table of ['damaged', 'v']) {
