@@ -17,18 +17,14 @@ const java = ['jdk', 'java', 'maven'];
 /** For each benchmark: the tools that it needs besides Node and Go, and what to build for it besides the daemon. */
 const benchmarks = {
   commit: { tools: java, make: () => undefined },
-  access: { tools: [], make: () => undefined },
-  heap: { tools: [], make: () => undefined },
   jobs: { tools: [], make: () => undefined },
   window: { tools: [], make: () => undefined },
   network: { tools: java, make: () => undefined },
-  rewrite: { tools: [], make: () => undefined },
   tasks: { tools: [], make: () => undefined },
   scale: { tools: [], make: () => undefined },
   spark: { tools: java, make: withSpark },
   mapreduce: { tools: java, make: buildBundle },
   reads: { tools: java, make: withSpark },
-  'same-rows': { tools: java, make: withSpark },
   data: { tools: java, make: withSpark },
   first: { tools: [...java, 'python'], make: withEveryWriter },
   polars: { tools: ['python'], make: withWheel },

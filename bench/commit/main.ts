@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Daemon } from '../../test/support/daemon/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
 import { repoRoot } from '../../test/support/servers/index.js';
+import { releaseAt, thisCheckout, type Build } from '../lib/builds.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { prepareJob } from '../lib/job.js';
 import { completeLoop } from '../lib/java-programs.js';
@@ -44,6 +45,8 @@ const chosen = options({
   tasks: 0,
   rounds: 3,
   peers: 'go,js,java',
+  /** A commit, whose daemon then runs as another peer. */
+  release: '',
   'cpu-prof': '',
 });
 const { files, rounds } = chosen;
@@ -55,29 +58,23 @@ const idealSeconds = (Math.ceil(files / concurrency) * latencyMs) / 1_000;
 
 const programs = await buildPrograms();
 const sink = await Sink.start();
-const daemon = await Daemon.start({
-  store: sink.access,
-  bucket,
-  config: isTuned
-    ? { store: { maxConnections: concurrency }, limits: { completeConcurrency: concurrency } }
-    : {},
-  nodeArgs: cpuProfile(chosen['cpu-prof']),
-});
-const client = new DaemonClient(daemon.endpoint);
+const daemon = await startDaemon(thisCheckout, cpuProfile(chosen['cpu-prof']));
+const released = chosen.release === '' ? undefined : await startDaemon(releaseAt(chosen.release), []);
 try {
   const ceiling = await sink.ceiling(concurrency);
   const peers: Record<string, (round: number) => Promise<Run>> = {
     go: goLoop,
     js: sdkLoop,
     java: javaSdkLoop,
+    ...(released && { release: (round) => commitJob(released, `release-${round}`) }),
   };
-  const names = chosen.peers.split(',').filter((peer) => peer !== '');
+  const names = [...chosen.peers.split(','), released ? 'release' : ''].filter((peer) => peer !== '');
   for (const name of names)
     if (peers[name] === undefined)
       throw new Error(`--peers takes ${Object.keys(peers).join(', ')}, not '${name}'.`);
   const runs: Record<string, Run[]> = { commitbridge: [] };
   for (let round = 0; round < rounds; round++) {
-    runs['commitbridge']?.push(await commitJob(round));
+    runs['commitbridge']?.push(await commitJob(daemon, `bridge-${round}`));
     for (const name of names) {
       const run = await peers[name]?.(round);
       if (run !== undefined) (runs[name] ??= []).push(run);
@@ -147,22 +144,30 @@ try {
     },
   );
 } finally {
-  client.close();
   await daemon.stop();
+  await released?.stop();
   await sink.stop();
 }
 
-async function commitJob(round: number): Promise<Run> {
+async function startDaemon(build: Build, nodeArgs: readonly string[]): Promise<Daemon> {
+  const tuned = { store: { maxConnections: concurrency }, limits: { completeConcurrency: concurrency } };
+  const main = await build.main();
+  return Daemon.start({ store: sink.access, bucket, config: isTuned ? tuned : {}, main, nodeArgs });
+}
+
+async function commitJob({ endpoint, pid }: Daemon, token: string): Promise<Run> {
+  const client = new DaemonClient(endpoint);
   await sink.set({ latency_ms: 0 });
-  const destination = `s3a://${bucket}/bridge-${round}`;
-  const job = await prepareJob(client, { token: `bench-${round}`, destination, files, tasks });
+  const destination = `s3a://${bucket}/${token}`;
+  const job = await prepareJob(client, { token, destination, files, tasks });
   await sink.set({ latency_ms: latencyMs });
   await sink.forgetCounts();
-  const cpu = cpuSeconds(daemon.pid);
+  const cpu = cpuSeconds(pid);
   const started = performance.now();
   const { files: published } = await client.commitJob({ job });
   const seconds = (performance.now() - started) / 1_000;
-  const used = cpuSeconds(daemon.pid) - cpu;
+  const used = cpuSeconds(pid) - cpu;
+  client.close();
   const { counts, complete_seconds: completeSeconds } = await sink.state();
   const run = { seconds, cpuSeconds: used, completeSeconds };
   const { complete } = counts;
@@ -189,7 +194,13 @@ async function sdkLoop(round: number): Promise<Run> {
 }
 
 async function javaSdkLoop(round: number): Promise<Run> {
-  const args = [...(await completeLoop()), sink.access.endpoint, String(concurrency), String(warmUp)];
+  const args = [
+    ...(await sink.javaOptions()),
+    ...(await completeLoop()),
+    sink.access.endpoint,
+    String(concurrency),
+    String(warmUp),
+  ];
   return loop('java', round, 'java', args, warmUp);
 }
 
@@ -204,7 +215,10 @@ async function loop(
   const uploads = await sink.openUploads(bucket, `${name}-${round}`, files + more);
   await sink.set({ latency_ms: latencyMs });
   await sink.forgetCounts();
-  const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(program, args, {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { ...process.env, SSL_CERT_FILE: sink.certificate },
+  });
   child.stdin.end(uploads);
   let said = '';
   for await (const text of child.stdout.setEncoding('utf8')) said += String(text);

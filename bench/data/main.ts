@@ -2,7 +2,6 @@ import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Daemon } from '../../test/support/daemon/daemon.js';
-import { runTool } from '../../test/support/servers/run-tool.js';
 import { s3aConf } from '../../test/support/spark/index.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { dataPlane } from '../lib/java-programs.js';
@@ -27,7 +26,6 @@ const mebibyte = 1024 * 1024;
 const gigabyte = 1e9;
 /** Longer than the interval at which the daemon writes its ledger. */
 const quietMs = 1_500;
-const password = 'changeit';
 
 const chosen = options({
   mib: 1024,
@@ -49,16 +47,11 @@ const smallBytes = chosen['small-kib'] * 1024;
 const smallFiles = mebibyte / smallBytes;
 const names = chosen.planes.split(',').map((name) => name.trim());
 const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-data-'));
-const certificate = join(home, 'store.pem');
-const trustStore = join(home, 'trust.p12');
 const disk = join(home, 'disk');
-const sink = await Sink.start(certificate);
-// The daemons inherit this variable.
-process.env['NODE_EXTRA_CA_CERTS'] = certificate;
+const sink = await Sink.start();
 const daemons = new Map<string, Daemon>();
 try {
   const program = await dataPlane();
-  await trust();
   await mkdir(disk);
   for (const name of names)
     if (plane(name).writer === 'commitbridge') daemons.set(name, await startDaemon(plane(name)));
@@ -79,7 +72,7 @@ try {
 
 function startDaemon({ store, unchecked }: Plane): Promise<Daemon> {
   return Daemon.start({
-    store: store === 'https' ? sink.secureAccess : sink.access,
+    store: sink.access,
     bucket,
     nodeArgs: cpuProfile(chosen['cpu-prof']),
     config: {
@@ -93,14 +86,6 @@ function startDaemon({ store, unchecked }: Plane): Promise<Daemon> {
       upload: { inlineLimit: '1MiB' },
     },
   });
-}
-
-async function trust(): Promise<void> {
-  await runTool(
-    'keytool',
-    ['-importcert', '-noprompt', '-file', certificate, '-keystore', trustStore, '-storepass', password],
-    { purpose: 'the benchmark' },
-  );
 }
 
 function plane(name: string): Plane {
@@ -125,7 +110,7 @@ async function write(program: readonly string[], name: string, round: number): P
   const daemonCpu = (): number => (daemon === undefined ? 0 : cpuSeconds(daemon.pid));
   const hadoop = {
     ...Object.fromEntries(
-      Object.entries(s3aConf(store === 'https' ? sink.secureAccess : sink.access)).map(
+      Object.entries(s3aConf(sink.access)).map(
         ([key, value]) => [key.replace('spark.hadoop.', ''), value] as const,
       ),
     ),
@@ -141,8 +126,7 @@ async function write(program: readonly string[], name: string, round: number): P
   const written = await runExecutor(
     [
       `-Xmx${chosen['heap-mib']}m`,
-      `-Djavax.net.ssl.trustStore=${trustStore}`,
-      `-Djavax.net.ssl.trustStorePassword=${password}`,
+      ...(await sink.javaOptions()),
       ...program,
       writer,
       directory,

@@ -2,7 +2,7 @@
 export interface Plane {
   /** Either S3A alone, or the tasks of a Commitbridge job. */
   readonly writer: 's3a' | 'commitbridge';
-  readonly store: 'http' | 'https' | 'disk';
+  readonly store: 's3' | 'disk';
   /** Whether the tasks write files that are small enough to send inline, instead of large files. */
   readonly small: boolean;
   /** The daemon does not ask for Content-MD5, which shows what the checksums cost. */
@@ -12,7 +12,7 @@ export interface Plane {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-const stream: Plane = { ...commitbridge('http', false), settings: { 'commitbridge.data-plane': 'stream' } };
+const stream: Plane = { ...commitbridge(false), settings: { 'commitbridge.data-plane': 'stream' } };
 const disk: Plane = {
   writer: 'commitbridge',
   store: 'disk',
@@ -22,31 +22,27 @@ const disk: Plane = {
 
 /** The planes, by the names that `--planes` and the result use. */
 export const planes: Readonly<Record<string, Plane>> = {
-  direct: commitbridge('http', false),
-  direct_unchecked: { ...commitbridge('http', false), unchecked: true },
+  direct: commitbridge(false),
+  direct_unchecked: { ...commitbridge(false), unchecked: true },
   stream,
   disk,
-  s3a: s3a('http', false),
-  direct_https: commitbridge('https', false),
-  s3a_https: s3a('https', false),
-  inline: commitbridge('http', true),
-  direct_small: { ...commitbridge('http', true), settings: { 'commitbridge.inline-limit': '0' } },
-  s3a_small: s3a('http', true),
-  inline_https: commitbridge('https', true),
-  s3a_small_https: s3a('https', true),
+  s3a: s3a(false),
+  inline: commitbridge(true),
+  direct_small: { ...commitbridge(true), settings: { 'commitbridge.inline-limit': '0' } },
+  s3a_small: s3a(true),
 };
 
-function commitbridge(store: 'http' | 'https', small: boolean): Plane {
+function commitbridge(small: boolean): Plane {
   return {
     writer: 'commitbridge',
-    store,
+    store: 's3',
     small,
-    peer: `s3a${small ? '_small' : ''}${store === 'https' ? '_https' : ''}`,
+    peer: `s3a${small ? '_small' : ''}`,
     settings: { 'commitbridge.inline-limit': small ? '1m' : '16k' },
   };
 }
 
-function s3a(store: 'http' | 'https', small: boolean): Plane {
+function s3a(small: boolean): Plane {
   const settings = { 'fs.s3a.performance.flags': '*', 'fs.s3a.fast.upload.buffer': 'bytebuffer' };
-  return { writer: 's3a', store, small, settings };
+  return { writer: 's3a', store: 's3', small, settings };
 }

@@ -7,8 +7,6 @@ export interface Workplace {
   readonly sink: Sink;
   /** A temporary directory, which is also the home of each process. */
   readonly home: string;
-  /** The certificate of the sink's HTTPS endpoint. */
-  readonly certificate: string;
 }
 
 export interface Usage {

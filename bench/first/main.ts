@@ -38,8 +38,7 @@ const jobs: Readonly<Record<string, Job>> = {
   'python-many': pythonJob('6 million rows in 300 partitions', 6e6, 300),
   'python-large': pythonJob('48 million rows in 4 partitions', 48e6, 4),
   'python-one': pythonJob('100,000 rows in one file', 1e5, 1),
-  'publish-http': publishJob('4 files of 256 MiB, HTTP', 4, 256 * kib * kib),
-  'publish-https': publishJob('4 files of 256 MiB, HTTPS', 4, 256 * kib * kib, 'https'),
+  'publish-large': publishJob('4 files of 256 MiB', 4, 256 * kib * kib),
   'publish-many': publishJob('2,000 files of 128 KiB', 2_000, 128 * kib),
   'publish-one': publishJob('one file of 128 KiB', 1, 128 * kib),
   spark: sparkJob,
@@ -68,8 +67,7 @@ const planned = chosen.jobs.split(',').map((name) => {
 });
 
 const home = await mkdtemp(join(tmpdir(), 'commitbridge-bench-first-'));
-const certificate = join(home, 'sink.pem');
-const sink = await Sink.start(certificate);
+const sink = await Sink.start();
 const timelines: Record<string, readonly string[]> = {};
 let tables = 0;
 try {
@@ -79,14 +77,14 @@ try {
   const head = ['job', 'peer', 'write ÷ peer', 'process ÷ peer', 'Commitbridge, s', 'peer, s', 'PyArrow, s'];
   const rows = Object.entries(results).map(([title, each]) => [title, ...cellsOf(each)]);
   head.push('requests', 'peak MB', ...releaseStores.map((store) => `write ÷ ${chosen.release} on ${store}`));
-  report(chosen.json, [head, ...rows], { store: chosen.store, ...profile, results, timelines });
+  report(chosen.json, [head, ...rows], { store: chosen.store, ...profile, results });
 } finally {
   await sink.stop();
   await rm(home, { recursive: true, force: true });
 }
 
 async function measure(job: Job): Promise<Result> {
-  const { commitbridge, others } = await job.prepare({ sink, home, certificate });
+  const { commitbridge, others } = await job.prepare({ sink, home });
   const on = (store: string, writer: Writer): Contender => ({ ...writer, store, runs: [] });
   const ours = on(chosen.store, { name: 'Commitbridge', write: await commitbridge(thisCheckout) });
   const writers = [ours, ...others.map((writer) => on(chosen.store, writer))].slice(0, chosen.writers);

@@ -7,15 +7,16 @@ import type { Usage, Workplace } from './job.js';
 
 /** Runs a command under GNU time, which reports the kernel's own figure for the peak memory. Sampling could miss that. */
 export async function runProcess(
-  { sink: { access }, home }: Pick<Workplace, 'sink' | 'home'>,
+  { sink: { access, certificate }, home }: Pick<Workplace, 'sink' | 'home'>,
   command: readonly string[],
-  variables: Readonly<Record<string, string>>,
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<{ usage: Usage; stdout: string }> {
   const file = join(home, 'usage');
   const env = {
     PATH: process.env['PATH'],
     HOME: home,
     AWS_EC2_METADATA_DISABLED: 'true',
+    SSL_CERT_FILE: certificate,
     AWS_REGION: access.region,
     AWS_ACCESS_KEY_ID: access.accessKey,
     AWS_SECRET_ACCESS_KEY: access.secretKey,

@@ -6,7 +6,7 @@ import { bucket, type Job, type Writer } from './job.js';
 import { runProcess } from './new-process.js';
 
 /** A directory of equal files. Both commands have their default settings. */
-export function publishJob(title: string, files: number, fileBytes: number, scheme = 'http'): Job {
+export function publishJob(title: string, files: number, fileBytes: number): Job {
   return {
     title: `publish, ${title}`,
     least: { files, bytes: files * fileBytes },
@@ -14,13 +14,11 @@ export function publishJob(title: string, files: number, fileBytes: number, sche
       const s5cmd = join(await installCondaPackage('s5cmd', '2.3.0', 'bench:first'), 's5cmd');
       const source = join(place.home, 'source');
       await fill(source, files, randomBytes(fileBytes));
-      const { endpoint } = scheme === 'https' ? place.sink.secureAccess : place.sink.access;
-      const variables = scheme === 'https' ? { AWS_CA_BUNDLE: place.certificate } : {};
       const writer =
         (...command: string[]): Writer['write'] =>
         async (directory) =>
-          (await runProcess(place, [...command, `s3://${bucket}/${directory}/`], variables)).usage;
-      const store = ['--endpoint-url', endpoint];
+          (await runProcess(place, [...command, `s3://${bucket}/${directory}/`])).usage;
+      const store = ['--endpoint-url', place.sink.access.endpoint];
       return {
         commitbridge: async (build) =>
           writer(process.execPath, await build.main(), 'publish', ...store, source),

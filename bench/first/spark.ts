@@ -28,6 +28,7 @@ function application({ sink }: Workplace, jar: string, conf: Record<string, stri
       steps: [sampleJob(files, 1).stepAt(`s3a://${bucket}/${directory}`)],
       s3: sink.access,
       bundleJar: jar,
+      driverOptions: await sink.javaOptions(),
       master: 'local[2]',
       conf,
     });

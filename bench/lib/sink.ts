@@ -1,11 +1,11 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LeanTransport } from '../../src/adapters/http/lean-transport.js';
-import { SystemClock } from '../../src/adapters/system/clock.js';
 import type { RequestCounts } from '../../test/support/observer/index.js';
 import { ManagedChild, type S3Access } from '../../test/support/servers/index.js';
 import { runTool } from '../../test/support/servers/run-tool.js';
 import { buildPrograms } from './programs.js';
-import { median } from './report.js';
 import { noDelay } from './store-profiles.js';
 
 export interface SinkSettings {
@@ -22,6 +22,8 @@ export interface SinkSettings {
   /** The share of the parts whose response comes `stall_ms` late. */
   stall_share: number;
   stall_ms: number;
+  /** The share of the parts that get 503 SlowDown. */
+  slow_down_share: number;
   /** The network's round trip. It is added to each request, and twice to each new HTTPS connection. */
   round_trip_ms: number;
   /** How long a lookup takes in a process that has loaded `bench/network/preload.mjs`. */
@@ -69,29 +71,57 @@ export interface SinkState {
 
 /** A fake S3 server that uses little CPU; see `bench/go/cmd/sink`. */
 export class Sink {
+  private trustedByJava: Promise<string[]> | undefined;
+
   private constructor(
     private readonly child: ManagedChild,
     private readonly ceilingProgram: string,
+    private readonly home: string,
+    /** The store over HTTPS. */
     readonly access: S3Access,
-    /** The same store over https. */
-    readonly secureAccess: S3Access,
+    /** The same store without TLS. */
+    readonly plainAccess: S3Access,
   ) {}
 
-  /** If `certificateFile` is given, the sink also serves HTTPS and writes its certificate to that file. */
-  static async start(certificateFile?: string): Promise<Sink> {
+  /** The Node processes that this process starts from now on trust the sink's certificate. */
+  static async start(): Promise<Sink> {
     const programs = await buildPrograms();
-    const args = certificateFile === undefined ? [] : ['-tls', certificateFile];
-    const child = await ManagedChild.start(programs.sink, args);
+    const home = await mkdtemp(join(tmpdir(), 'commitbridge-sink-'));
+    const child = await ManagedChild.start(programs.sink, [join(home, 'sink.pem')]);
     for (let waited = 0; waited < 10_000 && child.running; waited += 20) {
-      const [, endpoint, secure = ''] = /^(http:\S+)(?: (https:\S+))?\n/.exec(child.output) ?? [];
-      if (endpoint !== undefined) {
+      const [, plain, endpoint] = /^(http:\S+) (https:\S+)\n/.exec(child.output) ?? [];
+      if (plain !== undefined && endpoint !== undefined) {
         const access = { endpoint, region: 'us-east-1', accessKey: 'bench', secretKey: 'bench-secret' };
-        return new Sink(child, programs.ceiling, access, { ...access, endpoint: secure });
+        const sink = new Sink(child, programs.ceiling, home, access, { ...access, endpoint: plain });
+        await sink.trustInNode();
+        return sink;
       }
       await sleep(20);
     }
     child.kill();
     throw new Error(`The sink did not start:\n${child.output}`);
+  }
+
+  /** The path of the sink's certificate, in PEM. */
+  get certificate(): string {
+    return join(this.home, 'sink.pem');
+  }
+
+  /** Returns the options with which a JVM trusts the sink. */
+  javaOptions(): Promise<string[]> {
+    const [file, password] = [join(this.home, 'trust.p12'), 'benchmark'];
+    const args = ['-importcert', '-noprompt', '-file', this.certificate, '-keystore', file];
+    return (this.trustedByJava ??= runTool('keytool', [...args, '-storepass', password], {
+      purpose: 'the benchmark',
+    }).then(() => [`-Djavax.net.ssl.trustStore=${file}`, `-Djavax.net.ssl.trustStorePassword=${password}`]));
+  }
+
+  /** The earlier authorities stay, because npm may need them to build a release. */
+  private async trustInNode(): Promise<void> {
+    const files = [process.env['NODE_EXTRA_CA_CERTS'] ?? [], this.certificate].flat();
+    const bundle = join(this.home, 'bundle.pem');
+    await writeFile(bundle, (await Promise.all(files.map((file) => readFile(file, 'utf8')))).join('\n'));
+    process.env['NODE_EXTRA_CA_CERTS'] = bundle;
   }
 
   get pid(): number {
@@ -113,32 +143,18 @@ export class Sink {
 
   /** Closes all HTTPS connections, as a store does with idle ones. */
   async disconnect(): Promise<void> {
-    await fetch(`${this.access.endpoint}/_sink/disconnect`, { method: 'POST' });
+    await fetch(`${this.plainAccess.endpoint}/_sink/disconnect`, { method: 'POST' });
   }
 
   /** Returns the requests since the counts were reset. */
   async trace(): Promise<TracedRequest[]> {
-    return (await (await fetch(`${this.access.endpoint}/_sink/trace`)).json()) as TracedRequest[];
-  }
-
-  /** Returns the median round-trip time of sequential requests: the configured latency plus transport overhead. */
-  async roundTripMs(requests = 50): Promise<number> {
-    const transport = new LeanTransport({}, new SystemClock());
-    const request = { origin: this.access.endpoint, path: '/none/none', method: 'GET', headers: {} } as const;
-    const times: number[] = [];
-    for (let i = 0; i < requests; i++) {
-      const started = performance.now();
-      await transport.send(request, undefined);
-      times.push(performance.now() - started);
-    }
-    transport.close();
-    return median(times);
+    return (await (await fetch(`${this.plainAccess.endpoint}/_sink/trace`)).json()) as TracedRequest[];
   }
 
   /** Creates `count` open uploads. Returns one line per upload: bucket, key and upload ID, separated by tabs. */
   async openUploads(bucket: string, prefix: string, count: number): Promise<string> {
     const query = new URLSearchParams({ bucket, prefix, count: String(count) }).toString();
-    const response = await fetch(`${this.access.endpoint}/_sink/uploads?${query}`);
+    const response = await fetch(`${this.plainAccess.endpoint}/_sink/uploads?${query}`);
     return response.text();
   }
 
@@ -148,13 +164,13 @@ export class Sink {
     objects: readonly { readonly key: string; readonly etag: string }[],
   ): Promise<void> {
     const body = objects.map(({ key, etag }) => `${bucket}/${key}\t${etag}\n`).join('');
-    await fetch(`${this.access.endpoint}/_sink/create`, { method: 'POST', body });
+    await fetch(`${this.plainAccess.endpoint}/_sink/create`, { method: 'POST', body });
   }
 
   /** Lists the objects under a prefix. This request is not counted. */
   async objects(bucket: string, prefix: string): Promise<{ key: string; bytes: number }[]> {
     const query = new URLSearchParams({ bucket, prefix }).toString();
-    const text = await (await fetch(`${this.access.endpoint}/_sink/objects?${query}`)).text();
+    const text = await (await fetch(`${this.plainAccess.endpoint}/_sink/objects?${query}`)).text();
     return text
       .split('\n')
       .filter((line) => line !== '')
@@ -177,17 +193,18 @@ export class Sink {
   /** Measures the sink's maximum requests per second. This resets its latency and rate limits to 0. */
   async ceiling(concurrency: number): Promise<number> {
     await this.set({ ...noDelay, writes_per_second: 0, reads_per_second: 0 });
-    const args = ['-endpoint', this.access.endpoint, '-concurrency', String(concurrency)];
+    const args = ['-endpoint', this.plainAccess.endpoint, '-concurrency', String(concurrency)];
     const said = await runTool(this.ceilingProgram, args, { purpose: 'the benchmark' });
     return (JSON.parse(said) as { requests_per_s: number }).requests_per_s;
   }
 
-  stop(): Promise<void> {
-    return this.child.stop();
+  async stop(): Promise<void> {
+    await this.child.stop();
+    await rm(this.home, { recursive: true, force: true });
   }
 
   private async admin(method: string, body?: string): Promise<Response> {
-    const response = await fetch(`${this.access.endpoint}/_sink`, {
+    const response = await fetch(`${this.plainAccess.endpoint}/_sink`, {
       method,
       ...(body === undefined ? {} : { body }),
     });

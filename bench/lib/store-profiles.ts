@@ -12,6 +12,7 @@ export type StoreProfile = Pick<
   | 'complete_part_ms'
   | 'stall_share'
   | 'stall_ms'
+  | 'slow_down_share'
 >;
 
 /** A store that takes no time, for the work that a benchmark does not measure. */
@@ -25,6 +26,7 @@ export const noDelay: StoreProfile = {
   complete_part_ms: 0,
   stall_share: 0,
   stall_ms: 0,
+  slow_down_share: 0,
 };
 
 const s3: StoreProfile = {
@@ -37,11 +39,14 @@ const s3: StoreProfile = {
   complete_part_ms: 0.5,
   stall_share: 0.001,
   stall_ms: 3_000,
+  slow_down_share: 0,
 };
 
 const profiles: Readonly<Record<string, StoreProfile>> = {
   s3,
   oss: { ...s3, latency_ms: 11, sigma: 0.8, request_mb_s: 250, complete_ms: 25 },
+  busy: { ...s3, slow_down_share: 0.05 },
+  throttled: { ...s3, slow_down_share: 0.2 },
   /** Shows how much of a job's time the rates cost. */
   unlimited: { ...s3, request_mb_s: 0, link_mb_s: 0, copy_mb_s: 0, stall_share: 0 },
   instant: noDelay,

@@ -1,7 +1,7 @@
 import type { Span, TracedRequest } from './sink.js';
 
-export const legend = `Each timeline shows one run as the store saw it, in milliseconds. Dots mark requests that outlasted their phase.
-The store cannot tell who waits for a request, so the longest chain is an upper limit for the round trips.`;
+// A timeline shows one run as the store saw it, in milliseconds. Dots mark requests that outlasted their phase. The
+// store cannot tell who waits for a request, so the longest chain is an upper limit for the round trips.
 
 const barColumns = 50;
 

@@ -49,11 +49,17 @@ export class TeraJobs {
     };
     const conf = runnerConf(size);
     const options = { bundleJar, s3: stores.S3.access, moreJars, coreConf, conf };
-    const bridged = await startClient({
+    const bridged = await startClient(stores.S3, {
       ...options,
       conf: { ...conf, 'commitbridge.endpoints': daemon.endpoint },
     });
-    return new TeraJobs(size, stores, daemon, bridged, await startClient({ ...options, isStock: true }));
+    return new TeraJobs(
+      size,
+      stores,
+      daemon,
+      bridged,
+      await startClient(stores.S3, { ...options, isStock: true }),
+    );
   }
 
   /** Writes the rows that TeraSort reads. The sink keeps the bytes of a PUT, but not those of a multipart upload. */
@@ -128,11 +134,11 @@ function runnerConf({ files, slots }: Size): Record<string, string> {
   };
 }
 
-async function startClient(options: GatewayOptions): Promise<ToolShell> {
+async function startClient({ javaOptions }: Store, options: GatewayOptions): Promise<ToolShell> {
   const gateway = await Gateway.create(options);
   // The shuffle logs several lines for each pair of tasks.
   await appendFile(join(gateway.confDir, 'log4j.properties'), 'log4j.rootLogger=WARN,stderr\n');
-  return ToolShell.start(gateway);
+  return ToolShell.start(gateway, javaOptions);
 }
 
 function isPart(key: string, directory: string): boolean {

@@ -12,6 +12,7 @@ export type Request = Omit<TracedRequest, 'start' | 'end'>;
 export interface Store {
   readonly uri: string;
   readonly access: S3Access;
+  readonly javaOptions?: readonly string[];
   slowDown(): Promise<void>;
   /** Waits until the server has been idle for `quietMs`, and returns the requests since the last call. */
   takeRequests(quietMs: number): Promise<Request[]>;
@@ -25,6 +26,7 @@ export async function startS3(): Promise<Store> {
   return {
     uri: `s3a://${bucket}`,
     access: sink.access,
+    javaOptions: await sink.javaOptions(),
     slowDown: () => sink.set(profileOf('s3')),
     async takeRequests(quietMs) {
       await sink.quiet(quietMs);

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Daemon } from '../../test/support/daemon/daemon.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
-import { runTool } from '../../test/support/servers/run-tool.js';
 import { s3aConf } from '../../test/support/spark/index.js';
 import { partitionedJobs } from '../lib/java-programs.js';
 import { prepareJob } from '../lib/job.js';
@@ -35,19 +34,16 @@ interface DaemonOptions {
 /** Starts a daemon with default settings that reaches the sink over HTTPS and by name. */
 export async function startDaemon(
   sink: Sink,
-  caFile: string,
   { curve, main, nodeArgs = [] }: DaemonOptions,
 ): Promise<Committer> {
-  const { secureAccess } = sink;
   const daemon = await Daemon.start({
-    store: { ...secureAccess, endpoint: secureAccess.endpoint.replace('127.0.0.1', 'store.test') },
+    store: { ...sink.access, endpoint: sink.access.endpoint.replace('127.0.0.1', 'store.test') },
     bucket,
     // The long health interval keeps the daemon's own requests out of the counts of the other committers.
     config: { health: { interval: '1h' } },
     main,
     nodeArgs: ['--import', join(import.meta.dirname, 'preload.mjs'), ...nodeArgs],
-    // Unlike `caFile`, this variable leaves the daemon on the code path for a public authority.
-    env: { NODE_EXTRA_CA_CERTS: caFile, SINK_ENDPOINT: sink.access.endpoint, TLS_CURVE: curve },
+    env: { SINK_ENDPOINT: sink.plainAccess.endpoint, TLS_CURVE: curve },
   });
   const client = new DaemonClient(daemon.endpoint);
   return {
@@ -71,24 +67,15 @@ export async function startDaemon(
 }
 
 /** Starts a JVM with S3A's partitioned committer. It uses the sink's address, because a JVM caches lookups anyway. */
-export async function startPartitioned(sink: Sink, caFile: string, ramDisk: string): Promise<Committer> {
-  const [trustStore, password] = [join(ramDisk, 'trust.p12'), 'benchmark'];
-  await runTool(
-    'keytool',
-    ['-importcert', '-noprompt', '-file', caFile, '-keystore', trustStore, '-storepass', password],
-    { purpose: 'S3A’s trust in the sink' },
-  );
+export async function startPartitioned(sink: Sink, ramDisk: string): Promise<Committer> {
   const settings = Object.entries({
-    ...s3aConf(sink.secureAccess),
+    ...s3aConf(sink.access),
     ...s3aSettings,
     ...committerOf('partitioned').settings,
     'fs.s3a.committer.staging.tmp.path': `file://${ramDisk}/staging`,
     'fs.s3a.buffer.dir': `${ramDisk}/buffer`,
   }).map(([key, value]) => `${key.replace('spark.hadoop.', '')}=${value}`);
-  const trust = [
-    `-Djavax.net.ssl.trustStore=${trustStore}`,
-    `-Djavax.net.ssl.trustStorePassword=${password}`,
-  ];
+  const trust = await sink.javaOptions();
   const child = spawn('java', ['-Xmx4g', ...trust, ...(await partitionedJobs()), ...settings]);
   const closed = once(child, 'close');
   let log = '';

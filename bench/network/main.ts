@@ -52,8 +52,7 @@ const lastActiveMs = new Map<Committer, number>();
 let tables = 0;
 
 const ramDisk = await mkdtemp('/dev/shm/commitbridge-bench-');
-const caFile = join(ramDisk, 'sink.pem');
-const sink = await Sink.start(caFile);
+const sink = await Sink.start();
 const committers: Committer[] = [];
 try {
   const cases = await startCases();
@@ -100,15 +99,13 @@ async function startCases(): Promise<Case[]> {
     });
   const { curve } = chosen;
   const nodeArgs = cpuProfile(chosen['cpu-prof']);
-  const cases = ofDaemon(await started(startDaemon(sink, caFile, { curve, nodeArgs })), '');
+  const cases = ofDaemon(await started(startDaemon(sink, { curve, nodeArgs })), '');
   for (const [index, peer] of chosen.peers.split(',').entries()) {
     if (peer === 'partitioned') {
-      const committer = await started(startPartitioned(sink, caFile, ramDisk));
+      const committer = await started(startPartitioned(sink, ramDisk));
       cases.push({ name: peer, committer, start: 0 });
     } else if (peer !== '') {
-      cases.push(
-        ...ofDaemon(await started(startDaemon(sink, caFile, { curve, main: peer })), `peer ${index + 1}, `),
-      );
+      cases.push(...ofDaemon(await started(startDaemon(sink, { curve, main: peer })), `peer ${index + 1}, `));
     }
   }
   return cases;

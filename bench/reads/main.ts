@@ -54,7 +54,7 @@ const spark = await SparkRun.start({
   bundleJar,
   // Drop the tests' JVM options, so that the JIT compiler works as in production.
   jvm: [],
-  driverOptions: ['-Xmx3g'],
+  driverOptions: ['-Xmx3g', ...(await sink.javaOptions())],
   conf: {
     'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
     'spark.hadoop.commitbridge.endpoints': daemon.endpoint,

@@ -6,11 +6,8 @@ import { cpus, totalmem } from 'node:os';
 import { createInterface } from 'node:readline';
 import { options } from '../lib/options.js';
 import { say } from '../lib/report.js';
-import { legend } from '../lib/timeline.js';
 import { currentFiles, resultFile, type Recording } from './page.js';
 import { entries, type Entry } from './set.js';
-
-type Timelines = Readonly<Record<string, readonly string[]>>;
 
 const { only, args: moreArgs } = options({ only: Object.keys(entries).join(','), args: '' });
 const chosen = (only === 'page' ? [] : only.split(',')).map((name) => {
@@ -36,8 +33,7 @@ async function record(name: string, { benchmark, args }: Entry): Promise<void> {
   });
   createInterface(child.stdout).on('line', (line) => {
     if (!line.startsWith('{')) return;
-    const { timelines, ...result } = JSON.parse(line) as Recording['result'] & { timelines?: Timelines };
-    if (timelines !== undefined) storeTimelines(name, timelines);
+    const result = JSON.parse(line) as Recording['result'];
     store(name, {
       command: `npm run bench:${benchmark}${args === '' ? '' : ` -- ${args}`}`,
       machine: `${cpus().length} cores (${cpus()[0]?.model ?? 'unknown'}) with ${Math.round(totalmem() / 2 ** 30)} GiB`,
@@ -54,12 +50,4 @@ async function record(name: string, { benchmark, args }: Entry): Promise<void> {
 function store(name: string, recording: Recording): void {
   writeFileSync(resultFile(name), `${JSON.stringify(recording, null, 2)}\n`);
   updatePage();
-}
-
-function storeTimelines(name: string, timelines: Timelines): void {
-  const sections = Object.entries(timelines).map(([title, lines]) => [`# ${title}`, ...lines].join('\n'));
-  writeFileSync(
-    resultFile(name).replace(/\.json$/, '-timelines.txt'),
-    `${[legend, ...sections].join('\n\n')}\n`,
-  );
 }

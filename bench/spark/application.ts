@@ -52,7 +52,7 @@ export class Application {
       { main, nodeArgs },
     );
     const ramDisk = await mkdtemp('/dev/shm/commitbridge-bench-');
-    return new Application(ramDisk, store, daemon, await startSpark(store.sparkConf, ramDisk, slots, jar));
+    return new Application(ramDisk, store, daemon, await startSpark(store, ramDisk, slots, jar));
   }
 
   /** Runs one job, and waits until the store has received all of its requests, including those of cleanup. */

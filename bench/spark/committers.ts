@@ -93,7 +93,7 @@ const committers: Readonly<Record<string, Committer>> = {
   ),
 };
 
-export const committerNames: readonly string[] = Object.keys(committers);
+const committerNames: readonly string[] = Object.keys(committers);
 
 /** Whether the committer is a FileOutputCommitter, whose renames take minutes. */
 export function isSlow(name: string): boolean {

@@ -58,7 +58,7 @@ function figuresOf(runs: readonly Run[]): Figures {
 
 export function tableOf(comparisons: readonly Comparison[], names: readonly string[]): string[][] {
   const isObserved = comparisons.some(({ contenders }) => Number.isFinite(contenders[ours]?.requests));
-  const pairs = isObserved ? (['window', 'requests'] as const) : [];
+  const pairs = isObserved ? (['window', 'requests', 'cpu'] as const) : [];
   const rows = comparisons.map(({ job, store, best_peer, ratio, contenders }) => {
     const wallOf = (name: string): readonly number[] => contenders[name]?.wall ?? [];
     const ratios = wallOf(best_peer).map((peer, round) => (wallOf(ours)[round] ?? NaN) / peer);
@@ -71,7 +71,7 @@ export function tableOf(comparisons: readonly Comparison[], names: readonly stri
     ];
   });
   const times = names.map((name) => `${name}, s`);
-  const titles = { window: 'window in s', requests: 'requests' };
+  const titles = { window: 'window in s', requests: 'requests', cpu: 'CPU s' };
   const paired = pairs.map((measure) => `${titles[measure]}, Commitbridge / best peer`);
   return [['job', 'store', 'Commitbridge ÷ best peer', ...times, ...paired], ...rows];
 }

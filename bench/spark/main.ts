@@ -84,7 +84,6 @@ function announce(): void {
 
 async function measure(): Promise<void> {
   const comparisons: Comparison[] = [];
-  const timelines: Record<string, readonly string[]> = {};
   for (const { profile, shape, writes } of planned) {
     const runs = new Map<string, Run[]>();
     for (const write of writes) {
@@ -97,13 +96,12 @@ async function measure(): Promise<void> {
       const title = `${shape.title}, ${profile}, ${name}`;
       const timeline = medianTimeline(runs.get(name) ?? []);
       say(['', title, ...timeline, ''].join('\n'));
-      if (name === ours && profile === profiles[0]) timelines[title] = timeline;
     }
     const missing_rows = planned.length - comparisons.length;
     if (chosen.json && missing_rows > 0)
-      printJson(tableOf(comparisons, names), { ...method, comparisons, timelines, missing_rows });
+      printJson(tableOf(comparisons, names), { ...method, comparisons, missing_rows });
   }
-  report(chosen.json, tableOf(comparisons, names), { ...method, comparisons, timelines });
+  report(chosen.json, tableOf(comparisons, names), { ...method, comparisons });
 }
 
 async function run({ shape: { job, existing }, name, committer }: Write, profile: string): Promise<Run> {

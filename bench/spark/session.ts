@@ -3,10 +3,11 @@ import { SparkRun, type SparkStep, type StepResult } from '../../test/support/sp
 import { benchSpark, installPeerJars } from '../lib/bench-spark.js';
 import { s3aSettings, type Committer } from './committers.js';
 import type { TimedStep } from './job.js';
+import type { Store } from './store.js';
 
 /** Starts a Spark application with all committers on its class path. */
 export async function startSpark(
-  storeConf: Readonly<Record<string, string>>,
+  { sparkConf, javaOptions = [] }: Pick<Store, 'sparkConf' | 'javaOptions'>,
   home: string,
   cores: number,
   jar = bundleJar,
@@ -23,10 +24,10 @@ export async function startSpark(
     master: `local[${cores}]`,
     // Drop the tests' JVM options, so that the JIT compiler works as in production.
     jvm: [],
-    driverOptions: ['-Xmx4g'],
+    driverOptions: ['-Xmx4g', ...javaOptions],
     jars: [jar, ...(await installPeerJars())],
     conf: {
-      ...storeConf,
+      ...sparkConf,
       ...Object.fromEntries(
         Object.entries(hadoop).map(([key, value]) => [`spark.hadoop.${key}`, value] as const),
       ),

@@ -20,6 +20,7 @@ const shapes: Readonly<Record<string, Shape>> = {
   sizable: { title: '16 files of 32 MiB', job: sampleJob(16, 32) },
   large,
   huge: { title: '2 files of 1 GiB', job: sampleJob(2, 1024), warmUp: large },
+  single: { title: 'one file of 1 GiB', job: sampleJob(1, 1024), warmUp: large },
   tiny: { title: 'one tiny file', job: sampleJob(1) },
   small: { title: '2 files of 1 MiB', job: sampleJob(2, 1) },
   overwrite: {

@@ -18,7 +18,10 @@ export class SimulatedStore implements Store {
   readonly sparkConf: Store['sparkConf'];
   readonly daemonConf: object;
 
-  private constructor(private readonly sink: Sink) {
+  private constructor(
+    private readonly sink: Sink,
+    readonly javaOptions: readonly string[],
+  ) {
     this.sparkConf = s3aConf(sink.access);
     const roots = [{ uri: `${this.uri}/`, store: 'main' }];
     this.daemonConf = { stores: { main: storeConfig(sink.access) }, roots };
@@ -27,7 +30,7 @@ export class SimulatedStore implements Store {
   static async start(): Promise<SimulatedStore> {
     const sink = await Sink.start();
     await sink.set({ trace: true });
-    return new SimulatedStore(sink);
+    return new SimulatedStore(sink, await sink.javaOptions());
   }
 
   async begin(profile: string): Promise<void> {

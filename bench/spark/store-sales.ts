@@ -4,7 +4,7 @@ import type { Job } from './job.js';
 const rowsPerDay = 1_600;
 const mibPerDay = 0.15;
 /** Each task writes whole days, as after `DISTRIBUTE BY`. A shuffle would cost every committer the same. */
-export const daysPerTask = 10;
+const daysPerTask = 10;
 const firstDateKey = 2_450_816;
 
 /** The number of distinct values in each integer column. */
@@ -44,7 +44,7 @@ export interface Sales {
 }
 
 /** Returns a query with the columns of `store_sales`, and with evenly distributed values that are the same in each run. */
-export function queryOf({ from, to, revision }: Sales): string {
+function queryOf({ from, to, revision }: Sales): string {
   const below = (limit: number, column: string): string =>
     `pmod(hash(id, ${revision}, '${column}'), ${limit})`;
   const columns = [

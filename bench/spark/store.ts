@@ -13,6 +13,7 @@ export interface Store {
   /** The tables are directly below this URI. */
   readonly uri: string;
   readonly sparkConf: Readonly<Record<string, string>>;
+  readonly javaOptions?: readonly string[];
   /** The `stores` and `roots` of a daemon. */
   readonly daemonConf: object;
   /** Called before each job, with the name of the profile that the job is measured on. */

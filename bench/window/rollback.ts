@@ -37,7 +37,7 @@ export async function timeRollback(
     const early = await Promise.race([ended, sleep(2)]);
     if (early !== undefined) throw new Error(`The commit ended before it published a file: ${early}`);
   }
-  const taken = `${sink.access.endpoint}/${bucket}/rollback/${nameOf(tasks - 1, filesPerTask - 1)}`;
+  const taken = `${sink.plainAccess.endpoint}/${bucket}/rollback/${nameOf(tasks - 1, filesPerTask - 1)}`;
   await fetch(taken, { method: 'PUT', body: 'foreign' });
   const result = await ended;
   const call = (performance.now() - started) / 1_000;

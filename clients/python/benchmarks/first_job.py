@@ -40,7 +40,7 @@ def with_commitbridge(table: pyarrow.Table, uri: str) -> None:
 def with_delta(table: pyarrow.Table, uri: str) -> None:
     from deltalake import write_deltalake
 
-    write_deltalake(uri, table, partition_by=["day"], storage_options={"allow_http": "true"})
+    write_deltalake(uri, table, partition_by=["day"])
 
 
 def with_pyarrow(table: pyarrow.Table, uri: str) -> None:

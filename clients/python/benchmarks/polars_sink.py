@@ -20,7 +20,6 @@ PARTITIONS = 5
 SOURCE_MEGABYTES = 40
 ROWS_PER_MEGABYTE = 1_000_000 // 8
 ROWS_PER_FILE = 4 * ROWS_PER_MEGABYTE
-STORE = {"allow_http": "true"}
 
 
 def with_commitbridge(frame: pl.LazyFrame, uri: str) -> None:
@@ -46,7 +45,7 @@ def with_job_open(frame: pl.LazyFrame, uri: str) -> None:
 
 def with_polars(frame: pl.LazyFrame, uri: str) -> None:
     target = pl.PartitionBy(uri, key="day", max_rows_per_file=ROWS_PER_FILE)
-    frame.sink_parquet(target, compression="uncompressed", storage_options=STORE)
+    frame.sink_parquet(target, compression="uncompressed")
 
 
 def with_delta(frame: pl.LazyFrame, uri: str) -> None:
@@ -57,7 +56,7 @@ def with_delta(frame: pl.LazyFrame, uri: str) -> None:
         "target_file_size": 8 * ROWS_PER_FILE,
         "writer_properties": WriterProperties(compression="UNCOMPRESSED"),
     }
-    frame.sink_delta(uri, storage_options=STORE, delta_write_options=options)
+    frame.sink_delta(uri, delta_write_options=options)
 
 
 WRITERS = {

@@ -12,10 +12,11 @@ export type Settings = Readonly<Record<string, string>>;
 /** Starts a daemon in this process, wired as `serve` wires it. */
 export async function startServed(
   env: Settings,
+  logger = silent,
 ): Promise<{ readonly address: string; stop(): Promise<void> }> {
   const loaded = loadConfig({ env: { COMMITBRIDGE_LISTEN: '127.0.0.1:0', ...env } });
-  const config = await resolveStagings(loaded.config, { buildApp, logger: silent, mustStart: true });
-  const deps = { config, logger: silent, metrics: unmeasured };
+  const config = await resolveStagings(loaded.config, { buildApp, logger, mustStart: true });
+  const deps = { config, logger, metrics: unmeasured };
   const app = await buildApp(deps);
   const server = await startServer({
     ...deps,

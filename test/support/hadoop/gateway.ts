@@ -160,7 +160,7 @@ function s3aConf(s3: S3Access): Record<string, string> {
     'fs.s3a.endpoint': s3.endpoint,
     'fs.s3a.endpoint.region': s3.region,
     'fs.s3a.path.style.access': 'true',
-    'fs.s3a.connection.ssl.enabled': 'false',
+    'fs.s3a.connection.ssl.enabled': String(s3.endpoint.startsWith('https:')),
     'fs.s3a.access.key': s3.accessKey,
     'fs.s3a.secret.key': s3.secretKey,
     'fs.s3a.aws.credentials.provider': 'org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider',

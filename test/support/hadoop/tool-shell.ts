@@ -45,8 +45,8 @@ export class ToolShell {
     this.results = createInterface(child.process.stdout!)[Symbol.asyncIterator]();
   }
 
-  static async start(gateway: Gateway): Promise<ToolShell> {
-    const args = ['-Xmx1g', ...gateway.clientOptions(), `${ownTools}.ToolShell`];
+  static async start(gateway: Gateway, javaOptions: readonly string[] = []): Promise<ToolShell> {
+    const args = ['-Xmx1g', ...javaOptions, ...gateway.clientOptions(), `${ownTools}.ToolShell`];
     return new ToolShell(gateway, await gateway.java(args, { stdin: 'pipe' }));
   }
 

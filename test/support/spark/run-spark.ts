@@ -261,7 +261,7 @@ export function s3aConf(s3: S3Access): Record<string, string> {
     'spark.hadoop.fs.s3a.endpoint': s3.endpoint,
     'spark.hadoop.fs.s3a.endpoint.region': s3.region,
     'spark.hadoop.fs.s3a.path.style.access': 'true',
-    'spark.hadoop.fs.s3a.connection.ssl.enabled': 'false',
+    'spark.hadoop.fs.s3a.connection.ssl.enabled': String(s3.endpoint.startsWith('https:')),
     'spark.hadoop.fs.s3a.access.key': s3.accessKey,
     'spark.hadoop.fs.s3a.secret.key': s3.secretKey,
     'spark.hadoop.fs.s3a.aws.credentials.provider': 'org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider',

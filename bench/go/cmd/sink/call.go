@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -160,6 +161,9 @@ func (c *call) part() func() {
 	}
 	if wanted != "" && wanted != base64.StdEncoding.EncodeToString(crc.Sum(nil)) {
 		return c.failing(http.StatusBadRequest, "BadDigest")
+	}
+	if rand.Float64() < c.settings.SlowDownShare {
+		return c.failing(http.StatusServiceUnavailable, "SlowDown")
 	}
 	number, _ := strconv.Atoi(c.query.Get("partNumber"))
 	u.mu.Lock()

@@ -26,7 +26,6 @@ func newCertificate(file string) (tls.Certificate, error) {
 		Subject:               pkix.Name{CommonName: "sink"},
 		NotBefore:             time.Now().Add(-time.Hour),
 		NotAfter:              time.Now().Add(24 * time.Hour),
-		IsCA:                  true,
 		BasicConstraintsValid: true,
 		DNSNames:              []string{storeHost},
 		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1)},

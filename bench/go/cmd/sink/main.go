@@ -1,20 +1,23 @@
 // Sink is a lightweight fake S3 server for benchmarks. It responds after a configurable latency and counts requests by
 // kind. It stores small objects but only the size of large ones. It checks neither signatures nor parts.
+// Its argument is the file to which it writes its certificate.
 package main
 
 import (
 	"crypto/tls"
-	"flag"
 	"fmt"
 	"log"
 	"net"
 	"net/http"
+	"os"
 	"time"
 )
 
 func main() {
-	certificate := flag.String("tls", "", "also serve HTTPS, and write the generated certificate to this file")
-	flag.Parse()
+	made, err := newCertificate(os.Args[1])
+	if err != nil {
+		log.Fatal(err)
+	}
 	s, b := newStore(), newBehaviour()
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
@@ -60,20 +63,10 @@ func main() {
 		answer()
 	})}
 	server.ConnState = network.track
-	listener := listen()
-	fmt.Printf("http://%s", listener.Addr())
-	if *certificate != "" {
-		made, err := newCertificate(*certificate)
-		if err != nil {
-			log.Fatal(err)
-		}
-		secure := listen()
-		fmt.Printf(" https://%s", secure.Addr())
-		config := network.tlsConfig(made, b)
-		go func() { log.Fatal(server.Serve(tls.NewListener(secure, config))) }()
-	}
-	fmt.Println()
-	log.Fatal(server.Serve(listener))
+	plain, secure := listen(), listen()
+	fmt.Printf("http://%s https://%s\n", plain.Addr(), secure.Addr())
+	go func() { log.Fatal(server.Serve(tls.NewListener(secure, network.tlsConfig(made, b)))) }()
+	log.Fatal(server.Serve(plain))
 }
 
 func listen() net.Listener {

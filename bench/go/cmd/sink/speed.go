@@ -20,6 +20,8 @@ type speed struct {
 	// StallShare is the share of the parts whose response comes StallMs late.
 	StallShare float64 `json:"stall_share"`
 	StallMs    float64 `json:"stall_ms"`
+	// SlowDownShare is the share of the parts that get 503 SlowDown, after their bytes have arrived.
+	SlowDownShare float64 `json:"slow_down_share"`
 }
 
 func (s *settings) completeTime(parts int) time.Duration {
