@@ -10,7 +10,7 @@ import { DestinationGates } from './records/destination-gates.js';
 import { JobDirectory } from './records/job-directory.js';
 import type { Job } from './records/job.js';
 import { DeferredEndChecks } from './records/deferred-end-checks.js';
-import { MemoryBudget } from './support/memory-budget.js';
+import { Semaphore } from './support/semaphore.js';
 import { PartBuffers } from './support/part-buffers.js';
 import { CommitThrottle } from './publication/commit-throttle.js';
 import { OwnTables } from '../core/queue/own-tables.js';
@@ -83,7 +83,7 @@ export class CommitterApp {
       background,
       throttle: new CommitThrottle(clock),
       partBuffers: new PartBuffers(),
-      partMemory: new MemoryBudget(2 * batchLimits.maxStreamedBytes),
+      partMemory: new Semaphore(2 * batchLimits.maxStreamedBytes),
       gates: new DestinationGates(({ root, token, destination }) =>
         Predecessors.find(this.context, { root, token, destination }).then((found) => found.predecessors),
       ),

@@ -1,4 +1,4 @@
-import { MemoryBudget } from '../app/support/memory-budget.js';
+import { Semaphore } from '../app/support/semaphore.js';
 import type { Upload } from './connection.js';
 
 export const defaultPartBytes = 8 * 1024 * 1024;
@@ -7,7 +7,7 @@ export const partsInFlight = 128;
 
 /** The memory for the parts of all files of a job or task attempt. */
 export class PartBuffers {
-  readonly #budget = new MemoryBudget(bytesInFlight);
+  readonly #budget = new Semaphore(bytesInFlight);
   readonly #spare: Buffer[] = [];
 
   /** The result may contain old bytes. */

@@ -1,18 +1,18 @@
 import {
+  type Document,
   type ErrorCode,
   isAlias,
-  isCollection,
-  isNode,
-  isPair,
   LineCounter,
   parseDocument,
+  visit,
   type YAMLError,
 } from 'yaml';
 import { backslashes } from './quotes.js';
 
 /** Far above any real configuration. They stop deep nesting, and aliases of aliases that multiply. */
-const limits = { depth: 32, values: 1_000_000 };
+const limits = { depth: 32, aliases: 10_000 };
 const tooDeep = `Lists and maps are nested more than ${limits.depth} levels deep. Check the brackets and the indentation.`;
+const cannotExpand = `The document cannot be expanded. Check that each << names a map, and that no anchor is repeated more than ${limits.aliases} times.`;
 const addQuotes = 'Put a value that has special characters in single quotes.';
 
 /** The parser's other messages may quote the source, and so a secret. */
@@ -53,17 +53,12 @@ export function parseYaml(text: string, report: (line: number, why: string) => v
     // Later errors are mostly consequences of the first.
     const [error] = document.errors;
     if (error !== undefined) throw new Invalid(error.pos[0], describe(error));
-    measure(document.contents, 0, new Map());
-    return { value: document.toJS({ maxAliasCount: -1 }), contents: document.contents, lineAt };
+    checkNodes(document);
+    return { value: document.toJS({ maxAliasCount: limits.aliases }), contents: document.contents, lineAt };
   } catch (error) {
     if (error instanceof Invalid) report(lineAt(error.offset), error.message);
-    else
-      report(
-        1,
-        error instanceof RangeError
-          ? tooDeep
-          : 'The document cannot be expanded. Check that each << names a map.',
-      );
+    else if (error instanceof RangeError) report(1, tooDeep);
+    else report(1, cannotExpand);
     return undefined;
   }
 }
@@ -83,36 +78,24 @@ function describe({ code, message }: YAMLError): string {
   );
 }
 
-type Size = typeof limits;
-
-/** Returns the size that a node has once its aliases are expanded, without expanding them. @throws Invalid */
-function measure(node: unknown, level: number, anchors: Map<string, Size>): Size {
-  const size = { depth: 0, values: 1 };
-  if (!isNode(node)) return size;
-  const offset = node.range?.[0] ?? 0;
-  if (level > limits.depth) throw new Invalid(offset, tooDeep);
-  if (isAlias(node)) {
-    const target = anchors.get(node.source);
-    if (target !== undefined) return target;
-    throw new Invalid(
-      offset,
-      `A value that begins with * is an alias, but no earlier value has that anchor. ${addQuotes}`,
-    );
-  }
-  // An alias inside its own anchor must not find an earlier anchor of that name.
-  if (node.anchor !== undefined) anchors.delete(node.anchor);
-  const items = isCollection(node) ? node.items : [];
-  for (const child of items.flatMap((item) => (isPair(item) ? [item.key, item.value] : [item]))) {
-    const { depth, values } = measure(child, level + 1, anchors);
-    size.depth = Math.max(size.depth, depth + 1);
-    size.values += values;
-  }
-  if (size.depth > limits.depth) throw new Invalid(offset, tooDeep);
-  if (size.values > limits.values)
-    throw new Invalid(
-      offset,
-      `Its aliases expand to more than ${limits.values} values. Use fewer aliases of aliases.`,
-    );
-  if (node.anchor !== undefined) anchors.set(node.anchor, size);
-  return size;
+/** @throws Invalid */
+function checkNodes(document: Document): void {
+  const anchors = new Map<string, unknown>();
+  visit(document, {
+    Node(_key, node, path) {
+      const offset = node.range?.[0] ?? 0;
+      if (path.filter((parent) => 'items' in parent).length > limits.depth)
+        throw new Invalid(offset, tooDeep);
+      if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      // The parser's own error would quote the value, and it accepts an alias inside its anchor.
+      if (
+        isAlias(node) &&
+        (!anchors.has(node.source) || path.some((parent) => parent === anchors.get(node.source)))
+      )
+        throw new Invalid(
+          offset,
+          `A value that begins with * is an alias, but no earlier value has that anchor. ${addQuotes}`,
+        );
+    },
+  });
 }

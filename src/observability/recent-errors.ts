@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { LogFields, Logger } from '../ports/logger.js';
 
 /** A recent warning or error. Identical occurrences are merged into one entry with a count. */
@@ -28,11 +29,8 @@ const maxText = 600;
  * page.
  */
 export class RecentErrors implements Logger {
-  /**
-   * Entries grouped by log message, and then by subject, cause and job. Both maps are ordered from oldest to
-   * newest.
-   */
-  readonly #errors = new Map<string, Map<string, RecentError>>();
+  /** Entries grouped by log message, and then by subject, cause and job. */
+  readonly #errors = new LRUCache<string, LRUCache<string, RecentError>>({ max: keptMessages });
 
   constructor(
     private readonly logger: Logger,
@@ -72,18 +70,11 @@ export class RecentErrors implements Logger {
     const job = typeof fields['job'] === 'string' ? { job: fields['job'].slice(0, maxText) } : {};
     const about = aboutOf(fields);
     const name = JSON.stringify([about, why, job]);
-    const alike = this.#errors.get(message) ?? new Map<string, RecentError>();
+    const alike = this.#errors.get(message) ?? new LRUCache<string, RecentError>({ max: keptPerMessage });
     const times = (alike.get(name)?.times ?? 0) + 1;
-    putLast(alike, name, { message, ...about, why, ...job, times, atMs: this.nowMs() }, keptPerMessage);
-    putLast(this.#errors, message, alike, keptMessages);
+    alike.set(name, { message, ...about, why, ...job, times, atMs: this.nowMs() });
+    this.#errors.set(message, alike);
   }
-}
-
-function putLast<T>(map: Map<string, T>, name: string, value: T, limit: number): void {
-  map.delete(name);
-  map.set(name, value);
-  const [oldest] = map.keys();
-  if (map.size > limit && oldest !== undefined) map.delete(oldest);
 }
 
 function aboutOf({ rpc, store, peer }: LogFields): Pick<RecentError, 'about'> {

@@ -1,4 +1,5 @@
 import { readdir } from 'node:fs/promises';
+import { LRUCache } from 'lru-cache';
 import { metadataDirectory, uploadsDirectory } from '../../core/layout/staging-layout.js';
 import { joinKey, parentKey } from '../../core/uri.js';
 import { compareUtf8 } from '../../core/text/utf8.js';
@@ -27,7 +28,7 @@ export class FileListings {
    * Paused directory walks by continuation token, so that a large directory is not read and sorted again for
    * each page.
    */
-  readonly #paused = new Map<string, { readonly walk: Walk; readonly next: string }>();
+  readonly #paused = new LRUCache<string, { readonly walk: Walk; readonly next: string }>({ max: maxPaused });
   /** The adapter's internal directories. A listing enters one only if its prefix names that directory. */
   readonly #skipped: ReadonlySet<string>;
   #pages = 0;
@@ -60,8 +61,6 @@ export class FileListings {
 
   #pause(walk: Walk, next: string, last: string): string {
     const continuation = encodeContinuation([last, String(this.#pages++)]);
-    const [oldest = ''] = this.#paused.keys();
-    if (this.#paused.size === maxPaused) this.#paused.delete(oldest);
     this.#paused.set(continuation, { walk, next });
     return continuation;
   }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { StoreUri } from '../../core/uri.js';
 import type { JobAttempt } from './job-attempt.js';
 import type { Job } from './job.js';
@@ -17,15 +18,14 @@ const maxJobs = 1_000;
 
 /** The gates of the jobs that were set up while another commit was in progress in their destination. */
 export class DestinationGates {
-  readonly #gates = new Map<string, readonly DestinationGate[]>();
-  readonly #searches = new Map<string, Promise<void>>();
+  readonly #gates = new LRUCache<string, readonly DestinationGate[]>({ max: maxJobs });
+  readonly #searches = new LRUCache<string, Promise<void>>({ max: maxJobs });
 
   constructor(private readonly find: (job: Job) => Promise<readonly DestinationGate[]>) {}
 
   /** Finds the gates of a job that another daemon may have set up. It costs one listing per job. */
   async search(job: Job): Promise<void> {
     if (this.#gates.has(job.name)) return;
-    if (this.#searches.size > maxJobs) this.#searches.clear();
     const search = this.#searches.get(job.name) ?? this.find(job).then((gates) => this.set(job, gates));
     this.#searches.set(job.name, search);
     await search.catch((error: unknown) => {
@@ -37,8 +37,6 @@ export class DestinationGates {
   set({ name }: JobAttempt, gates: readonly DestinationGate[]): void {
     this.#gates.delete(name);
     if (gates.length > 0) this.#gates.set(name, gates);
-    const [oldest = ''] = this.#gates.keys();
-    if (this.#gates.size > maxJobs) this.#gates.delete(oldest);
   }
 
   /** Usually empty. A job has at most one gate per staging root. */

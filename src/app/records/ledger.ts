@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { UploadIdentity } from '../../core/records/attempt-record.js';
 import { uploadName } from '../../core/uploads/abort-rule.js';
 import type { Clock, Random } from '../../ports/clock.js';
@@ -76,9 +77,9 @@ export type EndOfJob = (
  */
 export class Ledger {
   readonly #jobs = new Map<string, JobLedger>();
-  readonly #ended = new Set<string>();
+  readonly #ended = new LRUCache<string, true>({ max: maxEnded });
   /** When {@link writeHeartbeat} last wrote a heartbeat, by job name. */
-  readonly #heartbeats = new Map<string, number>();
+  readonly #heartbeats = new LRUCache<string, number>({ max: maxEnded });
   readonly #flushes = new Set<Promise<unknown>>();
   readonly #start: string;
   readonly #stop = new AbortController();
@@ -177,7 +178,6 @@ export class Ledger {
   async writeHeartbeat(job: Job): Promise<void> {
     const now = this.clock.nowMs();
     if (Math.abs(now - (this.#heartbeats.get(job.name) ?? -Infinity)) < heartbeatIntervalMs) return;
-    if (this.#heartbeats.size >= maxEnded) this.#heartbeats.clear();
     this.#heartbeats.set(job.name, now);
     try {
       await job.writeLedgerSegment(this.#start, this.#sequence++, []);
@@ -270,7 +270,7 @@ export class Ledger {
     try {
       const segments = [...ledger.segments];
       const state = await this.sweep(ledger.job, due, segments);
-      if (state === 'ended') this.#rememberEnd(ledger.job.name);
+      if (state === 'ended') this.#ended.set(ledger.job.name, true);
       // Uploads that went to the driver need no more tracking if the job is still undecided. Their segment
       // was written before the decision, so the daemon that ends the job will find it.
       const isSettled = ({ pendingsetDigest }: OpenUpload): boolean =>
@@ -283,10 +283,5 @@ export class Ledger {
     } finally {
       ledger.isSweeping = false;
     }
-  }
-
-  #rememberEnd(name: string): void {
-    if (this.#ended.size >= maxEnded) this.#ended.clear();
-    this.#ended.add(name);
   }
 }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { decodeDigested, type AttemptRecord, type PendingSet } from '../../core/records/attempt-record.js';
 import type { IndexedClaim } from '../../core/records/claim.js';
 import { unreadable } from '../../core/records/codec.js';
@@ -56,7 +57,7 @@ const maxClaimsHeld = 4;
 
 /** Reads each winner's pendingset from the task record or claim that the plan refers to. */
 export class WinnerReader {
-  readonly #claims = new Map<string, Promise<IndexedClaim | undefined>>();
+  readonly #claims = new LRUCache<string, Promise<IndexedClaim | undefined>>({ max: maxClaimsHeld });
 
   constructor(
     /** Any attempt of the job. */
@@ -87,11 +88,7 @@ export class WinnerReader {
 
   #claim(job: JobAttempt, hash: string): Promise<IndexedClaim | undefined> {
     const key = job.layout.claim(hash);
-    const held = this.#claims.get(key);
-    if (held !== undefined) return held;
-    const [oldest] = this.#claims.keys();
-    if (oldest !== undefined && this.#claims.size >= maxClaimsHeld) this.#claims.delete(oldest);
-    const read = job.fetchClaim(hash, this.call);
+    const read = this.#claims.get(key) ?? job.fetchClaim(hash, this.call);
     this.#claims.set(key, read);
     return read;
   }

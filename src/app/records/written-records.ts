@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { pendingSetDigest, type PendingSet, type UploadIdentity } from '../../core/records/attempt-record.js';
 import { sameEtag } from '../../core/records/etag.js';
 import { bytesOfFile, heldBytesOf, identityOf } from './files-of.js';
@@ -17,68 +18,48 @@ export interface WrittenSet {
  * are evicted first.
  */
 export class WrittenRecords {
-  readonly #sets: BoundedCache<WrittenSet>;
-  readonly #segments: BoundedCache<readonly UploadIdentity[]>;
+  readonly #sets: LRUCache<string, WrittenSet>;
+  readonly #segments: LRUCache<string, readonly UploadIdentity[]>;
 
   /** @param maxBytes the total budget. Pendingsets and segments get half each. */
   constructor(maxBytes: number) {
-    this.#sets = new BoundedCache(maxBytes / 2);
-    this.#segments = new BoundedCache(maxBytes / 2);
+    const maxSize = Math.max(1, Math.floor(maxBytes / 2));
+    this.#sets = new LRUCache({ maxSize });
+    this.#segments = new LRUCache({ maxSize });
   }
 
   add(job: JobAttempt, set: PendingSet, etag: string): void {
     if (etag === '') return;
     const name = stagedName(job.root, job.layout.record(set.attempt.task, set.attempt.number));
-    this.#sets.add(name, heldBytesOf(set), () => ({ set, digest: pendingSetDigest(set), etag }));
+    const size = heldBytesOf(set);
+    // The digest of a record that cannot be kept would be computed in vain.
+    if (size > this.#sets.maxSize) this.#sets.delete(name);
+    else this.#sets.set(name, { set, digest: pendingSetDigest(set), etag }, { size });
   }
 
   /**
    * Removes and returns a cached record. Returns `undefined` if it is not cached, or the listed ETag differs.
    */
   take(job: JobAttempt, { key, etag }: ListedRecord): WrittenSet | undefined {
-    const written = this.#sets.take(stagedName(job.root, key));
+    const written = take(this.#sets, stagedName(job.root, key));
     return sameEtag(written?.etag, etag) ? written : undefined;
   }
 
   /** Caches the uploads of a ledger segment or a record group. */
   addSegment(job: JobAttempt, key: string, uploads: readonly UploadIdentity[]): void {
     // The extra 1 accounts for the key, so that an empty segment is not free.
-    this.#segments.add(stagedName(job.root, key), (uploads.length + 1) * bytesOfFile, () =>
-      uploads.map(identityOf),
-    );
+    const size = (uploads.length + 1) * bytesOfFile;
+    this.#segments.set(stagedName(job.root, key), uploads.map(identityOf), { size });
   }
 
   /** Removes and returns a cached segment's uploads. Segments never change, so no ETag is needed. */
   takeUploads(job: JobAttempt, key: string): readonly UploadIdentity[] | undefined {
-    return this.#segments.take(stagedName(job.root, key));
+    return take(this.#segments, stagedName(job.root, key));
   }
 }
 
-/** A cache with a byte limit that evicts its oldest entries first. */
-class BoundedCache<T> {
-  /** The entries in insertion order, oldest first. */
-  readonly #held = new Map<string, { readonly value: T; readonly bytes: number }>();
-  #bytes = 0;
-
-  constructor(private readonly maxBytes: number) {}
-
-  /** Calls `make` only if the entry fits in the cache. */
-  add(name: string, bytes: number, make: () => T): void {
-    this.take(name);
-    if (bytes > this.maxBytes) return;
-    for (const oldest of this.#held.keys()) {
-      if (this.#bytes + bytes <= this.maxBytes) break;
-      this.take(oldest);
-    }
-    this.#held.set(name, { value: make(), bytes });
-    this.#bytes += bytes;
-  }
-
-  take(name: string): T | undefined {
-    const held = this.#held.get(name);
-    if (held === undefined) return undefined;
-    this.#held.delete(name);
-    this.#bytes -= held.bytes;
-    return held.value;
-  }
+function take<T extends object>(cache: LRUCache<string, T>, name: string): T | undefined {
+  const value = cache.get(name);
+  cache.delete(name);
+  return value;
 }

@@ -1,26 +1,26 @@
+import { Semaphore } from './semaphore.js';
+
 /**
  * A concurrency limit that nested loops can share. As in {@link mapLimit}, no new work starts after the first
  * error. Work must not wait for other work under the same limit, or it can deadlock.
  */
 export class Limit {
-  readonly #waiting: (() => void)[] = [];
+  readonly #slots: Semaphore;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(private free: number) {}
+  constructor(slots: number) {
+    this.#slots = new Semaphore(slots);
+  }
 
-  async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.free > 0) this.free--;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      if (this.#failure !== undefined) throw this.#failure.error;
-      return await work();
-    } catch (error) {
-      this.#failure ??= { error };
-      throw error;
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.free++;
-      else next();
-    }
+  run<T>(work: () => Promise<T>): Promise<T> {
+    return this.#slots.run(1, async () => {
+      try {
+        if (this.#failure !== undefined) throw this.#failure.error;
+        return await work();
+      } catch (error) {
+        this.#failure ??= { error };
+        throw error;
+      }
+    });
   }
 }

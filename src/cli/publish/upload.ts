@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { openFileShares } from '../../adapters/system/open-files.js';
 import { eachLimit } from '../../app/support/map-limit.js';
-import { MemoryBudget } from '../../app/support/memory-budget.js';
+import { Semaphore } from '../../app/support/semaphore.js';
 import type { OutputFiles } from '../../client/file-writer.js';
 import { bytesInFlight, defaultPartBytes, partsInFlight } from '../../client/part-buffers.js';
 import { CommandError } from '../exit-codes.js';
@@ -29,7 +29,7 @@ export async function uploadSource(
   listener: UploadListener,
 ): Promise<void> {
   const uploaded = new Inventory();
-  const memory = new MemoryBudget(bytesInFlight);
+  const memory = new Semaphore(bytesInFlight);
   const filesAtOnce = Math.min(partsInFlight, openFileShares().localFiles);
   await eachLimit(sourceFiles(source), filesAtOnce, async (file) => {
     const release = await memory.reserve(Math.min(file.size + overheadBytes, maxBytesPerFile));

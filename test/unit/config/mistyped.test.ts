@@ -205,13 +205,15 @@ it.each(['store: main, principals: *team', '<<: *root'])(
 );
 
 const multiplying = Array.from({ length: 12 }, (_, i) => `&a${i + 1} [${`*a${i},`.repeat(9)}]`).join(',');
+const merging = Array.from({ length: 12 }, (_, i) => `&m${i + 1} {<<: [${`*m${i},`.repeat(9)}]}`).join(',');
 
 it.each([
   ['50 nested lists', `${'['.repeat(50)}${']'.repeat(50)}`, 'nested more than 32 levels'],
   ['5,000 nested lists', `${'['.repeat(5_000)}${']'.repeat(5_000)}`, 'nested more than 32 levels'],
   ['5,000 nested block lists', `\n${'- '.repeat(5_000)}a\n`, 'nested more than 32 levels'],
   ['an alias inside its anchor', '&a {b: *a}', 'no earlier value has that anchor'],
-  ['aliases that multiply', `[&a0 x, ${multiplying}]`, 'expand to more than'],
+  ['aliases that multiply', `[&a0 x, ${multiplying}]`, 'repeated more than'],
+  ['merges that multiply', `[&m0 {a: 1}, ${merging}]`, 'repeated more than'],
   ['a merge of a number', '[{<<: 1}]', 'each << names a map'],
 ])('YAML with %s is refused with the reason', async (_name, roots, why) => {
   const refused = { code: 2, output: expect.stringContaining(why) as unknown };

@@ -9,30 +9,50 @@ export class UnreadableAuthorities extends ErrorWithParts {
 }
 
 /**
- * Trusts the public certificate authorities plus those in a PEM file. The file is read again when it changes.
+ * Parsing a bundle of all public authorities blocks the process for tens of milliseconds, so do it once per
+ * change.
  */
-export class Authorities {
-  private current: { readonly version: string; readonly context: SecureContext } | undefined;
+const contexts = new Map<string, { readonly version: string; readonly context: SecureContext | undefined }>();
 
-  constructor(private readonly path: string) {}
+/**
+ * Trusts the public certificate authorities plus those in the PEM files. A file that cannot be read is
+ * skipped, because the variables that name such files are often left over from other tools. Returns
+ * `undefined` for Node's default.
+ */
+export function contextOfBundles(bundles: readonly string[]): SecureContext | undefined {
+  const key = bundles.join('\0');
+  const version = versionOf(...bundles);
+  const cached = contexts.get(key);
+  if (cached?.version === version) return cached.context;
+  const own = certificatesIn(bundles);
+  // Node drops NODE_EXTRA_CA_CERTS from a context that has its own list.
+  // eslint-disable-next-line no-restricted-properties -- this must be the value that Node itself has read
+  const extra = certificatesIn([process.env['NODE_EXTRA_CA_CERTS'] ?? '']);
+  // Many tools truncate a file before they rewrite it, so keep using the previous certificates.
+  const context =
+    own.length === 0 ? cached?.context : createSecureContext({ ca: [...rootCertificates, ...extra, ...own] });
+  contexts.set(key, { version, context });
+  return context;
+}
 
-  context(): SecureContext {
-    try {
-      const version = versionOf(this.path);
-      if (version !== this.current?.version) {
-        const own = readFileSync(this.path, 'utf8');
-        if (!own.includes('-----BEGIN CERTIFICATE-----'))
-          throw new Error('the file contains no PEM certificate');
-        this.current = { version, context: createSecureContext({ ca: [...rootCertificates, own] }) };
-      }
-      return this.current.context;
-    } catch (cause) {
-      // Many tools truncate the file before they rewrite it, so keep using the previous certificates.
-      if (this.current !== undefined) return this.current.context;
-      const why = cause instanceof Error ? cause.message : String(cause);
-      throw new UnreadableAuthorities(msg`${storeKey('caFile')} can't be used: ${why}: path=${this.path}`, {
-        cause,
-      });
-    }
+/** Like {@link contextOfBundles}, for the file that a store's configuration names, which must be usable. */
+export function contextOfCaFile(path: string): SecureContext {
+  const context = contextOfBundles([path]);
+  if (context !== undefined) return context;
+  throw new UnreadableAuthorities(
+    msg`${storeKey('caFile')} can't be used: ${read(path).why ?? 'it was being written'}: path=${path}`,
+  );
+}
+
+function certificatesIn(paths: readonly string[]): string[] {
+  return paths.flatMap((path) => read(path).text ?? []);
+}
+
+function read(path: string): { readonly text?: string; readonly why?: string } {
+  try {
+    const text = readFileSync(path, 'utf8');
+    return text.includes('CERTIFICATE-----') ? { text } : { why: 'the file contains no PEM certificate' };
+  } catch (error) {
+    return { why: error instanceof Error ? error.message : String(error) };
   }
 }

@@ -1,8 +1,7 @@
 import { connect as connectTcp, isIP, type LookupFunction, type TcpNetConnectOpts } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import type { Clock } from '../../../ports/clock.js';
-import { Authorities } from './authorities.js';
-import { contextOfBundles } from './ca-bundles.js';
+import { contextOfBundles, contextOfCaFile } from './authorities.js';
 import { HostAddresses } from './host-addresses.js';
 import { NodeWatch, type Link } from './node-watch.js';
 import { ProxyTunnel, type Proxy } from './proxy-tunnel.js';
@@ -35,7 +34,6 @@ export class Sockets {
   /** The owner of a socket reports each of its requests here. */
   readonly watch: NodeWatch;
   private readonly target: URL;
-  private readonly authorities: Authorities | undefined;
   /** The addresses of the proxy if there is one, because the proxy then looks up the origin. */
   private readonly addresses: HostAddresses;
   private defaultContext: SecureContext | undefined;
@@ -50,7 +48,6 @@ export class Sockets {
     this.watch = new NodeWatch(this.addresses, clock, options.requestTimeoutMs ?? defaultRequestTimeoutMs);
     this.target = new URL(origin);
     this.isTls = this.target.protocol === 'https:';
-    this.authorities = options.caFile === undefined ? undefined : new Authorities(options.caFile);
   }
 
   /**
@@ -107,7 +104,8 @@ export class Sockets {
   }
 
   private secureContext(): SecureContext {
-    const own = this.authorities?.context() ?? contextOfBundles(this.options.caBundles ?? []);
+    const { caFile, caBundles = [] } = this.options;
+    const own = caFile === undefined ? contextOfBundles(caBundles) : contextOfCaFile(caFile);
     // Without a context, Node would create one for each connection.
     return own ?? (this.defaultContext ??= createSecureContext());
   }

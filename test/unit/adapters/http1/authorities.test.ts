@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Authorities } from '../../../../src/adapters/http/http1/authorities.js';
+import { contextOfCaFile } from '../../../../src/adapters/http/http1/authorities.js';
 
 it('the trusted CA certificates are reloaded when their file is rewritten, but kept if it is emptied or removed', () => {
   const dir = mkdtempSync(join(tmpdir(), 'commitbridge-ca-'));
@@ -10,14 +10,13 @@ it('the trusted CA certificates are reloaded when their file is rewritten, but k
     rmSync(dir, { recursive: true });
   });
   const path = join(dir, 'ca.pem');
-  const authorities = new Authorities(path);
-  expect(() => authorities.context()).toThrow("stores.NAME.caFile can't be used: ENOENT");
+  expect(() => contextOfCaFile(path)).toThrow("stores.NAME.caFile can't be used: ENOENT");
   copyFileSync('test/e2e/daemon/tls/ca.pem', path);
-  const first = authorities.context();
+  const first = contextOfCaFile(path);
   writeFileSync(path, '');
-  expect(authorities.context()).toBe(first);
+  expect(contextOfCaFile(path)).toBe(first);
   rmSync(path);
-  expect(authorities.context()).toBe(first);
+  expect(contextOfCaFile(path)).toBe(first);
   copyFileSync('test/e2e/daemon/tls/stranger.pem', path);
-  expect(authorities.context()).not.toBe(first);
+  expect(contextOfCaFile(path)).not.toBe(first);
 });
