@@ -10,7 +10,7 @@
   </parent>
   <artifactId>commitbridge-hadoop</artifactId>
   <name>Commitbridge for Hadoop and Spark, one jar</name>
-  <description>The shim with everything that it needs under a prefix of its own.</description>
+  <description>The four modules, with their libraries under a prefix of their own.</description>
 
   <properties>
     <shaded>io.commitbridge.shaded</shaded>
@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.commitbridge</groupId>
-      <artifactId>commitbridge-shim</artifactId>
+      <artifactId>commitbridge-plugin</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -214,4 +214,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources-of-all-modules</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <zip destfile="${project.build.directory}/${project.build.finalName}-sources.jar"
+                         modificationtime="${project.build.outputTimestamp}">
+                      <sort>
+                        <union>
+                          <fileset dir="../client/src/main/java"/>
+                          <fileset dir="../committer/src/main/java"/>
+                          <fileset dir="../spark/src/main/java"/>
+                          <fileset dir="../plugin/src/main/java"/>
+                          <fileset dir="../client/target/generated-sources/protobuf/java"/>
+                          <fileset dir="../client/target/generated-sources/protobuf/grpc-java"/>
+                        </union>
+                      </sort>
+                    </zip>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

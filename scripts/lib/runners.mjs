@@ -42,13 +42,17 @@ export function runScale() {
 
 /** @returns {Promise<Counts>} */
 export async function runJava() {
-  const modules = ['shim', 'bundle'].map((name) => join(root, 'java-shim', name));
+  const modules = ['tests', 'bundle'].map((name) => join(root, 'java-shim', name));
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
   const jvm = `-DargLine=${smallJvm.join(' ')}`;
   // The tests of retries mostly wait for real timers.
   const forks = '-DforkCount=2';
-  const exitCode = await passThrough('mvn', mavenArgs('verify', [timeout, jvm, forks]), options);
+  const exitCode = await passThrough(
+    'mvn',
+    mavenArgs('verify', [timeout, jvm, forks], 'tests,bundle'),
+    options,
+  );
   if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.
   return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);

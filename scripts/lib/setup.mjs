@@ -53,7 +53,8 @@ export async function buildDaemon() {
 /** Builds the jar if its sources have changed, and returns its path. */
 export async function buildBundle() {
   const stamp = join(dirname(bundleJar), 'built-from.sha256');
-  const hash = hashOf(['java-shim/pom.xml', 'java-shim/shim', 'java-shim/bundle', 'proto']);
+  const sources = ['pom.xml', 'client', 'committer', 'spark', 'plugin', 'bundle'];
+  const hash = hashOf([...sources.map((each) => `java-shim/${each}`), 'proto']);
   const current = existsSync(bundleJar) && existsSync(stamp) && readFileSync(stamp, 'utf8') === hash;
   if (!current) {
     await step('Building the jar for Spark (Maven)', () =>
@@ -68,12 +69,12 @@ export async function buildBundle() {
 }
 
 /**
- * Returns the Maven arguments that run `goal` on the modules that make up the jar.
+ * Returns the Maven arguments that run `goal` on some modules, and on those that they need.
  * @param {string} goal
  * @param {string[]} more
  */
-export function mavenArgs(goal, more = []) {
-  return ['-f', 'java-shim', '-B', '-q', '-ntp', '-Dstyle.color=never', ...more, goal, '-pl', 'shim,bundle'];
+export function mavenArgs(goal, more = [], modules = 'bundle') {
+  return ['-f', 'java-shim', '-B', '-q', '-ntp', '-Dstyle.color=never', ...more, goal, '-am', '-pl', modules];
 }
 
 function hashOf(paths) {

@@ -18,8 +18,7 @@ export async function makeMavenRepository(repository) {
   const files = {
     '.jar': `bundle/target/${artifact}-${version}.jar`,
     '.pom': 'bundle/target/flattened-pom.xml',
-    // The bundle has no sources of its own.
-    '-sources.jar': `shim/target/commitbridge-shim-${version}-sources.jar`,
+    '-sources.jar': `bundle/target/${artifact}-${version}-sources.jar`,
   };
   const contents = Object.entries(files).map(([suffix, file]) => [
     suffix,

@@ -71,7 +71,8 @@ function bundledPackages() {
 
 /** @returns {Component[]} the jar's runtime dependencies, including annotations that shading leaves out */
 function shadedLibraries() {
-  return JSON.parse(readFileSync(join(root, 'java-shim/shim/target/bom.json'), 'utf8')).components;
+  const { components } = JSON.parse(readFileSync(join(root, 'java-shim/bundle/target/bom.json'), 'utf8'));
+  return components.filter(({ group }) => group !== 'io.commitbridge');
 }
 
 /**

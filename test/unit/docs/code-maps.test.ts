@@ -21,11 +21,13 @@ function tableOf(page: string, heading: string): string[][][] {
   return rows.map((row) => row.split('|').slice(1, -1).map(namesIn));
 }
 
-const javaFiles = readdirSync('java-shim/shim/src', { recursive: true, encoding: 'utf8' });
+const javaFiles = ['client', 'committer', 'spark', 'plugin', 'tests'].flatMap((module) =>
+  readdirSync(`java-shim/${module}/src`, { recursive: true, encoding: 'utf8' }).map(
+    (file) => `java-shim/${module}/src/${file}`,
+  ),
+);
 const javaClasses = new Map(
-  javaFiles
-    .filter((file) => file.endsWith('.java'))
-    .map((file) => [basename(file, '.java'), join('java-shim/shim/src', file)]),
+  javaFiles.filter((file) => file.endsWith('.java')).map((file) => [basename(file, '.java'), file]),
 );
 
 describe('architecture.md', () => {

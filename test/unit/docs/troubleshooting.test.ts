@@ -10,7 +10,7 @@ const protocolReasons = Object.keys(ErrorReason)
   .map((name) => name.replace('ERROR_REASON_', ''))
   .filter((reason) => reason !== 'UNSPECIFIED');
 
-const exception = read('java-shim/shim/src/main/java/io/commitbridge/CommitbridgeException.java');
+const exception = read('java-shim/client/src/main/java/io/commitbridge/CommitbridgeException.java');
 const jarReasons = [...exception.matchAll(/public static final String \w+ = "(\w+)"/g)].map(
   ([, reason]) => reason,
 );

@@ -22,7 +22,7 @@ beforeEach(() => {
     'clients/rust/Cargo.lock':
       '[[package]]\nname = "commitbridge"\nversion = "1.1.0"\n\n[[package]]\nname = "md5"\nversion = "0.8.1"\n',
     'java-shim/pom.xml': pom('java', '1.1.0'),
-    'java-shim/shim/pom.xml': pom('java', '1.1.0'),
+    'java-shim/client/pom.xml': pom('java', '1.1.0'),
     'README.md': 'commitbridge-hadoop-1.1.0.jar runs on Spark 3.5.8',
     'docs/spark.md':
       '--packages io.commitbridge:commitbridge-hadoop:1.1.0,org.apache.hadoop:hadoop-aws:3.4.2',
@@ -49,7 +49,7 @@ it('versionsAgree reports outdated Commitbridge version numbers in files, and sp
     'clients/rust/Cargo.toml',
   ];
   others.push('clients/rust/Cargo.lock', 'java-shim/pom.xml');
-  others.push('java-shim/shim/pom.xml', 'README.md', 'docs/spark.md', 'docs/tasks/image.md');
+  others.push('java-shim/client/pom.xml', 'README.md', 'docs/spark.md', 'docs/tasks/image.md');
   others.push('docs/tasks/plugin.md', 'deploy/pod.yaml');
   const refused = others.map((file) => `${file}: 1.1.0`).join('\n');
   expect(() => {
@@ -60,7 +60,7 @@ it('versionsAgree reports outdated Commitbridge version numbers in files, and sp
   expect(readFileSync(join(root, 'docs/spark.md'), 'utf8')).toBe(
     '--packages io.commitbridge:commitbridge-hadoop:1.2.0,org.apache.hadoop:hadoop-aws:3.4.2',
   );
-  expect(readFileSync(join(root, 'java-shim/shim/pom.xml'), 'utf8')).toContain('<version>1.2.3</version>');
+  expect(readFileSync(join(root, 'java-shim/client/pom.xml'), 'utf8')).toContain('<version>1.2.3</version>');
 });
 
 it('versionsAgree rejects a file that must declare the version but does not', () => {
