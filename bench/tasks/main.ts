@@ -1,7 +1,6 @@
 // npm run bench:tasks: what one daemon spends on the tasks of a large cluster.
 import { mapLimit } from '../../src/app/support/map-limit.js';
 import { Daemon } from '../../test/support/daemon/daemon.js';
-import { buildRelease } from '../../test/support/daemon/releases.js';
 import { DaemonClient } from '../../test/support/memory-daemon/client.js';
 import { cpuProfile } from '../lib/cpu-profile.js';
 import { options } from '../lib/options.js';
@@ -21,7 +20,6 @@ interface Run {
 }
 
 interface Contender {
-  readonly main?: string;
   readonly writerMbS: number;
 }
 
@@ -35,8 +33,6 @@ const chosen = options({
   /** Parquet writes a row group from memory, at about the speed of a copy. */
   'writer-mb-s': 1_000,
   store: defaultProfile,
-  /** A commit, whose daemon then runs too. */
-  release: '',
   rounds: 3,
   'cpu-prof': '',
 });
@@ -46,11 +42,6 @@ const contenders = new Map<string, Contender>([
   ['commitbridge', { writerMbS: chosen['writer-mb-s'] }],
   ['commitbridge, one call per part', { writerMbS: 0 }],
 ]);
-if (chosen.release !== '')
-  contenders.set(`release ${chosen.release}`, {
-    writerMbS: chosen['writer-mb-s'],
-    main: await buildRelease(chosen.release),
-  });
 
 const sink = await Sink.start();
 try {
@@ -68,9 +59,9 @@ try {
   await sink.stop();
 }
 
-async function measure({ main, writerMbS }: Contender, token: string): Promise<Run> {
+async function measure({ writerMbS }: Contender, token: string): Promise<Run> {
   const nodeArgs = cpuProfile(chosen['cpu-prof']);
-  const daemon = await Daemon.start({ store: sink.access, bucket, main, nodeArgs });
+  const daemon = await Daemon.start({ store: sink.access, bucket, nodeArgs });
   const driver = new DaemonClient(daemon.endpoint);
   const executors = Array.from({ length: chosen.executors }, () => new DaemonClient(daemon.endpoint));
   try {
@@ -100,15 +91,7 @@ async function measure({ main, writerMbS }: Contender, token: string): Promise<R
 
 function tableOf(results: readonly (readonly [string, readonly Run[]])[]): string[][] {
   const of = (runs: readonly Run[], field: keyof Run): number => median(runs.map((run) => run[field]));
-  const lastCpuMs = of(results.at(-1)?.[1] ?? [], 'cpuMs');
-  const head = [
-    'CPU ms per task',
-    '÷ last row',
-    'output per core, GB/s',
-    'parts',
-    'calls',
-    'task record, bytes',
-  ];
+  const head = ['CPU ms per task', 'output per core, GB/s', 'parts', 'calls', 'task record, bytes'];
   return [
     ['daemon', ...head, 'peak MiB'],
     ...results.map(([name, runs]) => [
@@ -118,7 +101,6 @@ function tableOf(results: readonly (readonly [string, readonly Run[]])[]): strin
         runs.map(({ cpuMs }) => cpuMs),
         2,
       ),
-      (of(runs, 'cpuMs') / lastCpuMs).toFixed(2),
       (fileBytes / 1e6 / of(runs, 'cpuMs')).toFixed(0),
       ...(['parts', 'calls', 'recordBytes', 'peakMb'] as const).map((field) => of(runs, field).toFixed(0)),
     ]),

@@ -19,9 +19,8 @@ export interface Committed {
 }
 
 /** These numbers are the jar's. */
-const [sizesAhead, partsInFlight, signedBy030] = [16, 15, 8];
+const [sizesAhead, partsInFlight] = [16, 15];
 
-/** A daemon that ignores `parallel_parts` gets the calls of the jar of 0.3.0, which makes one call per part. */
 export async function runTask(client: DaemonClient, task: Task): Promise<Committed> {
   const { job, number, fileBytes, writerMbS } = task;
   const name = String(number).padStart(6, '0');
@@ -29,7 +28,6 @@ export async function runTask(client: DaemonClient, task: Task): Promise<Committ
   const uri = `${job.destination}/part-${name}-${randomBytes(18).toString('hex')}-c000.snappy.parquet`;
   const opening = { job, attempt, uri, partsToSign: 1, sendsChecksums: true, parallelParts: true };
   const { file, signedParts } = await client.openFile(opening);
-  const isParallel = file?.parallelParts === true;
   const sizes = new Map(signedParts.map((part) => [part.partNumber, Number(part.sizeBytes)]));
   const parts: wire.UploadedPart[] = [];
   let [calls, signed] = [2, 0];
@@ -44,7 +42,7 @@ export async function runTask(client: DaemonClient, task: Task): Promise<Committ
   };
   const signFullParts = async (): Promise<void> => {
     const full = parts.length - signed;
-    if (full > 0) await sign(signed + 1, isParallel ? full : signedBy030, full);
+    if (full > 0) await sign(signed + 1, full, full);
     signed += full;
   };
 
@@ -56,7 +54,7 @@ export async function runTask(client: DaemonClient, task: Task): Promise<Committ
     if (parts.length - signed >= partsInFlight) await signing;
     parts.push({ partNumber, sizeBytes, etag: `"${randomBytes(16).toString('hex')}"` });
     signing = signing.then(signFullParts);
-    if (!isParallel || writerMbS === 0) await signing;
+    if (writerMbS === 0) await signing;
     left -= sizeBytes;
   }
   await signing;

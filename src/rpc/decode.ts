@@ -3,7 +3,6 @@ import type { ReadExtent } from '../core/job/read-files.js';
 import type { ReadDirectoryRef } from '../core/job/named-reads.js';
 import type { AttemptRef } from '../app/requests/attempt-ref.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
-import type { UploadedFileRef } from '../app/requests/closed-file-ref.js';
 import type { FileRef } from '../app/requests/file-ref.js';
 import type { JobRef } from '../app/records/job-directory.js';
 import type { ReadAge } from '../core/job/stale-read.js';
@@ -84,13 +83,6 @@ export function closedFile(file: ClosedFile__Output): ClosedFileRef {
       sizeBytes: wholeNumber(sizeBytes),
     })),
   };
-}
-
-/** Decodes a closed file that must be a multipart upload, not an inline file. */
-export function uploadedFile(file: ClosedFile__Output | null): UploadedFileRef {
-  const closed = closedFile(required(file, 'file'));
-  if (closed.inline === undefined) return closed;
-  throw new CommitterError('INVALID_FIELD', 'file: an inline file can only be sent with CommitTask');
 }
 
 export function jobOptions(options: JobOptions__Output | null): JobOptions {

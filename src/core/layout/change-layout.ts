@@ -25,8 +25,8 @@ export function areaOf(directory: StoreUri): string {
 }
 
 /**
- * The prefix of the change records in an area and below it. No token begins with a dot, so older releases
- * ignore them.
+ * The prefix of the change records in an area and below it. No token begins with a dot, so no job's
+ * directory has this name.
  *
  *     .changes/in-<area>/<token>.<jobAttempt>.<plan>
  */

@@ -7,8 +7,7 @@ export interface DamageName extends QueueName {
 }
 
 /**
- * Damage records are in the commit queue, because every commit lists it anyway. No token begins with a dot,
- * so older releases ignore them.
+ * Damage records are in the commit queue, because every commit lists it anyway.
  *
  *     .queue/.left-<area>/<token>.<jobAttempt>
  */

@@ -6,8 +6,8 @@ import { joinKey, type StoreUri } from '../uri.js';
 import { notesDirectory, receiptsDirectory } from './staging-layout.js';
 
 /**
- * The records that tell a rerun about earlier jobs. No token begins with a dot, so older releases ignore
- * them.
+ * The records that tell a rerun about earlier jobs. No token begins with a dot, so no job's directory
+ * has their prefix.
  *
  *     .used-keys/<hash of destination and idempotency key>
  *     .repairs/in-<area>/<token>.<jobAttempt>.<commit>

@@ -4,7 +4,7 @@ import { joinKey } from '../uri.js';
 import { parseCaller, type Caller } from './caller.js';
 
 /**
- * The commit queue's objects in a staging root. No token begins with a dot, so older releases ignore them.
+ * The commit queue's objects in a staging root. No token begins with a dot, so no job has their prefix.
  *
  *     .queue/<token>/<jobAttempt>.intent.<mode>.<destination>.<area>.<caller>
  *     .queue/<token>/<jobAttempt>.closing.<caller>

@@ -42,8 +42,6 @@ export interface StageOptions {
   /** Additional Spark settings. */
   conf?: Record<string, string>;
   driverOptions?: string[];
-  /** The `main.js` of an earlier release that the daemon runs until its first restart. */
-  main?: string | undefined;
   startServer?: () => Promise<S3Server>;
 }
 
@@ -65,7 +63,6 @@ export class Stage {
       binding = outputCommitters,
       conf,
       driverOptions = [],
-      main,
       startServer = startS3Proxy,
     } = options;
     const undo: (() => Promise<void>)[] = [];
@@ -78,7 +75,7 @@ export class Stage {
       await reader.createBucket();
       const { region, accessKey, secretKey } = server;
       const access = { endpoint: observer.endpoint, region, accessKey, secretKey };
-      const daemon = await Daemon.startOnRoots({ store: access, root, main });
+      const daemon = await Daemon.startOnRoots({ store: access, root });
       undo.push(() => daemon.stop());
       const spark = await SparkRun.start({
         steps: [],

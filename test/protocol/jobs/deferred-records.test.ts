@@ -81,7 +81,7 @@ it('NeedsTaskCommit writes nothing if a segment already lists the uploads', asyn
   release();
 });
 
-it('CommitTask waits for the record of an older client, even if a segment lists its uploads', async () => {
+it('CommitTask waits for the record of a client that does not allow deferring it, even if a segment lists its uploads', async () => {
   const attempt = await written(0);
   await announced(1);
   await announce(attempt, false);

@@ -95,7 +95,7 @@ describe('an AWS profile', () => {
   it.each([
     ['keys in lower case', 'aws_access_key_id=NEW\naws_secret_access_key=s'],
     ['a credential_process', `credential_process=echo '${printed}'`],
-  ])('with %s ignores old keys in capitals, as 0.3.0 does', async (_name, lines) => {
+  ])('with %s ignores old keys in capitals', async (_name, lines) => {
     await writeFile(join(home, 'config'), ['[default]', ...oldKeys, ''].join('\n'));
     const { seen } = await withProfile(lines);
     expect(seen[0]?.headers.authorization).toContain('Credential=NEW/');

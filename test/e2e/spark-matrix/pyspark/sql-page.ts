@@ -10,7 +10,7 @@ export function blocksOfSqlPage(language: string): string[] {
     .map(([, , text = '']) => text);
 }
 
-/** The dbt model that the manuals of 0.2.0 and 0.3.0 advised, which must keep working. */
+/** A dbt model that appends with a key. */
 export const keyedModel = `{{ config(materialized='incremental', incremental_strategy='append', file_format='parquet') }}
 
 select /*+ COMMITBRIDGE_KEY('{{ var("day") }}') */ * from {{ ref('raw_orders') }}
