@@ -22,9 +22,14 @@ export function resultFile(name: string): string {
 
 /** Returns the path and the up-to-date text of each file that shows stored results. */
 export function currentFiles(): (readonly [path: string, text: string])[] {
-  const sections = Object.entries(entries).map(([name, entry]) => section(entry, recordingOf(name)));
+  const sections = (isInternal: boolean): string =>
+    Object.entries(entries)
+      .filter(([, entry]) => (entry.isInternal === true) === isInternal)
+      .map(([name, entry]) => section(entry, recordingOf(name)))
+      .join('\n');
   return [
-    filled('docs/reference/performance.md', sections.join('\n')),
+    filled('docs/reference/performance.md', sections(false)),
+    filled('docs/internals/benchmarks.md', sections(true)),
     filled('README.md', sparkSummary(recordingOf('spark').result)),
   ];
 }

@@ -4,17 +4,9 @@ const introduction = `# Guarantees
 
 <!-- Generated from src/core/guarantees.ts by \`npm run gen\`. -->
 
-\`commitbridge check\` ends each root that passes with one line per guarantee. The line says \`holds\`, \`weaker\` with the cause, or
-\`unknown\` with what \`check\` could not test:
-
-\`\`\`text
-ok      roots[0] gs://lake/: G5: holds   Spark sees a whole job or none of it
-ok      roots[0] gs://lake/: G6: weaker  Conflicting commits run one after the other (presign: false)
-ok      roots[0] gs://lake/: G8: unknown A rerun with an idempotency key publishes once (not tested: lifecycle rules)
-\`\`\`
-
-These lines always have the status \`ok\`, and never change the exit code. With \`--json\`, the causes are in the lists \`weakenedBy\` and
-\`notTested\`. \`check\` cannot test the assumptions.
+\`commitbridge check\` ends each root that passes with one line per guarantee. The line says \`holds\`, \`weaker\` with
+[the cause](#what-weakens-a-guarantee), or \`unknown\` with what \`check\` could not test. These lines never change the exit code. With
+\`--json\`, the causes are in the lists \`weakenedBy\` and \`notTested\`. \`check\` cannot test the assumptions.
 
 All guarantees assume the following:
 
@@ -34,16 +26,12 @@ if two writers use the same file name. Spark SQL gives each file a new name. In 
   return `${[introduction, ...guarantees.map(sectionOf), '## What weakens a guarantee', stores, table].join('\n\n')}\n`;
 }
 
-function sectionOf({ id, title, promise, assumptions, weakenedBy }: Guarantee): string {
-  const causes = weakenedBy.map((name) => shown(weaknesses[name].cause)).join(', ');
+function sectionOf({ id, title, promise, assumptions }: Guarantee): string {
   return [
     `## ${id}. ${title}`,
     promise,
     'This assumes the following:',
     assumptions.map((text) => `- ${text}`).join('\n'),
-    causes === ''
-      ? 'No store or setting weakens it.'
-      : `[Weakened by](#what-weakens-a-guarantee): ${causes}.`,
   ].join('\n\n');
 }
 
