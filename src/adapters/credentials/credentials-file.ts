@@ -14,7 +14,7 @@ export const CREDENTIALS_FILE_SETTING = storeKey('credentials.file');
 export class MalformedCredentials extends ErrorWithParts {}
 
 /**
- * Reads and parses a credentials file in any text encoding.
+ * Reads and parses a credentials file.
  *
  * @param setting the configuration key or environment variable that names the file.
  * @throws StoreError that names the file, the setting and the cause.
