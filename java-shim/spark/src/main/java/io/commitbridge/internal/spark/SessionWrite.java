@@ -101,15 +101,17 @@ final class SessionWrite implements Rerun {
       }
       return null;
     }
-    String obstacle = !defersDeletions ? KeepNewFiles.NEEDS_PROTOCOL : null;
-    if (replaces && obstacle != null) {
-      if (keeps) {
-        throw KeepNewFiles.refusal(destination, obstacle);
-      }
-      OverwriteCheck.skip(statement.execution(), destination, conf, obstacle);
+    if (!replaces) {
+      return null;
     }
-    return replaces && obstacle == null
-        ? OverwriteCheck.start(session, statement.execution(), destination, conf) : null;
+    if (defersDeletions) {
+      return OverwriteCheck.start(session, statement.execution(), destination, conf);
+    }
+    if (keeps) {
+      throw KeepNewFiles.refusal(destination, KeepNewFiles.NEEDS_PROTOCOL);
+    }
+    OverwriteCheck.skip(statement.execution(), destination, conf, KeepNewFiles.NEEDS_PROTOCOL);
+    return null;
   }
 
   @Override
