@@ -236,12 +236,12 @@
                          modificationtime="${project.build.outputTimestamp}">
                       <sort>
                         <union>
-                          <fileset dir="../client/src/main/java"/>
-                          <fileset dir="../committer/src/main/java"/>
-                          <fileset dir="../spark/src/main/java"/>
-                          <fileset dir="../plugin/src/main/java"/>
-                          <fileset dir="../client/target/generated-sources/protobuf/java"/>
-                          <fileset dir="../client/target/generated-sources/protobuf/grpc-java"/>
+                          <fileset dir="${project.basedir}/../client/src/main/java"/>
+                          <fileset dir="${project.basedir}/../committer/src/main/java"/>
+                          <fileset dir="${project.basedir}/../spark/src/main/java"/>
+                          <fileset dir="${project.basedir}/../plugin/src/main/java"/>
+                          <fileset dir="${project.basedir}/../client/target/generated-sources/protobuf/java"/>
+                          <fileset dir="${project.basedir}/../client/target/generated-sources/protobuf/grpc-java"/>
                         </union>
                       </sort>
                     </zip>

@@ -119,7 +119,7 @@
                   <arg value="-n"/>
                 </exec>
                 <concat destfile="${project.build.testOutputDirectory}/hosts">
-                  <fileset file="src/test/resources/hosts"/>
+                  <fileset file="${project.basedir}/src/test/resources/hosts"/>
                   <footer>127.0.0.1 ${host}&#10;</footer>
                 </concat>
               </target>
