@@ -68,6 +68,11 @@ const libraries: [prefix: string, artifact: string][] = [
   ['io/grpc/util/', 'io.grpc/grpc-util'],
   ['io/grpc/', 'io.grpc/grpc-api'],
   ['io/perfmark/', 'io.perfmark/perfmark-api'],
+  ['org/apache/hc/client5/', 'org.apache.httpcomponents.client5/httpclient5'],
+  ['org/apache/hc/core5/http2/', 'org.apache.httpcomponents.core5/httpcore5-h2'],
+  ['org/apache/hc/core5/', 'org.apache.httpcomponents.core5/httpcore5'],
+  ['org/slf4j/impl/', 'org.slf4j/slf4j-nop'],
+  ['org/slf4j/', 'org.slf4j/slf4j-api'],
 ];
 
 it('the SBOMs name the library of every shaded class', () => {
