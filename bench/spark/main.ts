@@ -30,7 +30,7 @@ const { rounds, slots } = chosen;
 const isSimulated = chosen.bucket === '';
 const peers = chosen.peers.split(',').filter((name) => name !== '');
 const contenders = [ours, ...(chosen.release === '' ? [] : [release]), ...peers];
-const names = [...contenders, ramDisk];
+const names = chosen.release === '' ? [...contenders, ramDisk] : contenders;
 const profiles = isSimulated ? chosen.store.split(',') : [chosen.bucket];
 const shapes = chosen.shapes.split(',').map(shapeOf);
 const warmUps = warmUpsOf(shapes, contenders);

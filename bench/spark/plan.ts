@@ -35,6 +35,8 @@ export function planOf(shape: Shape, names: readonly string[], rounds: number): 
     const first = round % due.length;
     return [...due.slice(first), ...due.slice(0, first)];
   });
+  // Writes to the RAM disk would disturb the compiled code of only one of the two applications.
+  if (names.includes(release)) return inRounds.flat();
   // No ratio depends on the RAM disk, so it runs once, when the JVM is warmest.
   return [...inRounds.flat(), ...writesOf(shape, [ramDisk])];
 }
