@@ -21,7 +21,7 @@ const table = {
   atomicPut: { dependsOn: 'server', neededBy: 'setup' },
   currentListing: { dependsOn: 'server', neededBy: 'setup' },
   equalParts: { dependsOn: 'server', neededBy: 'upload', assumed: true, restricts: true },
-  // Our clients send a checksum anyway. Assuming that an MD5 is required would turn away those that send none.
+  // Our clients send a checksum anyway. Requiring an MD5 would turn away those that send none.
   partsNeedMd5: { dependsOn: 'bucket', neededBy: 'upload', assumed: false, restricts: true },
   verifiesPartCrc32: { dependsOn: 'server', neededBy: 'upload', assumed: false },
   conditionalOverwrite: { dependsOn: 'server', neededBy: 'commit', assumed: false },

@@ -7,7 +7,7 @@ interface VersionRule {
 }
 
 /**
- * Returns what to tell the owner of a staging root in a versioned bucket, or `undefined` if its rules suffice.
+ * Returns the advice for a staging root in a versioned bucket, or `undefined` if its rules suffice.
  *
  * @param rules `undefined` if they cannot be read.
  */

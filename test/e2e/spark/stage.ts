@@ -59,12 +59,7 @@ export class Stage {
   ) {}
 
   static async start(options: StageOptions = {}): Promise<Stage> {
-    const {
-      binding = outputCommitters,
-      conf,
-      driverOptions = [],
-      startServer = startS3Proxy,
-    } = options;
+    const { binding = outputCommitters, conf, driverOptions = [], startServer = startS3Proxy } = options;
     const undo: (() => Promise<void>)[] = [];
     try {
       const server = await startServer();

@@ -8,7 +8,6 @@ import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.SignedPart;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
