@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { LimitedStore } from '../../../src/adapters/decorators/limited-store.js';
 import { OssObjectStore } from '../../../src/adapters/oss/oss-object-store.js';
 import { S3ObjectStore } from '../../../src/adapters/s3/s3-object-store.js';
 import { S3Signer } from '../../../src/adapters/s3/s3-signer.js';
@@ -21,7 +22,7 @@ const adapters: readonly (readonly [string, (endpoint: string) => ObjectStore])[
   [
     's3',
     (endpoint) => {
-      const options = { region: 'eu-west-1', endpoint, pathStyle: true, maxSockets: 1, credentials: s3Keys };
+      const options = { region: 'eu-west-1', endpoint, pathStyle: true, maxSockets: 2, credentials: s3Keys };
       return new S3ObjectStore(options, new SystemClock());
     },
   ],
@@ -30,21 +31,22 @@ const adapters: readonly (readonly [string, (endpoint: string) => ObjectStore])[
     (endpoint) => {
       const credentials = { kind: 'static', accessKeyId: 'id', accessKeySecret: 'secret' } as const;
       const options = { region: 'cn-hangzhou', endpoint, addressing: 'path', credentials } as const;
-      return new OssObjectStore({ ...options, maxSockets: 1 }, new SystemClock());
+      return new OssObjectStore({ ...options, maxSockets: 2 }, new SystemClock());
     },
   ],
 ];
 
 it.each(adapters)('on %s, a small request is not queued behind a part upload', async (_, make) => {
   const { endpoint, seen, stop } = await startScriptedServer(['hang', { status: 204 }]);
-  const store = make(endpoint);
+  // As in the daemon, the sockets suffice for both limits together.
+  const store = new LimitedStore(make(endpoint), { requests: 1, transfers: 1 });
   stops.push(() => store.close(), stop);
-  const part = store.uploadPart(upload, 1, Buffer.from('x'));
-  const ended = expect(part).rejects.toMatchObject({ kind: 'cancelled' });
+  const parts = [1, 2].map((number) => store.uploadPart(upload, number, Buffer.from('x')));
+  const ended = Promise.allSettled(parts);
   await expect.poll(() => seen.length).toBe(1);
   await expect(store.abort(upload)).resolves.toBe('aborted');
   await store.close();
-  await ended;
+  expect(await ended).toMatchObject([{ reason: { kind: 'cancelled' } }, { status: 'rejected' }]);
 });
 
 describe('a PUT that the server rejects with ExistingObjectIsDirectory', () => {
