@@ -1,4 +1,4 @@
-# docker build -f deploy/Dockerfile -t commitbridge:0.4.0 .
+# docker build -f deploy/Dockerfile -t commitbridge:0.5.0 .
 FROM node:24-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./

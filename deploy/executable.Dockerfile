@@ -1,4 +1,4 @@
-# Run `npm run release` first, then: docker build -t commitbridge:0.4.0 release
+# Run `npm run release` first, then: docker build -t commitbridge:0.5.0 release
 FROM debian:bookworm-slim
 ARG TARGETARCH
 COPY --chmod=0755 commitbridge-*-linux-${TARGETARCH} /usr/local/bin/commitbridge

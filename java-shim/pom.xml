@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.commitbridge</groupId>
   <artifactId>commitbridge-java</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Commitbridge for Hadoop and Spark</name>
   <description>Output committers that delegate every lifecycle call to a Commitbridge daemon.</description>

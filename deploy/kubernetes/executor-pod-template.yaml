@@ -10,7 +10,7 @@ spec:
   terminationGracePeriodSeconds: 90
   initContainers:
     - name: commitbridge
-      image: commitbridge:0.4.0 # Name the image that you have built.
+      image: commitbridge:0.5.0 # Name the image that you have built.
       restartPolicy: Always
       args: [serve, --config, /etc/commitbridge/config.yaml, --listen, '127.0.0.1:7420']
       env:

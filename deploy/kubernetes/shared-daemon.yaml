@@ -52,7 +52,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: commitbridge }
       containers:
         - name: commitbridge
-          image: commitbridge:0.4.0 # Name the image that you have built.
+          image: commitbridge:0.5.0 # Name the image that you have built.
           args: [serve, --config, /etc/commitbridge/config/config.yaml]
           envFrom:
             - secretRef: { name: commitbridge-store, optional: true }

@@ -26,7 +26,7 @@ spec:
           seccompProfile: { type: RuntimeDefault }
         initContainers: &sidecar
           - name: commitbridge
-            image: commitbridge:0.4.0 # Name the image that you have built.
+            image: commitbridge:0.5.0 # Name the image that you have built.
             restartPolicy: Always
             args: [serve, 's3://my-bucket/', --listen, '127.0.0.1:7420', --drain-notice, 0s]
             # This admits every container of the pod. With hostNetwork, require tokens instead.

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.commitbridge</groupId>
     <artifactId>commitbridge-java</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>commitbridge-it</artifactId>
   <name>Commitbridge: jobs on real engines</name>

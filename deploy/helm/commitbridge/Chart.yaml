@@ -1,4 +1,4 @@
 apiVersion: v2
 name: commitbridge
 description: Shared Commitbridge daemons behind a Service, with TLS and bearer tokens
-version: 0.4.0
+version: 0.5.0
