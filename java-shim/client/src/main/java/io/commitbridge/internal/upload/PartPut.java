@@ -149,8 +149,10 @@ final class PartPut {
       // The client throws either kind if the request is cancelled.
       requireNotStopped();
       EndpointDetails node = context.getEndpointDetails();
-      if (timer.hasFired() || node != null && e instanceof SocketTimeoutException) {
+      if (node != null) {
         StoreAddresses.failed(node.getRemoteAddress());
+      }
+      if (timer.hasFired() || node != null && e instanceof SocketTimeoutException) {
         return new Answer(-1, null, STALLED, "the upload timed out, because it made no progress"
             + " for " + timeoutMs / 1000 + " s");
       }

@@ -96,8 +96,9 @@ final class PartUploader {
         firstFailureMs = Retry.nowMs();
         excusedMs = 0;
         while (!answer.isStored()) {
-          pause(delayAfter(answer));
-          isInWindow = !window.leaveIfCrowded();
+          long delayMs = delayAfter(answer);
+          isInWindow = window.keepsPlaceAfter(answer);
+          pause(delayMs);
           enterWindow();
           signed = answer.isSignatureRefused()
               ? session.signAgain(number, buffer, signed) : session.part(number, buffer);
@@ -114,6 +115,7 @@ final class PartUploader {
 
     private void enterWindow() throws IOException {
       long startMs = Retry.nowMs();
+      long storedBefore = window.storedParts();
       try {
         isInWindow = isInWindow || window.enter(() -> stopped.getCount() == 0);
       } catch (InterruptedException e) {
@@ -122,7 +124,8 @@ final class PartUploader {
       if (!isInWindow) {
         throw PartPut.stopped();
       }
-      excusedMs += Retry.nowMs() - startMs;
+      // If no part was stored during the wait, the store is not busy but down.
+      excusedMs += window.storedParts() > storedBefore ? Retry.nowMs() - startMs : 0;
     }
 
     private PartPut.Answer send(SignedPart part, boolean asksFirst) throws IOException {
@@ -154,6 +157,7 @@ final class PartUploader {
       long triedMs = Retry.nowMs() - firstFailureMs;
       long leftMs = settings.uploadRetryTimeoutMs + excusedMs - triedMs;
       if (leftMs <= 0) {
+        window.open();
         throw failed(number, answer.text + "; tried " + failures + " times in " + triedMs / 1000
             + " s", ". Check that this host can reach the store. If the store recovers slowly,"
             + " raise " + ConfKeys.UPLOAD_RETRY_TIMEOUT + ". If only the daemon can reach it, set "

@@ -18,6 +18,7 @@ final class SendWindow {
   private final Deque<Thread> waiting = new ArrayDeque<>();
   private double size = Double.POSITIVE_INFINITY;
   private int sending;
+  private long storedParts;
 
   /** Waits for a place. Returns false, and takes none, as soon as the part is no longer wanted. */
   synchronized boolean enter(BooleanSupplier isStopped) throws InterruptedException {
@@ -43,15 +44,27 @@ final class SendWindow {
   }
 
   /**
-   * Leaves only if the window has become too small. A part that keeps its place through its retries
-   * fails as soon as it would alone, if the store is down.
+   * Gives up the place of a part that has failed, so that its pause delays no other part. A stalled
+   * part stays if there is room, because a slow link needs its retry more than another first try.
+   *
+   * @return whether the part still has its place
    */
-  synchronized boolean leaveIfCrowded() {
-    boolean isCrowded = sending > size;
-    if (isCrowded) {
+  synchronized boolean keepsPlaceAfter(PartPut.Answer failure) {
+    boolean keeps = failure.isStalled() && sending <= size;
+    if (!keeps) {
       leave();
     }
-    return isCrowded;
+    return keeps;
+  }
+
+  /** Admits all parts that wait. In an outage, they would otherwise fail two at a time. */
+  synchronized void open() {
+    size = Double.POSITIVE_INFINITY;
+    notifyAll();
+  }
+
+  synchronized long storedParts() {
+    return storedParts;
   }
 
   /** Adapts the window to the result of one try. A slow success shows no spare capacity. */
@@ -60,8 +73,9 @@ final class SendWindow {
       size = Math.max(SMALLEST, Math.min(size, sending) / 2);
     } else if (answer.isThrottled()) {
       size = Math.max(SMALLEST, Math.min(size, 2 * sending + SMALLEST) - 1);
-    } else if (answer.isStored() && wasQuick) {
-      size += 0.5;
+    } else if (answer.isStored()) {
+      storedParts++;
+      size += wasQuick ? 0.5 : 0;
       notifyAll();
     }
   }

@@ -18,7 +18,7 @@ import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 
 /**
  * Tries the addresses that have failed last. Each new connection would otherwise wait for its
- * timeout at a node that is down, and each retry would return to a node that has stalled.
+ * timeout at a node that is down, and each retry would return to the node that failed it.
  */
 final class StoreAddresses {
   private static final Cache<InetAddress, Long> FAILED_AT = CacheBuilder.newBuilder()

@@ -1,26 +1,36 @@
 package io.commitbridge.internal.upload;
 
 import io.commitbridge.internal.settings.Settings;
+import java.io.IOException;
+import java.net.Socket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.apache.hc.client5.http.HttpRoute;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.TlsConfig;
+import org.apache.hc.client5.http.impl.DefaultClientConnectionReuseStrategy;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.io.HttpClientConnectionManager;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.routing.HttpRoutePlanner;
 import org.apache.hc.client5.http.routing.RoutingSupport;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.client5.http.ssl.HttpsSupport;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.reactor.ssl.SSLBufferMode;
 import org.apache.hc.core5.ssl.SSLContexts;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
@@ -37,15 +47,15 @@ final class StoreClients {
 
   /** A client uses the JVM's trust store and proxy settings, and repeats no request. */
   static CloseableHttpClient of(Settings settings) {
-    SSLContext tls = SSLContexts.createSystemDefault();
     return CLIENTS.computeIfAbsent(
-        Arrays.asList(tls, settings.uploadConnectTimeoutMs, settings.uploadReadTimeoutMs),
-        any -> create(tls, settings));
+        Arrays.asList(settings.uploadConnectTimeoutMs, settings.uploadReadTimeoutMs),
+        any -> create(settings));
   }
 
-  private static CloseableHttpClient create(SSLContext tls, Settings settings) {
+  private static CloseableHttpClient create(Settings settings) {
     HttpRoutePlanner ofJvm = new SystemDefaultRoutePlanner(null);
-    return HttpClients.custom().setConnectionManager(pool(tls, settings))
+    return HttpClients.custom().setConnectionManager(pool(settings))
+        .setConnectionReuseStrategy(StoreClients::keepsConnection)
         .setRoutePlanner((store, context) -> {
           HttpHost proxy = (HttpHost) context.getAttribute(PROXY);
           boolean isSecure = store.getSchemeName().equals("https");
@@ -58,9 +68,31 @@ final class StoreClients {
         .setDefaultCookieSpecRegistry(name -> null).build();
   }
 
-  private static HttpClientConnectionManager pool(SSLContext tls, Settings settings) {
-    TlsSocketStrategy secure =
-        new DefaultClientTlsStrategy(tls, HostnameVerificationPolicy.BUILTIN, null);
+  /** A node that answers with a 5xx may have lost its backend, so the retry goes to another. */
+  private static boolean keepsConnection(
+      HttpRequest request, HttpResponse response, HttpContext context) {
+    if (response.getCode() < HttpStatus.SC_SERVER_ERROR) {
+      return DefaultClientConnectionReuseStrategy.INSTANCE.keepAlive(request, response, context);
+    }
+    StoreAddresses.failed(HttpClientContext.cast(context).getEndpointDetails().getRemoteAddress());
+    return false;
+  }
+
+  private static SSLSocket startTls(Socket socket, String host, int port, Object config,
+      HttpContext context) throws IOException {
+    try {
+      return new DefaultClientTlsStrategy(SSLContexts.createSystemDefault(),
+          HttpsSupport.getSystemProtocols(), HttpsSupport.getSystemCipherSuits(),
+          SSLBufferMode.STATIC, HostnameVerificationPolicy.BUILTIN, null)
+          .upgrade(socket, host, port, config, context);
+    } catch (IOException e) {
+      StoreAddresses.failed(socket.getRemoteSocketAddress());
+      throw e;
+    }
+  }
+
+  private static HttpClientConnectionManager pool(Settings settings) {
+    TlsSocketStrategy secure = StoreClients::startTls;
     PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
         new DefaultHttpClientConnectionOperator(StoreAddresses::newSocket, null,
             StoreAddresses.RESOLVER, scheme -> scheme.equals("https") ? secure : null),

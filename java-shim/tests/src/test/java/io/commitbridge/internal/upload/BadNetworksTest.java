@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.testing.Await;
+import io.commitbridge.testing.FakeStore;
 import io.commitbridge.testing.TestCertificate;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BadNetworksTest extends UploadFixture {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final int PART = 1000;
   private final List<Socket> accepted = new CopyOnWriteArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -84,11 +87,62 @@ class BadNetworksTest extends UploadFixture {
     return head.toString();
   }
 
+  /** Reads one part, and answers it without a body. */
+  private static void answer(Socket connection, String status) throws IOException {
+    readHead(connection);
+    new DataInputStream(connection.getInputStream()).readFully(new byte[PART]);
+    connection.getOutputStream().write(("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")
+        .getBytes(StandardCharsets.US_ASCII));
+  }
+
   @Test
   void partGoesToTheSecondAddressIfTheFirstIsDown() throws IOException {
     store.origin = store.origin.replace("127.0.0.1", "two-nodes.test");
     write(work, "x", bytes(1000));
     assertEquals(1, committed().getPartsCount());
+  }
+
+  @Test
+  void retryLeavesAnAddressThatResetsOrAnswersWith503() throws Exception {
+    int port = URI.create(store.origin).getPort();
+    reopen(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1m");
+    try (ServerSocket resets = new ServerSocket(port, 50, InetAddress.getByName("127.0.0.3"));
+        ServerSocket refuses = new ServerSocket(port, 50, InetAddress.getByName("127.0.0.4"))) {
+      serve("http", resets, Socket::close);
+      serve("http", refuses, connection -> {
+        while (true) {
+          answer(connection, "503 Unavailable");
+        }
+      });
+      for (String host : Arrays.asList("resets.test", "answers-503.test")) {
+        int before = store.puts.size();
+        store.origin = "http://" + host + ":" + port;
+        write(work, host, bytes(PART));
+        Await.until(() -> store.puts.size() > before);
+      }
+      assertEquals(2, committedFiles().size());
+      assertEquals(2, accepted.size());
+    }
+  }
+
+  @Test
+  void addressThatFailsTheHandshakeIsTriedLast(@TempDir java.nio.file.Path folder)
+      throws Exception {
+    SSLContext usual = SSLContext.getDefault();
+    SSLContext tls = new TestCertificate(folder, "fails-handshakes.test").context();
+    SSLContext.setDefault(tls);
+    try (ServerSocket good = tls.getServerSocketFactory().createServerSocket(0, 50, LOOPBACK);
+        ServerSocket bad =
+            new ServerSocket(good.getLocalPort(), 50, InetAddress.getByName("127.0.0.5"))) {
+      serve("https", bad, Socket::close);
+      serve("https", good, connection -> answer(connection, "200 OK\r\nETag: e"));
+      store.origin = store.origin.replace("127.0.0.1", "fails-handshakes.test");
+      write(work, "x", bytes(PART));
+      assertEquals(1, committed().getPartsCount());
+      assertEquals(LOOPBACK, StoreAddresses.RESOLVER.resolve("fails-handshakes.test")[0]);
+    } finally {
+      SSLContext.setDefault(usual);
+    }
   }
 
   @Test
@@ -174,12 +228,49 @@ class BadNetworksTest extends UploadFixture {
     Path path = new Path(work, "x");
     try (OutputStream out = fileSystem(path).create(path)) {
       out.write(bytes(8 * MIB));
-      Await.until(() -> threadsIn("enter") == 6);
+      store.awaitPuts(30);
+      store.gate = new Semaphore(0);
+      Await.until(() -> store.inFlight.get() == 2 && threadsIn("enter") == 6);
       store.statuses.clear();
+      store.gate.release(1_000);
       out.write(bytes(40 * MIB));
       expectEightAtOnce(out);
     }
     assertEquals(56, committed().getPartsCount());
+  }
+
+  @Test
+  void partsThatStayThrottledDelayNoOtherFile() throws Exception {
+    reopen(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1h");
+    String healthy = store.origin;
+    try (FakeStore hotPrefix = new FakeStore()) {
+      hotPrefix.statuses.addAll(Collections.nCopies(1_000, 503));
+      store.origin = hotPrefix.origin;
+      write(work, "hot1", bytes(PART));
+      write(work, "hot2", bytes(PART));
+      hotPrefix.awaitPuts(8);
+      store.origin = healthy;
+      write(work, "cold", bytes(PART));
+      Await.until(() -> store.puts.size() == 1);
+    }
+  }
+
+  @Test
+  void inAnOutageTheWaitingPartsGetNoRetryTimeOfTheirOwn() throws IOException {
+    conf.set(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1s");
+    reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "500ms");
+    store.gate = new Semaphore(0);
+    List<TaskAttemptContext> tasks = new ArrayList<>();
+    for (int number = 1; number <= 6; number++) {
+      tasks.add(task(number, 0));
+      write(committer(task(number, 0)).getWorkPath(), "x" + number, bytes(PART));
+    }
+    for (TaskAttemptContext task : tasks) {
+      assertThrows(IOException.class, () -> committer(task).commitTask(task));
+      committer(task).abortTask(task);
+    }
+    // A part on its own gets three tries.
+    assertTrue(store.puts.size() < 6 * 3, store.puts.size() + " tries");
   }
 
   @Test
