@@ -29,7 +29,7 @@ export class PartBuffers {
     { isThroughDaemon = false }: Pick<Upload, 'isThroughDaemon'>,
     send: () => Promise<T>,
   ): Promise<T> {
-    // A daemon's own budget is as large as this one, and other clients need a share of it.
+    // A daemon has one budget for the parts of all its clients, so this client takes less.
     const weight = Math.max(bytes, bytesInFlight / partsInFlight) * (isThroughDaemon ? 2 : 1);
     return this.#budget.run(Math.min(weight, bytesInFlight / 2), send);
   }

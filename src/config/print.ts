@@ -30,6 +30,7 @@ export function renderConfigDocs(): string {
     'Unknown keys are rejected. `commitbridge serve --print-config` prints each value and its source, with secrets masked.',
     'It omits defaults that depend on other keys or on the store.',
     '',
+    '- Save configuration, credential and token files as UTF-8.',
     '- Durations and sizes need a unit: `500ms`, `45s`, `15m`, `2h`, `7d`; `512KiB`, `8MiB`, `1GiB`.',
     '- Choices such as log levels are case-insensitive. `yes` and `on` mean true, and `no` and `off` mean false.',
     '- Quote a string that YAML would read as a number or a map. Put a path with backslashes in single quotes.',

@@ -147,7 +147,8 @@ export const schema = section('', {
       '1MiB',
       '512MiB',
       'Size of a file’s first part. The following parts double in size up to eight times this value. With the ' +
-        'default, a client that uploads parts in parallel gets parts of 8 MiB for at least 2 GiB. Later ' +
+        'default, a client that uploads parts in parallel gets parts of 8 MiB for at least 2 GiB, or up ' +
+        'to 32 MiB on Cloud Storage without a key file. Later ' +
         'parts grow further, so that the file fits within the store’s part limit. If the store requires equal ' +
         'parts, all parts are eight times this size; with 8MiB, that limits a file to 625 GiB. ' +
         'Parts that pass through the daemon, as on Azure and disks, all have this size, up to 64MiB.',

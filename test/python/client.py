@@ -67,11 +67,11 @@ class Client:
 
     def setup_job(self):
         info = self.admin.GetServerInfo(admin_service_pb2.GetServerInfoRequest(destination=self.destination))
-        assert info.min_protocol_version <= 1 <= info.max_protocol_version, info
+        assert info.min_protocol_version <= 4 <= info.max_protocol_version, info
         assert admin_service_pb2.DATA_PLANE_DIRECT in info.data_planes, info
         self.jobs.SetupJob(
             job_service_pb2.SetupJobRequest(
-                job=self.job, setup_id=str(uuid.uuid4()), protocol_version=1, description="Python client"
+                job=self.job, setup_id=str(uuid.uuid4()), protocol_version=4, description="Python client"
             )
         )
 

@@ -1034,8 +1034,9 @@ type SetupJobRequest struct {
 	SkippedTaskPrefix string `protobuf:"bytes,12,opt,name=skipped_task_prefix,json=skippedTaskPrefix,proto3" json:"skipped_task_prefix,omitempty"`
 	// OPTIONAL. Allows CONFLICT_MODE_REPLACE with CONFLICT_SCOPE_DESTINATION on a
 	// whole bucket, or on a directory that holds the home directory of the daemon's
-	// user. By default that fails with INVALID_FIELD, because such a destination
-	// usually comes from an unset variable for the table's name.
+	// user. Otherwise that fails with INVALID_FIELD if `protocol_version` is 4 or
+	// more, because such a destination usually comes from an unset variable for
+	// the table's name.
 	AllowWideOverwrite bool `protobuf:"varint,14,opt,name=allow_wide_overwrite,json=allowWideOverwrite,proto3" json:"allow_wide_overwrite,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache

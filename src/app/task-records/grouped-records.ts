@@ -38,7 +38,7 @@ export class GroupedRecords extends DriverRecords {
   /** The attempts in `exact` win. For an operator, each task's highest attempt without a tombstone wins. */
   protected override async findWithoutDriver({ exact, byHand }: NamedWinners): Promise<DriverPendingset[]> {
     const { ctx, job } = this;
-    // Older daemons write no record groups. Without a list of winners, their tasks would be lost silently.
+    // With may_group_records, the client has agreed to name the winners.
     if (exact === undefined && byHand !== true) {
       throw new CommitterError(
         'WINNER_NOT_COMMITTED',
