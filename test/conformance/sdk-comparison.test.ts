@@ -123,7 +123,6 @@ type Explanations = Record<string, RegExp>;
 
 const commonDifferences: Explanations = {
   'An SDK names itself and counts its retries.': /: \w+ ((x-amz-)?user-agent|amz-sdk-.*)$/,
-  'Keep-alive is the default of HTTP/1.1.': /: header connection$/,
 };
 
 const s3Differences: Explanations = {

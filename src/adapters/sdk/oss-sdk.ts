@@ -41,7 +41,8 @@ class OssSdkSigner extends OssSigner {
         // names it.
         if (this.options.addressing === 'path') delete headers['host'];
         const body = typeof content === 'string' ? Buffer.from(content) : request.body;
-        resolve({ method: request.method, ...splitUrl(url), headers, body });
+        // ali-oss leaves it to its HTTP client to escape an apostrophe.
+        resolve({ method: request.method, ...splitUrl(url.replaceAll("'", '%27')), headers, body });
         return Promise.reject(new Error('the request is sent separately'));
       };
       callOss(this.clientFor(request, credentials, atMs, { request: intercept }), request).catch(reject);
