@@ -17,15 +17,22 @@ const double = await S3Double.start({ buckets: [bucket] });
 const { memory } = double;
 const list = memory.list.bind(memory);
 memory.list = async (name, prefix, page) => {
-  if (prefix !== 'table/') return list(name, prefix, page);
-  const start = Number(page.continuation ?? 0);
+  if (!prefix.startsWith('table/')) return list(name, prefix, page);
+  if (page.delimiter === '/')
+    return {
+      objects: [],
+      prefixes: Array.from({ length: files / 1_000 }, (_, day) => `table/day=${1_000 * day}/`),
+    };
+  const [, day] = /day=(\d+)/.exec(prefix) ?? [];
+  const start = Number(day ?? page.continuation ?? 0);
   const objects = Array.from({ length: 1_000 }, (_, index) => ({
     key: `table/day=${start}/part-${index}-${hash('md5', String(start + index))}.c000.snappy.parquet`,
     etag: '"0"',
     sizeBytes: start + index,
     lastModifiedMs: Date.now(),
   }));
-  return { objects, prefixes: [], ...(start + 1_000 < files && { next: String(start + 1_000) }) };
+  const hasMore = day === undefined && start + 1_000 < files;
+  return { objects, prefixes: [], ...(hasMore && { next: String(start + 1_000) }) };
 };
 double.objects.list = memory.list.bind(memory);
 const daemon = await startMemoryDaemon({ memory });
