@@ -59,9 +59,14 @@ describe(`Spark ${newest.spark} with methods that look absent`, () => {
 
   /** Runs a program with only one rule switched on. Checks its rows, and returns each write's warnings. */
   async function warnings(rule: string, statements: Statement[]): Promise<string[][]> {
-    const switches = ['consistent-reads', 'hive-writes', 'other-buckets', 'save-as-table', 'save-modes'].map(
-      (name) => [`commitbridge.spark.${name}`, String(name === rule)] as const,
-    );
+    const switches = [
+      'consistent-reads',
+      'hive-writes',
+      'lost-update-check',
+      'other-buckets',
+      'save-as-table',
+      'save-modes',
+    ].map((name) => [`commitbridge.spark.${name}`, String(name === rule)] as const);
     const conf = { 'hive.exec.dynamic.partition.mode': 'nonstrict', ...Object.fromEntries(switches) };
     const results = await lab.run({ store: 'disk', conf, statements });
     expect(results.flatMap(({ error }) => error ?? [])).toEqual([]);

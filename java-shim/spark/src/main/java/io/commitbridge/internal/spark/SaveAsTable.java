@@ -92,11 +92,11 @@ public final class SaveAsTable {
       return planWithoutDrop(command, table);
     }
     boolean wasHeld = HeldDrops.take(table.identifier());
-    // Since Spark 4.1 no drop is held, and only planWithoutDrop submits the command this early.
+    // Since Spark 4.1 no drop is held, and planWithoutDrop has already seen this write.
     if (!wasHeld && !SparkCommand.SAVE_AS_TABLE.exists()) {
       return Collections.emptyList();
     }
-    if (canReplace(command, table)) {
+    if (canReplace(command, table, wasHeld)) {
       return CommandNode.plan(command, () -> replace(command));
     }
     if (wasHeld) {
@@ -117,12 +117,17 @@ public final class SaveAsTable {
         new CreateTable(named, SaveMode.Overwrite, Option.apply(queryOf(command))),
         CommandExecutionMode.ALL());
     CatalogTable analyzed = createdTable(create.analyzed());
-    return canReplace(create.analyzed(), analyzed == null ? named : analyzed)
+    return canReplace(create.analyzed(), analyzed == null ? named : analyzed, true)
         ? CommandNode.plan(command, create::assertCommandExecuted) : Collections.emptyList();
   }
 
-  /** If the result is false, the old table may be dropped next. */
-  private boolean canReplace(LogicalPlan create, CatalogTable table) throws IOException {
+  /**
+   * If the result is false, the old table may be dropped next.
+   *
+   * @param isFirstCheck false if this write has already had its refusals and its warning
+   */
+  private boolean canReplace(LogicalPlan create, CatalogTable table, boolean isFirstCheck)
+      throws IOException {
     NewDefinition wanted = new NewDefinition(session, table);
     String leftToHive = NewDefinition.isHive(table) ? whyLeftToHive(table) : null;
     String reason = !wanted.isBridged() ? "the daemon does not serve its new location"
@@ -130,7 +135,7 @@ public final class SaveAsTable {
         : leftToHive != null ? leftToHive
         : !isSparks(create) ? "a session extension creates it with " + create.nodeName()
         : SparkRule.SAVE_AS_TABLE.obstacle(wanted.conf);
-    if (reason != null) {
+    if (reason != null && isFirstCheck) {
       wanted.beforeEarlyDrop(reason, leftToHive == null && isSparks(create));
     }
     return reason == null;
