@@ -95,7 +95,8 @@ describe(`Spark ${newest.spark} with methods that look absent`, () => {
     const outside = { save: { ...saveAsTable(2).save!, path: 's3a://outside/$db' } };
     const [created, refused] = await lab.run({
       store: 'disk',
-      conf: {},
+      // That rule warns once per JVM, which the next test needs.
+      conf: { [consistentReadsKey]: 'false' },
       statements: [saveAsTable(1), outside],
     });
     expect(refused?.error).toContain('OUTSIDE_ROOTS');
