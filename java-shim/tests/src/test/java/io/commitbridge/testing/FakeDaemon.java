@@ -76,16 +76,12 @@ public final class FakeDaemon implements AutoCloseable {
 
   public FakeDaemon(FakeStore store) throws IOException {
     this.store = store;
-    server = start(0);
-    while (!Ports.claim(server.getPort())) {
-      server.shutdownNow();
-      server = start(0);
-    }
-    port = server.getPort();
+    port = Ports.unused();
+    server = start();
   }
 
-  private Server start(int wanted) throws IOException {
-    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", wanted), credentials)
+  private Server start() throws IOException {
+    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port), credentials)
         .addService(new Jobs()).addService(new Uploads()).addService(new Admin())
         .intercept(new ServerInterceptor() {
           @Override
@@ -112,7 +108,7 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   public void restart() throws IOException {
-    server = start(port);
+    server = start();
   }
 
   @Override

@@ -1,33 +1,40 @@
 package io.commitbridge.testing;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Gives each test daemon addresses that no other test in this JVM has used. The jar remembers facts
- * by address, such as that a daemon has answered there, and the kernel reuses closed ports.
+ * Gives each test daemon a port that no other test uses, not even after the daemon has died.
+ * Otherwise the daemon of another JVM could answer in its place. The jar also remembers facts by
+ * address, such as that a daemon has answered there.
  */
 public final class Ports {
-  private static final Set<Integer> CLAIMED = ConcurrentHashMap.newKeySet();
+  private static final int BLOCK_SIZE = 100;
+  /** A JVM owns a block of ports for as long as it listens on the block's first port. */
+  private static final List<ServerSocket> OWNED_BLOCKS = new ArrayList<>();
+  /** Linux assigns ports only below this one. */
+  private static int next = 61_000;
 
   private Ports() {}
 
-  /** Returns false if the port has been claimed before. */
-  static boolean claim(int port) {
-    return CLAIMED.add(port);
-  }
-
   /** Returns a socket that accepts connections and never responds. */
-  public static ServerSocket silent() throws IOException {
+  public static synchronized ServerSocket silent() throws IOException {
     while (true) {
-      ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-      if (claim(socket.getLocalPort())) {
-        return socket;
+      int port = next++;
+      boolean startsBlock = port % BLOCK_SIZE == 0;
+      try {
+        ServerSocket socket = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
+        if (!startsBlock) {
+          return socket;
+        }
+        OWNED_BLOCKS.add(socket);
+      } catch (BindException e) {
+        next = port + (startsBlock ? BLOCK_SIZE : 1);
       }
-      socket.close();
     }
   }
 
