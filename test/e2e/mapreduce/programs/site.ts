@@ -70,6 +70,12 @@ export class Site {
     return ((await this.readers.get(store)?.listUploads()) ?? []).map(({ key }) => key);
   }
 
+  /** Counts the jobs that the daemon has committed or aborted on a store. */
+  async endedJobs(store: Store): Promise<number> {
+    const objects = (await this.readers.get(store)?.listObjects('.commitbridge/jobs/')) ?? [];
+    return objects.filter(({ key }) => key.endsWith('/outcome.json')).length;
+  }
+
   /** The directories that the daemon has committed on a store. */
   async committed(store: Store): Promise<string[]> {
     const reader = this.readers.get(store);
