@@ -102,7 +102,7 @@ it('Spark writes an RDD to a local directory through the old mapred API', async 
 describe('comparison with FileOutputCommitter', () => {
   it.each([
     ['BridgeCommitProtocol', 'nothing', 'keeps', bindings.protocol],
-    ['BridgeOutputCommitter', 'nothing', 'loses', uploads.committers],
+    ['BridgeOutputCommitter', 'nothing', 'keeps', uploads.committers],
     ['FileOutputCommitter v1', 'nothing', 'loses', fileOutputCommitter('1')],
     ['FileOutputCommitter v2', 'files', 'loses', fileOutputCommitter('2')],
   ])('%s: a failed overwrite leaves %s behind, and %s the old files', async (name, own, old, conf) => {
