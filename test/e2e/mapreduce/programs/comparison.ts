@@ -49,7 +49,7 @@ async function compare(site: Site, name: ProgramName, store: Store): Promise<voi
     const stable = program.varies === undefined ? stdout : stdout.replaceAll(program.varies, '');
     return { exitCodes, files: JSON.parse(stable) as Outcome['files'], log };
   };
-  const [before, jobsBefore] = await Promise.all([site.committed(store), site.endedJobs(store)]);
+  const [before, jobsBefore] = await Promise.all([site.committed(store), site.decidedJobs(store)]);
   const [stock, bridged] = await Promise.all([run('stock'), run('bridged')]);
 
   expect(stock.exitCodes, stock.log).toEqual(program.exitCodes ?? stock.exitCodes.map(() => 0));
@@ -58,7 +58,7 @@ async function compare(site: Site, name: ProgramName, store: Store): Promise<voi
   expect(bridged.files, bridged.log).toEqual(stock.files);
   if (store !== 'HDFS' && program.hasOwnCommitter !== true) {
     const committed = (await site.committed(store)).filter((each) => !before.includes(each));
-    await expect.poll(() => site.endedJobs(store)).toBeGreaterThan(jobsBefore);
+    await expect.poll(() => site.decidedJobs(store)).toBeGreaterThan(jobsBefore);
     expect(committed.length > 0, 'whether a job has published').toBe(stock.exitCodes.includes(0));
     // Each directory with a marker is a job's output, so the daemon must have committed it.
     const markers = Object.keys(stock.files).filter((file) => file.endsWith('_SUCCESS'));

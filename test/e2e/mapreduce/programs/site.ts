@@ -70,10 +70,10 @@ export class Site {
     return ((await this.readers.get(store)?.listUploads()) ?? []).map(({ key }) => key);
   }
 
-  /** Counts the jobs that the daemon has committed or aborted on a store. */
-  async endedJobs(store: Store): Promise<number> {
+  /** Counts the jobs that the daemon has decided to commit or to abort on a store. */
+  async decidedJobs(store: Store): Promise<number> {
     const objects = (await this.readers.get(store)?.listObjects('.commitbridge/jobs/')) ?? [];
-    return objects.filter(({ key }) => key.endsWith('/outcome.json')).length;
+    return objects.filter(({ key }) => key.endsWith('/decision.json')).length;
   }
 
   /** The directories that the daemon has committed on a store. */
