@@ -100,14 +100,18 @@ export class Driver {
     this.setupId = `driver-${options.token}-${options.jobAttempt ?? 0}-${world.random.below(2 ** 31)}`;
   }
 
-  async call<T>(work: (ctx: AppContext) => Promise<T>, daemon = this.options.daemon): Promise<T> {
+  async call<T>(
+    work: (ctx: AppContext) => Promise<T>,
+    daemon = this.options.daemon,
+    mayRepeat = isRepeatable,
+  ): Promise<T> {
     const once = async (): Promise<T> => {
       for (let tries = 0; ; tries++) {
         try {
           return await this.world.daemon(daemon).run(({ context }) => work(context));
         } catch (error) {
           if (error instanceof DaemonDied && this.world.driversDieToo) throw new DriverDied();
-          if (!isRepeatable(error) || tries > 20) throw error;
+          if (!mayRepeat(error) || tries > 20) throw error;
           await this.world.pass(Math.min(200 * 2 ** tries, 60_000));
         }
       }

@@ -2,6 +2,7 @@ import { listCommittedFiles } from '../../../src/app/reads/list-committed-files.
 import { isCommitterError } from '../../../src/core/errors.js';
 import { DriverDied, principal, type Driver, type DriverOptions } from '../driver.js';
 import type { Stage } from '../stage.js';
+import { isRepeatable } from '../world.js';
 
 /** More files than a daemon publishes at once. */
 export const names = ['a', 'b', 'c', 'd', 'e'];
@@ -41,11 +42,18 @@ export async function dieWhen(
   Object.assign(world, { onEffect, driversDieToo });
 }
 
-/** Lists the driver's table consistently. Returns `undefined` if the table is reported as damaged. */
+/**
+ * Lists the driver's table consistently. Returns `undefined` if the table is reported as damaged. If another job
+ * keeps disturbing the listing, the reader retries later, as the error advises.
+ */
 export async function listTable(driver: Driver): Promise<string[] | undefined> {
   const directories = [driver.ref.destination];
   try {
-    const { files } = await driver.call((ctx) => listCommittedFiles(ctx, { directories }, principal));
+    const { files } = await driver.call(
+      (ctx) => listCommittedFiles(ctx, { directories }, principal),
+      undefined,
+      (error) => isRepeatable(error) || isCommitterError(error, 'CONCURRENT_OPERATION'),
+    );
     return Array.from(files, ({ path }) => path).sort();
   } catch (error) {
     if (isCommitterError(error, 'TABLE_DAMAGED')) return undefined;
