@@ -24,6 +24,8 @@ const (
 	expiryMargin = 10 * time.Second
 	// signatureTries limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
 	signatureTries = 6
+	// The signatures of one second are identical, so the tries must span more than a second.
+	signatureDelay = 250 * time.Millisecond
 	// A part that the store has refused this often waits for its turn. A few refusals are normal, and delay no other part.
 	refusalsBeforeTurn = 3
 )
@@ -151,10 +153,10 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 		if refused == nil {
 			return etag, nil
 		}
-		again := refused.mayRepeat()
+		again, leastDelay := refused.mayRepeat(), time.Duration(0)
 		if refused.isSignatureRejected() {
 			refusals++
-			again = refusals < signatureTries
+			again, leastDelay = refusals < signatureTries, signatureDelay
 		}
 		if again && !hasTurn && (refused.status == 0 || tries >= refusalsBeforeTurn) {
 			if endTurn, err := u.takeTurn(); err == nil {
@@ -163,7 +165,7 @@ func (u *upload) store(number int32, body []byte) (string, error) {
 			// The wait for the turn does not count against the time for retries.
 			hasTurn, waits = true, backoffs{}
 		}
-		if !again || !waits.wait(u.ctx, 0) {
+		if !again || !waits.wait(u.ctx, leastDelay) {
 			text := fmt.Sprintf("part %d of %s was not stored: %s", number, u.pending.GetUri(), refused)
 			return "", &Error{text: text, cause: u.ctx.Err()}
 		}

@@ -1,6 +1,17 @@
 package commitbridge
 
-import "testing"
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+	"google.golang.org/grpc"
+
+	v1 "commitbridge.io/commitbridge/v1"
+)
 
 func TestTheSizeOfPartsDecidesHowManyAreInFlight(t *testing.T) {
 	for bytes, wanted := range map[int]int64{0: 64, 100_000: 64, 5 << 19: 51, 8 << 20: 16, 200 << 20: 1} {
@@ -9,6 +20,40 @@ func TestTheSizeOfPartsDecidesHowManyAreInFlight(t *testing.T) {
 		}
 		if count := bytesAtOnce / weightOf(bytes, true); count != min(wanted, 16) {
 			t.Errorf("%d streamed parts of %d bytes fit into the limit", count, bytes)
+		}
+	}
+}
+
+// signer is a daemon that gives one URL for the first part.
+type signer struct {
+	v1.UploadServiceClient
+	url string
+}
+
+func (s signer) SignParts(context.Context, *v1.SignPartsRequest, ...grpc.CallOption) (*v1.SignPartsResponse, error) {
+	return &v1.SignPartsResponse{SignedParts: []*v1.SignedPart{{PartNumber: 1, Url: s.url}}}, nil
+}
+
+func TestTheSignaturesOfARejectedPartSpanMoreThanASecond(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		response.WriteHeader(http.StatusForbidden)
+	}))
+	defer server.Close()
+	var waited time.Duration
+	after = func(pause time.Duration) <-chan time.Time {
+		waited += pause
+		return time.After(0)
+	}
+	t.Cleanup(func() { after = time.After })
+	// The delays are random, so one run could pass by chance.
+	for range 100 {
+		waited = 0
+		u := &upload{
+			client: &attemptClient{uploads: signer{url: server.URL}}, pending: &v1.PendingFile{ParallelParts: true},
+			ctx: t.Context(), turn: semaphore.NewWeighted(1), signed: map[int32]*v1.SignedPart{},
+		}
+		if _, err := u.store(1, nil); err == nil || waited <= time.Second {
+			t.Fatalf("the part ended with the error %v after it had waited for %s", err, waited)
 		}
 	}
 }

@@ -26,6 +26,8 @@ const SIGNED_AT_ONCE: i32 = 8;
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
 /// Limits the rejected signatures per part. Clock skew or rotated credentials can cause a few.
 const SIGNATURE_TRIES: u32 = 6;
+/// The signatures of one second are identical, so the tries must span more than a second.
+const SIGNATURE_DELAY: Duration = Duration::from_millis(250);
 /// A part that the store has refused this often waits for its turn. A few refusals are normal, and delay no other part.
 const REFUSALS_BEFORE_TURN: u32 = 3;
 /// S3's smallest part. A file up to this size is opened only at its end, so that OpenFile can sign its checksum.
@@ -158,8 +160,12 @@ impl Upload {
                 Ok(etag) => return Ok(UploadedPart { part_number: number, etag, size_bytes: body.len() as i64 }),
                 Err(refusal) => refusal,
             };
-            refusals += u32::from(refusal.is_signature_rejected());
-            let again = if refusal.is_signature_rejected() { refusals < SIGNATURE_TRIES } else { refusal.may_repeat() };
+            let (again, least_delay) = if refusal.is_signature_rejected() {
+                refusals += 1;
+                (refusals < SIGNATURE_TRIES, SIGNATURE_DELAY)
+            } else {
+                (refusal.may_repeat(), Duration::ZERO)
+            };
             if again && turn.is_none() && (refusal.status.is_none() || waits.failures + 1 >= REFUSALS_BEFORE_TURN) {
                 *turn = self.take_turn().await?;
                 if turn.is_some() {
@@ -167,7 +173,7 @@ impl Upload {
                     waits = Backoff::new(PATIENCE);
                 }
             }
-            if !again || !waits.wait(Duration::ZERO).await {
+            if !again || !waits.wait(least_delay).await {
                 let text = format!("part {number} of {} was not stored: {}", self.pending.uri, refusal.text);
                 return Err(Error::new(text));
             }
