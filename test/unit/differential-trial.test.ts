@@ -123,3 +123,27 @@ it.each([
   const statements = [{ sql: 'insert into $db.t select 1', isFaulty: true, denies: 'InsertInto' }];
   expect(judge({ store: 'disk', conf: {}, statements }, [], [result]).difference?.kind).toBe(kind);
 });
+
+const unreadable = 't cannot be read';
+const withoutDirectory = hive.slice(0, 2);
+
+it.each([
+  ['may give a Hive table an empty directory', withoutDirectory, [], true],
+  ['must not give it a file', withoutDirectory, ['file $here/t/new'], false],
+  ['must not give it a row', withoutDirectory, ['t row [1]'], false],
+  ['must not give it a subdirectory', withoutDirectory, ['directory $here/t/p=a'], false],
+  ['must not make a table with files readable', hive, [], false],
+  [
+    'must not make a partition readable',
+    [...withoutDirectory, 't partition p -> a statistics None'],
+    [],
+    false,
+  ],
+  ['must not create the directory of a file source table', hive.slice(1, 2), [], false],
+])('a failed insert %s', (_name, table, added, passes) => {
+  const statements = [{ sql: 'create' }, { sql: 'insert into $db.t select 1', isFaulty: true }];
+  const created = { log: [], state: [...table, unreadable] };
+  const failed = { log: [], error: 'on purpose', state: [...table, ...added] };
+  const { difference } = judge({ store: 'disk', conf: {}, statements }, [created], [created, failed]);
+  expect(difference === undefined).toBe(passes);
+});

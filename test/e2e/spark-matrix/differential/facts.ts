@@ -4,7 +4,7 @@ export function captured(facts: string[], pattern: RegExp): string[] {
   return facts.flatMap((fact) => pattern.exec(fact)?.[1] ?? []);
 }
 
-function tableLocation(state: string[]): string {
+export function tableLocation(state: string[]): string {
   return captured(state, /^t location Some\((.*)\)$/)[0] ?? '';
 }
 

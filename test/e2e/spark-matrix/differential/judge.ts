@@ -18,7 +18,7 @@ import {
   warnings,
   type Write,
 } from './documented-reasons.js';
-import { captured, isFile } from './facts.js';
+import { captured, isFile, tableLocation } from './facts.js';
 import { diffFromTable, takesCurrentFiles } from './mixed-listings.js';
 import { dropsTable, isWrite, replacesCachedTable, type Program, type Statement } from './program.js';
 
@@ -127,7 +127,8 @@ class Trial {
 
   private checkFault(step: Step): Verdict | undefined {
     const { statement, ours, state, index } = step;
-    if (step.changes.length > 0) return this.differs(step, 'a failed write changes the state', step.changes);
+    const traces = tracesOf(step);
+    if (traces.length > 0) return this.differs(step, 'a failed write changes the state', traces);
     // A write that Spark skips, for example because of IF NOT EXISTS, runs no task. Spark then skips the retry too.
     const written = diff(state, this.bridged[index + 1]?.state ?? state, 'before', 'after').filter(isFile);
     if (ours.error === undefined && written.length > 0)
@@ -143,7 +144,9 @@ class Trial {
       const reason = reasonOf(error, refusals, step);
       if (reason === undefined) return this.differs(step, 'only the bridged run fails', [error]);
       // STALE_READ refreshes Spark's listings, so the session then sees the rows that it had missed.
-      const changed = changes.filter((fact) => reason.name !== staleRead || !/^after: \w+ row /.test(fact));
+      const changed = tracesOf(step).filter(
+        (fact) => reason.name !== staleRead || !/^after: \w+ row /.test(fact),
+      );
       if (changed.length > 0) return this.differs(step, 'a refused write changes the state', changed);
       return this.ended(`refused: ${reason.name}`);
     }
@@ -237,6 +240,20 @@ class Trial {
   private differs({ index }: Step, kind: string, details: string[]): Verdict {
     return { outcomes: this.outcomes, difference: { statement: index, kind, details } };
   }
+}
+
+/**
+ * Returns what a failed write has changed. Spark's own insert command creates Hive's staging directory inside the table's
+ * before any committer runs. A Hive table that had no directory therefore has an empty one afterwards, as in stock.
+ */
+function tracesOf({ statement, before, changes }: Step): string[] {
+  const directory = tableLocation(before);
+  const isCreated =
+    statement.denies === undefined &&
+    before.some((fact) => /^t type \w+ Some\(hive\)$/.test(fact)) &&
+    !before.some((fact) => fact.startsWith(`file ${directory}/`) || fact.startsWith('t partition '));
+  const created = isCreated ? ['before: t cannot be read', `after: directory ${directory}`] : [];
+  return changes.filter((change) => !created.includes(change));
 }
 
 function reasonsOf(step: Step): ReturnType<typeof reasonOf>[] {

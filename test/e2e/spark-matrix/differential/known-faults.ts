@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { StepConf } from '../../../support/spark/index.js';
+import { stock } from '../bindings.js';
 import type { Lab } from './lab.js';
 import type { MetastoreKind } from './metastore.js';
 import type { Program, Statement } from './program.js';
@@ -128,6 +129,22 @@ export function knownFaults(lab: () => Lab, metastore: MetastoreKind): void {
     );
     expect(rows).toEqual(['t row [2,y,a]']);
   });
+
+  it.each(['disk', 's3'] as const)(
+    'a failed insert leaves an empty directory for a Hive table that had none, as in stock: %s',
+    async (store) => {
+      const moved = [
+        `create table $db.t (id bigint) ${text}`,
+        "alter table $db.t set location '$here/moved'",
+      ];
+      const given = program([...moved, `insert into $db.t ${failing}`], {}, store);
+      const [ours, theirs] = [await lab().run(given), await lab().run(given, stock)];
+      expect(ours.at(-2)?.state).toContain('t cannot be read');
+      expect(ours.at(-1)?.error).toContain('on purpose');
+      expect(ours.at(-1)?.state?.filter((fact) => /^file | row | cannot be read/.test(fact))).toEqual([]);
+      expect(ours.at(-1)?.state).toEqual(theirs.at(-1)?.state);
+    },
+  );
 
   it('a Hive partition that is overwritten with no rows is empty and readable', async () => {
     const facts = await asStock(
