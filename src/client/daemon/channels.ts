@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
 import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
+import { readCertificates, readPrivateKey } from '../../adapters/system/pem-files.js';
 import type { Wording } from '../../core/text/message.js';
 import type { Daemon } from '../api.js';
 import { failure, messageOf } from '../errors.js';
@@ -132,7 +133,11 @@ export class Channels {
     if (client === undefined || client.isFrozen) {
       const security =
         tls && !address.startsWith('unix:')
-          ? credentials.createSsl(read(caFile), read(keyFile), read(certFile))
+          ? credentials.createSsl(
+              read(caFile, readCertificates),
+              read(keyFile, readPrivateKey),
+              read(certFile, readCertificates),
+            )
           : credentials.createInsecure();
       client = new WatchedClient(new Client(address, security, channelOptions));
       this.#clients.set(address, client);
@@ -156,9 +161,12 @@ export class Channels {
   }
 }
 
-function read(path: string | undefined): Buffer | null {
+function read(
+  path: string | undefined,
+  reader: (path: string) => Buffer | string = readFileSync,
+): Buffer | null {
   try {
-    return path === undefined ? null : readFileSync(path);
+    return path === undefined ? null : Buffer.from(reader(path));
   } catch (error) {
     throw failure(
       'INVALID_FIELD',

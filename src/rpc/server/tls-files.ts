@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import type { TlsConfig } from '../../config/config.js';
+import { readCertificates, readPrivateKey } from '../../adapters/system/pem-files.js';
 import { versionOf, watchFiles } from '../../adapters/system/watched-files.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
@@ -119,25 +119,16 @@ function dateOf({ notAfterMs }: Pick<TlsContext, 'notAfterMs'>): string {
 
 /** Reads the TLS files. Throws if one is missing or if the key does not match the certificate. */
 export function readTls({ cert, key, clientCa, minVersion }: TlsConfig): TlsContext {
+  const chain = readCertificates(cert);
   const options: SecureContextOptions = {
-    cert: readFileSync(cert),
-    key: readFileSync(key),
+    cert: chain,
+    key: readPrivateKey(key),
     minVersion: `TLSv${minVersion}` satisfies SecureVersion,
-    ...(clientCa === undefined ? {} : { ca: readFileSync(clientCa) }),
+    ...(clientCa === undefined ? {} : { ca: readCertificates(clientCa) }),
   };
   // Creating a context validates the files now, instead of at the first handshake.
   createSecureContext(options);
-  // OpenSSL accepts a CA file without certificates, but would then reject every client.
-  if (clientCa !== undefined) certificateIn(clientCa);
-  const { validFrom, validTo } = certificateIn(cert);
+  // The first certificate of a chain is the daemon's own.
+  const { validFrom, validTo } = new X509Certificate(chain);
   return { options, notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
-}
-
-/** Parses the first certificate in a file. In a chain, that is the daemon's own certificate. */
-function certificateIn(path: string): X509Certificate {
-  try {
-    return new X509Certificate(readFileSync(path));
-  } catch (cause) {
-    throw new Error(`${path} contains no PEM certificate`, { cause });
-  }
 }

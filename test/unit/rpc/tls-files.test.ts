@@ -100,7 +100,7 @@ describe('TlsFiles', () => {
     put('renewed');
     files.readAgain();
     expect(gauges.get('commitbridge_secrets_last_reload_successful')).toBe(1);
-    expect(files.options.cert).toEqual(readFileSync(`${certificates}/renewed.pem`));
+    expect(files.options.cert).toEqual(readFileSync(`${certificates}/renewed.pem`, 'utf8'));
   });
 
   it('TlsFiles starts with an expired certificate, and picks up a valid one later', () => {
@@ -122,6 +122,20 @@ describe('TlsFiles', () => {
     expect(problems()).toEqual([
       `tls.cert, tls.key or tls.clientCa can't be used: ${config.cert} expired on 2020-04-01T00:00:00.000Z`,
     ]);
+  });
+
+  it.each([
+    ['crt', 'PEM certificate'],
+    ['key', 'unencrypted PEM private key'],
+    ['ca', 'PEM certificate'],
+  ])('TlsFiles names the %s file if it is empty, has no line breaks, or is in DER', (name, wanted) => {
+    const path = join(dir, name);
+    const pem = readFileSync(path, 'utf8');
+    const der = Buffer.from(pem.replaceAll(/-----.*/g, ''), 'base64');
+    for (const content of ['', pem.replaceAll('\n', ' '), der]) {
+      writeFileSync(path, content);
+      expect(() => open(new VirtualClock())).toThrow(`${path} contains no ${wanted}`);
+    }
   });
 
   it.each(['crt', 'key', 'ca'])(

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import { storeKey } from '../../../core/text/advice.js';
 import { msg, ErrorWithParts } from '../../../core/text/message.js';
+import { readCertificates } from '../../system/pem-files.js';
 import { versionOf } from '../../system/watched-files.js';
 
 export class UnreadableAuthorities extends ErrorWithParts {
@@ -50,8 +50,7 @@ function certificatesIn(paths: readonly string[]): string[] {
 
 function read(path: string): { readonly text?: string; readonly why?: string } {
   try {
-    const text = readFileSync(path, 'utf8');
-    return text.includes('CERTIFICATE-----') ? { text } : { why: 'the file contains no PEM certificate' };
+    return { text: readCertificates(path) };
   } catch (error) {
     return { why: error instanceof Error ? error.message : String(error) };
   }

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer, type IncomingHttpHeaders } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { connect, type AddressInfo, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LeanTransport, type TransportOptions } from '../../../../src/adapters/http/lean-transport.js';
@@ -93,10 +95,18 @@ describe('a store with a certificate from a private CA', () => {
     [
       'an error if caFile holds no certificate',
       { caFile: file('server.key') },
-      /the file contains no PEM certificate/,
+      /server\.key contains no PEM certificate/,
     ],
   ])('a request to a store that uses a private CA fails with %s', async (_, options, message) => {
     await expect(put(await startStore('https'), options)).rejects.toThrow(message);
+  });
+
+  it('a caFile that was pasted without its line breaks is named as the cause', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'commitbridge-ca-'));
+    stops.push(() => rmSync(directory, { recursive: true }));
+    const caFile = join(directory, 'ca.pem');
+    writeFileSync(caFile, readFileSync(file('ca.pem'), 'utf8').replaceAll('\n', ' '));
+    await expect(put(await startStore('https'), { caFile })).rejects.toThrow('contains no PEM certificate');
   });
 });
 
