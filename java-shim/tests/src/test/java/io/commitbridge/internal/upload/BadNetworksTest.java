@@ -289,18 +289,35 @@ class BadNetworksTest extends UploadFixture {
     assertEquals(56, committed().getPartsCount());
   }
 
+  @Test
+  void afterOneStalledPartTheRestOfTheFileGoesInParallel() throws Exception {
+    conf.set(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1h");
+    reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "3s");
+    store.gate = new Semaphore(7);
+    Path path = new Path(work, "x");
+    try (OutputStream out = fileSystem(path).create(path)) {
+      out.write(bytes(8 * MIB));
+      store.awaitPuts(9);
+      store.gate.release(1_000);
+      out.write(bytes(40 * MIB));
+      expectEightAtOnce(out);
+    }
+    assertEquals(56, committed().getPartsCount());
+  }
+
   private void expectEightAtOnce(OutputStream out) throws Exception {
     Await.until(() -> store.inFlight.get() == 0 && threadsIn("upload") == 0);
     store.gate = new Semaphore(0);
-    int before = store.puts.size();
     out.write(bytes(8 * MIB));
-    Await.until(() -> store.puts.stream().skip(before).distinct().count() >= 8);
+    // The store cannot tell, because it also counts the tries that the client has given up.
+    Await.until(() -> threadsIn("PartPut.send") >= 8);
     store.gate.release(1_000);
   }
 
   private static long threadsIn(String method) {
     return Thread.getAllStackTraces().values().stream().filter(frames ->
-        Arrays.stream(frames).anyMatch(frame -> frame.getMethodName().equals(method))).count();
+        Arrays.stream(frames).anyMatch(frame -> frame.toString().contains("." + method + "(")))
+        .count();
   }
 
   @Test
