@@ -1,6 +1,8 @@
 package commitbridge
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -121,7 +123,7 @@ func (d Daemon) open() (*connection, error) {
 func (d Daemon) tlsConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if d.CAFile != "" {
-		pem, err := os.ReadFile(d.CAFile)
+		pem, err := readText(d.CAFile)
 		if err != nil {
 			return nil, err
 		}
@@ -131,9 +133,11 @@ func (d Daemon) tlsConfig() (*tls.Config, error) {
 		}
 	}
 	if d.CertFile != "" {
-		certificate, err := tls.LoadX509KeyPair(d.CertFile, d.KeyFile)
-		if err != nil {
-			return nil, err
+		chain, chainErr := readText(d.CertFile)
+		key, keyErr := readText(d.KeyFile)
+		certificate, err := tls.X509KeyPair(chain, key)
+		if err := cmp.Or(chainErr, keyErr, err); err != nil {
+			return nil, fmt.Errorf("cannot use the certificate %q with the key %q: %w", d.CertFile, d.KeyFile, err)
 		}
 		config.Certificates = []tls.Certificate{certificate}
 	}
@@ -145,15 +149,20 @@ func (d Daemon) identify(ctx context.Context) (context.Context, error) {
 	if d.TokenFile == "" {
 		return ctx, nil
 	}
-	token, err := os.ReadFile(d.TokenFile)
+	token, err := readText(d.TokenFile)
 	if err != nil {
 		return nil, err
 	}
-	// Some editors begin a file with a byte order mark.
-	text := strings.TrimSpace(strings.TrimPrefix(string(token), "\ufeff"))
+	text := strings.TrimSpace(string(token))
 	// gRPC would report this with the status of a broken connection.
-	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+	if text == "" || strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return nil, fmt.Errorf("%s must hold one bearer token and nothing else", d.TokenFile)
 	}
 	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+text), nil
+}
+
+// readText drops the byte order mark with which some editors begin a file.
+func readText(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	return bytes.TrimPrefix(content, []byte("\ufeff")), err
 }

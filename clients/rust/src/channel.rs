@@ -2,7 +2,7 @@
 //! This one can be shared by all jobs of a process, on any runtime.
 
 use std::{
-    io,
+    fs,
     pin::Pin,
     sync::Arc,
     task::{Context, Poll},
@@ -144,9 +144,12 @@ fn tls_of(daemon: &Daemon) -> Result<TlsConnector, BoxError> {
     };
     let mut config = match (&daemon.cert_file, &daemon.key_file) {
         (Some(own), Some(key)) => {
-            builder.with_client_auth_cert(certificates(own)?, PrivateKeyDer::from_pem_file(key)?)?
+            let key = PrivateKeyDer::from_pem_slice(&read_text(key)?)
+                .map_err(|_| format!("{key} contains no unencrypted PEM private key"))?;
+            builder.with_client_auth_cert(certificates(own)?, key)?
         }
-        _ => builder.with_no_client_auth(),
+        (Some(own), None) => return Err(format!("the certificate {own} needs a key file").into()),
+        (None, _) => builder.with_no_client_auth(),
     };
     config.alpn_protocols = vec![b"h2".to_vec()];
     Ok(TlsConnector::from(Arc::new(config)))
@@ -159,11 +162,17 @@ pub(crate) fn cryptography() -> Arc<CryptoProvider> {
 }
 
 fn certificates(file: &str) -> Result<Vec<CertificateDer<'static>>, BoxError> {
-    let found = CertificateDer::pem_file_iter(file)?.collect::<Result<Vec<_>, _>>()?;
-    if found.is_empty() {
-        return Err(io::Error::other(format!("{file} contains no PEM certificate")).into());
+    match CertificateDer::pem_slice_iter(&read_text(file)?).collect::<Result<Vec<_>, _>>() {
+        Ok(found) if !found.is_empty() => Ok(found),
+        Ok(_) => Err(format!("{file} contains no PEM certificate").into()),
+        Err(error) => Err(format!("{file} is not a valid PEM file: {error}").into()),
     }
-    Ok(found)
+}
+
+/// Drops the byte order mark with which some editors begin a file.
+fn read_text(file: &str) -> Result<Vec<u8>, String> {
+    let content = fs::read(file).map_err(|error| format!("cannot read {file}: {error}"))?;
+    Ok(content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&content).to_vec())
 }
 
 #[test]

@@ -143,9 +143,11 @@ impl Connection {
             let refuse = |why: String| Status::invalid_argument(format!("cannot use the token in {file}: {why}"));
             let token = tokio::fs::read_to_string(file).await.map_err(|error| refuse(error.to_string()))?;
             // Some editors begin a file with a byte order mark.
-            let token = token.trim_start_matches('\u{feff}');
-            let value =
-                format!("Bearer {}", token.trim()).parse().map_err(|_| refuse("it has invalid characters".into()))?;
+            let token = token.trim_start_matches('\u{feff}').trim();
+            if token.is_empty() {
+                return Err(refuse("the file is empty".into()));
+            }
+            let value = format!("Bearer {token}").parse().map_err(|_| refuse("it has invalid characters".into()))?;
             request.metadata_mut().insert("authorization", value);
         }
         let path = PathAndQuery::try_from(format!("/commitbridge.v1.{method}")).expect("methods are paths");

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import pytest
@@ -45,3 +46,26 @@ def test_a_job_connects_over_tls_and_is_denied_without_a_token(
                 file.write(b"x")
     shared.remove()
     assert lake.read(destination) == {"file": b"x"}
+
+
+@pytest.mark.parametrize(
+    ("field", "file", "message"),
+    [
+        ("ca_file", os.devnull, "null contains no PEM certificate"),
+        ("cert_file", os.devnull, "null and .*client.key must hold a PEM certificate"),
+        ("key_file", os.devnull, "client.pem and .*null must hold a PEM certificate"),
+        ("key_file", f"{CERTIFICATES}/server.key", "server.key must hold a PEM certificate"),
+        ("key_file", None, "needs both cert_file and key_file"),
+        ("token_file", os.devnull, "null must hold one bearer token"),
+    ],
+)
+def test_an_unusable_file_is_named(field: str, file: str | None, message: str) -> None:
+    files = {
+        "ca_file": f"{CERTIFICATES}/ca.pem",
+        "cert_file": f"{CERTIFICATES}/client.pem",
+        "key_file": f"{CERTIFICATES}/client.key",
+        field: file,
+    }
+    daemon = commitbridge.Daemon(f"127.0.0.1:{free_port()}", tls=True, **files)
+    with pytest.raises((ValueError, commitbridge.CommitbridgeError), match=message):
+        commitbridge.job("s3://lake/table", daemon=daemon)

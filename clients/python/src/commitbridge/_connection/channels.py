@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import ssl
 import threading
 import time
 from collections.abc import Callable
@@ -103,7 +104,29 @@ def _open(daemon: Daemon, address: str) -> grpc.Channel:
         private_key=_read(daemon.key_file),
         certificate_chain=_read(daemon.cert_file),
     )
+    _check_tls_files(daemon)
     return grpc.secure_channel(address, credentials, _OPTIONS)
+
+
+def _check_tls_files(daemon: Daemon) -> None:
+    """gRPC aborts the process if a key is missing, and takes an empty CA file for no CA file."""
+    if (daemon.cert_file is None) != (daemon.key_file is None):
+        raise ValueError("a client certificate needs both cert_file and key_file")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    try:
+        if daemon.ca_file is not None:
+            context.load_verify_locations(daemon.ca_file)
+    except ssl.SSLError as error:
+        raise ValueError(f"{daemon.ca_file} contains no PEM certificate") from error
+    try:
+        if daemon.cert_file is not None:
+            # Without a password, OpenSSL would ask for one on the terminal.
+            context.load_cert_chain(daemon.cert_file, daemon.key_file, password="")
+    except ssl.SSLError as error:
+        raise ValueError(
+            f"{daemon.cert_file} and {daemon.key_file} must hold a PEM certificate and its"
+            " unencrypted private key"
+        ) from error
 
 
 def _read(path: str | None) -> bytes | None:

@@ -209,7 +209,7 @@ def _identity(daemon: Daemon) -> Metadata:
     if daemon.token_file is None:
         return ()
     token = read_text(daemon.token_file).strip()
-    if not (token.isascii() and token.isprintable()):
+    if not (token and token.isascii() and token.isprintable()):
         # gRPC would report this with the status of a broken connection.
         raise CommitbridgeError(f"{daemon.token_file} must hold one bearer token and nothing else")
     return (("authorization", f"Bearer {token}"),)

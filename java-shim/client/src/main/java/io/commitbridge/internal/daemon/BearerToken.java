@@ -114,6 +114,9 @@ final class BearerToken implements ClientInterceptor {
   static String tokenIn(byte[] content) throws IOException {
     String text = new String(content, StandardCharsets.UTF_8);
     String token = (text.startsWith("\ufeff") ? text.substring(1) : text).trim();
+    if (token.isEmpty()) {
+      throw new IOException("it is empty");
+    }
     if (!isToken(token)) {
       throw new IOException(TOKEN_ALONE + ". Save the file as UTF-8");
     }

@@ -226,8 +226,8 @@ public final class Channels {
     ManagedChannelBuilder<?> builder;
     try {
       // The daemon's unix sockets are plain, also where its TCP addresses have TLS.
-      builder = Grpc.newChannelBuilder(
-          target, unix ? InsecureChannelCredentials.create() : credentials);
+      builder = unix ? Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
+          : tcpBuilder(target, credentials);
       if (unix) {
         // Takes back what gRPC sets for every kind of channel: Netty warns where it's no TCP.
         ((NettyChannelBuilder) builder).withOption(ChannelOption.SO_KEEPALIVE, null);
@@ -245,12 +245,19 @@ public final class Channels {
       // The retry here is the only one: it knows deadlines, endpoints and the reasons of errors.
       return builder.intercept(token, UserHeader.of(settings.user)).disableRetry().maxInboundMessageSize(MAX_MESSAGE_BYTES)
           .build();
-    } catch (IllegalArgumentException | IllegalStateException e) {
+    } catch (RuntimeException e) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
           ConfKeys.ENDPOINTS + " has '" + endpoint + "', which can't be used: " + e.getMessage(),
           e);
+    }
+  }
+
+  private static ManagedChannelBuilder<?> tcpBuilder(String target, ChannelCredentials credentials)
+      throws CommitbridgeException {
+    try {
+      return Grpc.newChannelBuilder(target, credentials);
     } catch (RuntimeException e) {
-      // gRPC says that no provider takes such credentials, where a certificate is damaged.
+      // gRPC parses the TLS files here, and looks at the target only when it builds the channel.
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
           "A TLS file named by commitbridge.tls.* is invalid: " + e.getMessage(), e);
     }

@@ -1,12 +1,8 @@
 package io.commitbridge.internal.daemon;
 
 import io.commitbridge.CommitbridgeException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Paths;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -43,11 +39,5 @@ public final class HandedFiles {
           + " spark.plugins=io.commitbridge.spark.BridgePlugin");
     }
     return content;
-  }
-
-  /** Of a handed file, or of one on the disk. */
-  static InputStream open(String name) throws IOException {
-    return isOne(name)
-        ? new ByteArrayInputStream(read(name)) : Files.newInputStream(Paths.get(name));
   }
 }

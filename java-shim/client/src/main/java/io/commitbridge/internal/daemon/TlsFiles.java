@@ -5,10 +5,15 @@ import io.commitbridge.internal.settings.Settings;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Paths;
 import java.util.Arrays;
+import java.util.Locale;
 
 /** The files that {@code commitbridge.tls.*} names. They are replaced while a JVM runs. */
 final class TlsFiles {
@@ -33,17 +38,27 @@ final class TlsFiles {
     try {
       TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
       if (!settings.caFile.isEmpty()) {
-        try (InputStream authorities = HandedFiles.open(settings.caFile)) {
-          builder.trustManager(authorities);
-        }
+        builder.trustManager(pem(settings.caFile, "CERTIFICATE"));
       }
       if (!settings.certFile.isEmpty()) {
-        builder.keyManager(new File(settings.certFile), new File(settings.keyFile));
+        builder.keyManager(
+            pem(settings.certFile, "CERTIFICATE"), pem(settings.keyFile, "PRIVATE KEY"));
       }
       return builder.build();
     } catch (IOException e) {
       throw new CommitbridgeException(CommitbridgeException.CONFIGURATION,
-          "Cannot read a TLS file named by commitbridge.tls.*: " + e.getMessage(), e);
+          "Cannot read a TLS file named by commitbridge.tls.*: " + e, e);
     }
+  }
+
+  /** gRPC's parsers fail on a byte order mark and on spaces at a line's end, and name no file. */
+  private static InputStream pem(String file, String label) throws IOException {
+    byte[] content =
+        HandedFiles.isOne(file) ? HandedFiles.read(file) : Files.readAllBytes(Paths.get(file));
+    String text = new String(content, StandardCharsets.UTF_8).replaceAll("(?m)^\ufeff|\\h+$", "");
+    if (!text.contains(label + "-----")) {
+      throw new IOException(file + " contains no PEM " + label.toLowerCase(Locale.ROOT));
+    }
+    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
 }

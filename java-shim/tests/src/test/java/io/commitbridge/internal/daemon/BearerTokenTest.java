@@ -20,6 +20,11 @@ class BearerTokenTest {
   }
 
   @Test
+  void anEmptyFileIsRefused() {
+    assertEquals("it is empty", assertThrows(IOException.class, () -> read("\n")).getMessage());
+  }
+
+  @Test
   void utf16IsRefused() {
     byte[] content = "a-token".getBytes(StandardCharsets.UTF_16);
     assertThrows(IOException.class, () -> BearerToken.tokenIn(content));

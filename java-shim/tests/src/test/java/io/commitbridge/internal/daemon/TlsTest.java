@@ -1,5 +1,6 @@
 package io.commitbridge.internal.daemon;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +61,38 @@ class TlsTest extends Fixture {
     assertEquals(2, daemon.calls(CommitJobRequest.class).size());
   }
 
+  private void useFile(String key, Path folder, String text) throws IOException {
+    conf.set(key, Files.write(Files.createTempFile(folder, "", ""), text.getBytes(UTF_8)).toString());
+  }
+
+  private void expectRefusal(String message) {
+    CommitbridgeException e = assertThrows(CommitbridgeException.class,
+        () -> committer(task(0, 0)).commitJob(job()));
+    assertTrue(e.getMessage().contains(message), e.getMessage());
+  }
+
+  @Test
+  void editedFilesWorkAndUnusableOnesAreNamed(@TempDir Path folder) throws Exception {
+    TestCertificate good = new TestCertificate(folder, "good");
+    daemon.kill();
+    daemon.credentials = mutual(good);
+    daemon.restart();
+    conf.set(ConfKeys.TLS_ENABLED, "true");
+    List<String> keys =
+        Arrays.asList(ConfKeys.TLS_KEY_FILE, ConfKeys.TLS_CERT_FILE, ConfKeys.TLS_CA_FILE);
+    for (String key : keys) {
+      Path clean = key.equals(ConfKeys.TLS_KEY_FILE) ? good.key : good.cert;
+      useFile(key, folder, "\ufeff" + String.join(" \r\n", Files.readAllLines(clean)));
+    }
+    committer(task(0, 0)).commitJob(job());
+    useFile(ConfKeys.TLS_KEY_FILE, folder, "-----BEGIN PRIVATE KEY-----");
+    expectRefusal("A TLS file named by commitbridge.tls.* is invalid");
+    for (String key : keys) {
+      useFile(key, folder, "");
+      expectRefusal(conf.get(key) + " contains no PEM");
+    }
+  }
+
   @Test
   void damagedFilesLeaveTheOldOnesInUse(@TempDir Path folder) throws Exception {
     TestCertificate good = new TestCertificate(folder, "good");
@@ -79,8 +113,6 @@ class TlsTest extends Fixture {
       committer(task(0, 0)).commitJob(job());
     }
     conf.set(ConfKeys.TLS_CA_FILE, Files.copy(ca, folder.resolve("damaged")).toString());
-    CommitbridgeException e = assertThrows(CommitbridgeException.class,
-        () -> committer(task(0, 0)).commitJob(job()));
-    assertTrue(e.getMessage().contains("commitbridge.tls.*"), e.getMessage());
+    expectRefusal("commitbridge.tls.*");
   }
 }
