@@ -32,7 +32,8 @@ export const symlinkManifest: ManifestFormat = {
   name: '_symlink_format_manifest/manifest',
   contentType: 'text/plain',
   encode: (files) => utf8Bytes(files.map(({ uri }) => `${uri}\n`).join('')),
-  uris: (text) => text.split('\n').filter((line) => line.trim() !== ''),
+  // A space at the end of a line is part of a key or left by an editor. Only keys that exist are kept.
+  uris: (text) => text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line, line.trimEnd()])),
 };
 
 export const manifestFormats = [jsonManifest, symlinkManifest];

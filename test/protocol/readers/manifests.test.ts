@@ -122,11 +122,18 @@ it('a job that is finished after a later overwrite does not add its deleted file
 it.each([
   ['another scheme and CRLF', Buffer.from(`s3://${bucket}/table/é\r\n\r\n`)],
   ['a BOM', Buffer.from(`\ufeff${base}é`)],
+  ['white space at the end of a line', Buffer.from(`${base}é \t\n`)],
 ])('a job keeps the entries of another tool’s symlink manifest with %s', async (_, body) => {
   await put('é');
   await put(symlink, body);
   await commit(['a']);
   expectNamed('a', 'é');
+});
+
+it('a file whose name ends with a space stays in the manifests', async () => {
+  await commit(['a ']);
+  await commit(['b']);
+  expectNamed('a ', 'b');
 });
 
 it('a symlink manifest in UTF-16 fails the commit before any file is visible', async () => {
