@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.apache.hadoop.fs.Path;
@@ -275,29 +276,23 @@ class BadNetworksTest extends UploadFixture {
 
   @Test
   void concurrencyFallsIfAllPartsStallAndRecovers() throws Exception {
-    conf.set(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1h");
-    reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "3s");
-    store.gate = new Semaphore(0);
-    Path path = new Path(work, "x");
-    try (OutputStream out = fileSystem(path).create(path)) {
-      out.write(bytes(8 * MIB));
-      Await.until(() -> threadsIn("enter") == 6);
-      store.gate.release(1_000);
-      out.write(bytes(40 * MIB));
-      expectEightAtOnce(out);
-    }
-    assertEquals(56, committed().getPartsCount());
+    expectRecoveryFromStall(0, () -> threadsIn("enter") == 6);
   }
 
   @Test
   void afterOneStalledPartTheRestOfTheFileGoesInParallel() throws Exception {
+    expectRecoveryFromStall(7, () -> store.puts.size() >= 9);
+  }
+
+  private void expectRecoveryFromStall(int answeredParts, BooleanSupplier hasTimedOut)
+      throws Exception {
     conf.set(ConfKeys.UPLOAD_RETRY_TIMEOUT, "1h");
     reopen(ConfKeys.UPLOAD_READ_TIMEOUT, "3s");
-    store.gate = new Semaphore(7);
+    store.gate = new Semaphore(answeredParts);
     Path path = new Path(work, "x");
     try (OutputStream out = fileSystem(path).create(path)) {
       out.write(bytes(8 * MIB));
-      store.awaitPuts(9);
+      Await.until(hasTimedOut);
       store.gate.release(1_000);
       out.write(bytes(40 * MIB));
       expectEightAtOnce(out);
