@@ -127,3 +127,14 @@ def test_an_overwrite_fails_or_commits_what_it_would_after_seeing_the_old_files(
             ends.add((refusal is None, bool(written)))
     # Programs that look at an old table have been committed and refused, with and without files.
     assert len(ends) == 4, ends
+
+
+@pytest.mark.parametrize("scope", ["destination", "partitions"])
+@pytest.mark.parametrize("look", [Step("isdir", "p=2"), Step("ls", ""), Step("ls", "p=2")])
+def test_a_directory_outlasts_its_last_old_file(tmp_path: Path, scope: Any, look: Step) -> None:
+    old = {"p=2/b.csv": b"old"}
+    program = [Step("remove", "p=2/b.csv"), look, Step("write", "p=1/a.csv")]
+    table = fill(tmp_path / "table", old)
+    with commitbridge.job(table, conflict_mode="overwrite", conflict_scope=scope) as job:
+        run(program, job.filesystem, table)
+    assert files_in(table) == expected_table(program, fill(tmp_path / "plain", old), scope)

@@ -249,6 +249,9 @@ class View:
             raise error_of(errno.EISDIR, path)
         if existing is not None:
             (self._existing.remove_hidden if is_hidden else self._existing.remove)(existing)
+            if is_hidden or self._lists_no_existing_file:
+                # The directory is hidden too, and may have no old file left that causes a refusal.
+                self.add_directory(path.rpartition("/")[0])
         self._remove_own(path)
 
     def empty_directory(self, path: str, *, in_background: bool = False) -> bool:
