@@ -1,6 +1,11 @@
 import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
-import { keysIn, manifestFormats as formats, type ManifestFormat } from '../../core/records/manifest.js';
+import {
+  keysIn,
+  keysMeantBy,
+  manifestFormats as formats,
+  type ManifestFormat,
+} from '../../core/records/manifest.js';
 import { formatUri, joinKey, prefixOf } from '../../core/uri.js';
 import { sameEtag } from '../../core/records/etag.js';
 import type { ListedObject, ObjectRef, PutOptions } from '../../ports/object-store.js';
@@ -70,9 +75,11 @@ export async function switchManifests(commit: Commit): Promise<boolean> {
       const manifests = await readManifests(job);
       const listed = await listDataFiles(ctx, job);
       const files = listed.filter(({ key, etag }) => !sameEtag(replaced.get(key), etag));
+      const entries = new Map(manifests.map(({ format, found }) => [format, found?.keys]));
       // Write the manifests in a fixed order, or two jobs could each win one, and both would have to retry.
       return manifests.map((manifest) => {
-        const named = files.filter(({ key }) => own.has(key) || (manifest.found?.keys.has(key) ?? true));
+        const kept = keysMeantBy(manifest.format, entries, listed);
+        const named = files.filter(({ key }) => own.has(key) || (kept?.has(key) ?? true));
         const body = encode(job, manifest, named);
         return { store: job.root.store, put: manifest.object, body, options: optionsOf(commit, manifest) };
       });

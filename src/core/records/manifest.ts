@@ -32,8 +32,7 @@ export const symlinkManifest: ManifestFormat = {
   name: '_symlink_format_manifest/manifest',
   contentType: 'text/plain',
   encode: (files) => utf8Bytes(files.map(({ uri }) => `${uri}\n`).join('')),
-  // A space at the end of a line is part of a key or left by an editor. Only keys that exist are kept.
-  uris: (text) => text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line, line.trimEnd()])),
+  uris: (text) => text.split('\n').filter((line) => line.trim() !== ''),
 };
 
 export const manifestFormats = [jsonManifest, symlinkManifest];
@@ -53,6 +52,21 @@ export function keysIn(manifest: ManifestFormat, body: Uint8Array, where: string
       cause,
     );
   }
+}
+
+/**
+ * Returns the keys that a manifest's entries mean. An editor may leave white space at the end of a line of
+ * the symlink manifest. It is part of the key only if a file has that key, or if the JSON manifest lists it.
+ */
+export function keysMeantBy(
+  manifest: ManifestFormat,
+  found: ReadonlyMap<ManifestFormat, ReadonlySet<string> | undefined>,
+  files: readonly { readonly key: string }[],
+): ReadonlySet<string> | undefined {
+  const keys = found.get(manifest);
+  if (manifest === jsonManifest || keys === undefined) return keys;
+  const exact = new Set([...files.map(({ key }) => key), ...(found.get(jsonManifest) ?? [])]);
+  return new Set(Array.from(keys, (key) => (exact.has(key) ? key : key.trimEnd())));
 }
 
 /**

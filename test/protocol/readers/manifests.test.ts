@@ -136,6 +136,31 @@ it('a file whose name ends with a space stays in the manifests', async () => {
   expectNamed('a ', 'b');
 });
 
+it('an entry that ends with a space does not list the half-published file without that space', async () => {
+  await commit(['a ']);
+  const finish = await new ReadyJob(daemon, await prepare(['a', 'b'])).commitHalf();
+  await commit(['c']);
+  expect(peek('a')).toBeDefined();
+  expectNamed('a ', 'c');
+  await finish();
+});
+
+it('the entry of a deleted file does not list another writer’s file without its final space', async () => {
+  await commit(['a ']);
+  await daemon.memory.deleteMany(bucket, ['table/a ']);
+  await put('a');
+  await commit(['b']);
+  expectNamed('b');
+});
+
+it('a file whose name ends with a space stays listed if a person has added it to the symlink manifest', async () => {
+  await commit(['a']);
+  await put('b ');
+  await put(symlink, Buffer.from(`${base}a\n${base}b \n`));
+  await commit(['c']);
+  expect(views()[1]).toEqual(['a', 'b ', 'c']);
+});
+
 it('a symlink manifest in UTF-16 fails the commit before any file is visible', async () => {
   await put('é');
   await put(symlink, Buffer.from(`\ufeff${base}é\n`, 'utf16le'));
