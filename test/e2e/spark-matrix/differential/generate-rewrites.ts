@@ -25,6 +25,7 @@ class Rewrites {
   private readonly partitionBy: string[];
   /** Starts each query once the program has appended rows that a view, a cache or the catalog may lack. */
   private comment = '';
+  private hasLocationInside = false;
 
   constructor(
     seed: number,
@@ -81,6 +82,7 @@ class Rewrites {
       const spec = this.spec(this.pick(values));
       // A location inside the table makes a new view fail, and a consistent read would list the old view again.
       const parent = this.pick(['$here', this.isConsistent ? '$here' : this.location]);
+      this.hasLocationInside ||= parent === this.location;
       const location = `${parent}/${this.pick(['at', 'a t%'])}${this.statements.length}`;
       this.sql(`alter table $db.t drop if exists ${spec}`);
       this.sql(`alter table $db.t add ${spec} location '${location}'`);
@@ -114,7 +116,8 @@ class Rewrites {
     if (this.partitionBy.length === 0) return [statically, fromCache];
     const byName = (): void => this.sql(`insert overwrite $db.t ${this.query('$db.t')}`);
     return [
-      statically,
+      // Spark may refuse a view of the table, but not the view of the copy that only the stock run creates.
+      this.hasLocationInside ? fromCache : statically,
       fromCache,
       byName,
       byName,
