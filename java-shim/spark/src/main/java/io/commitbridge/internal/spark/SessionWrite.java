@@ -177,8 +177,9 @@ final class SessionWrite implements Rerun {
         StaleReads.refused(session, destination);
       }
       return new CommitbridgeException("STALE_READ", error.getMessage() + ". " + advice, error);
-    } catch (Exception e) {
-      // Spark could not refresh its caches, so the application's reads stay stale.
+    } catch (Exception | AssertionError e) {
+      // Spark could not refresh its caches, so the application's reads stay stale. Spark 3 reports
+      // conflicting directory structures with an assertion.
       error.addSuppressed(e);
       return error;
     }
