@@ -180,6 +180,11 @@ export interface ObjectHead {
   readonly kmsKeyId?: string;
   /** Set if the response shows that an S3 bucket keeps versions. */
   readonly isVersioned?: true;
+  /**
+   * Set on a versioned bucket of MinIO. If `_SUCCESS` is a delete marker there, Spark's test for a directory
+   * finds none, unless a file or a directory marker sorts before the subdirectories.
+   */
+  readonly hidesDirectoryIfDeleted?: true;
 }
 
 export interface ObjectBody extends ObjectHead {

@@ -1,5 +1,6 @@
 import type { AppContext } from '../app/app.js';
 import { checkStore, type CheckStoreInput } from '../app/reads/check-store.js';
+import { deletionHarmsJob } from '../app/requests/deletion-harms-job.js';
 import { givesProtection } from '../app/requests/gives-protection.js';
 import { serverInfo } from '../app/server-info.js';
 import { CommitterError } from '../core/errors.js';
@@ -29,7 +30,7 @@ const wireVerdicts = {
 
 export function adminService(ctx: AppContext): AdminServiceHandlers {
   return {
-    GetServerInfo: unary(ctx, async ({ destination, protection }, { principal }) => {
+    GetServerInfo: unary(ctx, async ({ destination, protection, deletedDirectories }, { principal }) => {
       const info = serverInfo(ctx, destination, principal);
       return {
         version: info.version,
@@ -41,6 +42,7 @@ export function adminService(ctx: AppContext): AdminServiceHandlers {
         givesProtection:
           protection !== null &&
           (await givesProtection(ctx, destination, parseProtection(protection) ?? {}, principal)),
+        deletionHarmsJob: await deletionHarmsJob(ctx, destination, deletedDirectories, principal),
       };
     }),
     CheckStore: unary(ctx, async (request, { principal }) => {

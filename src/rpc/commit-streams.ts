@@ -5,6 +5,7 @@ import { CommitWithPendingsets } from '../app/job/commit-with-pendingsets.js';
 import { NamedReads } from '../core/job/named-reads.js';
 import { CommitterError } from '../core/errors.js';
 import * as decode from './decode.js';
+import type { CheckCommitRequest__Output } from './generated/commitbridge/v1/CheckCommitRequest.js';
 import type { CommitJobHeader__Output } from './generated/commitbridge/v1/CommitJobHeader.js';
 import type { CommitJobWithPendingsetsRequest__Output } from './generated/commitbridge/v1/CommitJobWithPendingsetsRequest.js';
 import type { CommitJobWithReadsRequest__Output } from './generated/commitbridge/v1/CommitJobWithReadsRequest.js';
@@ -35,7 +36,26 @@ export async function receiveWithReads(
   { principal }: CallContext,
   cancelled: AbortSignal,
 ): Promise<CommitJobResult> {
-  const rpc = 'CommitJobWithReads';
+  return (await collectWithReads(ctx, messages, principal, 'CommitJobWithReads')).commit(cancelled);
+}
+
+export async function receiveCheck(
+  ctx: AppContext,
+  messages: AsyncIterable<CheckCommitRequest__Output>,
+  { principal }: CallContext,
+): Promise<string[]> {
+  async function* unwrapped(): AsyncGenerator<CommitJobWithReadsRequest__Output> {
+    for await (const { commit } of messages) yield commit ?? {};
+  }
+  return (await collectWithReads(ctx, unwrapped(), principal, 'CheckCommit')).check();
+}
+
+async function collectWithReads(
+  ctx: AppContext,
+  messages: AsyncIterable<CommitJobWithReadsRequest__Output>,
+  principal: string,
+  rpc: string,
+): Promise<Commit> {
   let begun: { readonly commit: Commit; readonly named: NamedReads } | undefined;
   for await (const { header, batch, reads } of messages) {
     if (begun === undefined) {
@@ -49,7 +69,7 @@ export async function receiveWithReads(
   }
   if (begun === undefined) throw emptyStream(rpc);
   begun.named.end();
-  return begun.commit.commit(cancelled);
+  return begun.commit;
 }
 
 function begin(

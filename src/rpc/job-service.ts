@@ -16,7 +16,7 @@ import { setupJob } from '../app/job/setup-job.js';
 import { setupTask } from '../app/task/setup-task.js';
 import { canRecoverSkippedTasks } from '../app/task/skipped-tasks.js';
 import { encodeAlgorithm } from './checksums.js';
-import { receivePendingsets, receiveWithReads } from './commit-streams.js';
+import { receiveCheck, receivePendingsets, receiveWithReads } from './commit-streams.js';
 import type { CommitTaskRequest__Output } from './generated/commitbridge/v1/CommitTaskRequest.js';
 import type { JobServiceHandlers } from './generated/commitbridge/v1/JobService.js';
 import { cancellationOf, clientStream, serverStream, unary } from './handler.js';
@@ -38,6 +38,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         protocolVersion,
         mayGroupRecords,
         allowWideOverwrite: request.allowWideOverwrite,
+        replacesBlindly: request.replacesBlindly,
         readAge: decode.readAge(request.readAge),
         writeName: request.writeName === '' ? undefined : decode.shortText(request.writeName, 'write_name'),
         ownDeletions: request.ownDeletions.map((deletion) => ({
@@ -102,6 +103,10 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
 
     CommitJobWithReads: clientStream(ctx, async (messages, context, call) => ({
       commit: await receiveWithReads(ctx, messages, context, cancellationOf(call)),
+    })),
+
+    CheckCommit: clientStream(ctx, async (messages, context) => ({
+      directories: await receiveCheck(ctx, messages, context),
     })),
 
     GetCommitStatus: unary(ctx, async ({ job }, { principal }) => {

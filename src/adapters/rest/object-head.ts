@@ -49,11 +49,15 @@ export function filledFrom(listed: Fields, fields: SomeFields): Fields {
   };
 }
 
+/** MinIO's version IDs are UUIDs. Its `Server` header would not do, because a proxy replaces that. */
+const versionOfMinio = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
 export function headOf(answer: HttpAnswer, { prefix }: Dialect, fields: Fields): ObjectHead {
   const metadataPrefix = `${prefix}meta-`;
   const kmsKeyId = headerOf(answer, 'x-amz-server-side-encryption-aws-kms-key-id');
   // Some servers send the version ID `null` without versioning.
-  const isVersioned = (headerOf(answer, 'x-amz-version-id') ?? 'null') !== 'null';
+  const version = headerOf(answer, 'x-amz-version-id') ?? 'null';
+  const isVersioned = version !== 'null';
   return {
     metadata: Object.fromEntries(
       Object.keys(answer.headers)
@@ -63,6 +67,7 @@ export function headOf(answer: HttpAnswer, { prefix }: Dialect, fields: Fields):
     ...fields,
     ...(kmsKeyId !== undefined && { kmsKeyId }),
     ...(isVersioned && { isVersioned }),
+    ...(versionOfMinio.test(version) && { hidesDirectoryIfDeleted: true }),
   };
 }
 

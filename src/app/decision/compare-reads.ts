@@ -37,7 +37,7 @@ export async function finishComparison(
 }
 
 /** Returns the keys of the directories that get the job's data files. */
-async function dataDirectories({ destination }: Job, keys: OutputKeys): Promise<Set<string>> {
+export async function dataDirectories({ destination }: Job, keys: OutputKeys): Promise<Set<string>> {
   const directories = new Set<string>();
   for await (const { scheme, bucket, keys: block } of keys.blocks()) {
     for (const key of block) {

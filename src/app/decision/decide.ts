@@ -201,10 +201,10 @@ async function queueAndJudge(
   });
 }
 
-async function judge(
+export async function judge(
   ctx: DecisionContext,
   job: Job,
-  turn: Turn,
+  turn: Pick<Turn, 'storeNowMs'>,
   winners: Winners,
   readFiles: ReadFiles | undefined,
 ): Promise<Judged> {
@@ -227,7 +227,7 @@ async function judge(
   const deletions = withoutKeptDirectories(conflicts.deletions, comparison?.keptIn ?? []);
   const kept = comparison?.kept ?? 0;
   const [trial] = await allDone(
-    chooseTrialUpload(ctx, turn, winners.sets, found),
+    chooseTrialUpload(ctx, job, turn.storeNowMs, winners.sets, found),
     refuseObstacles(ctx, job, winners, found, blockers),
     refuseBrokenSinks(ctx, job, deletions, found),
   );
@@ -264,7 +264,7 @@ async function abortRepeated(ctx: DecisionContext, job: Job, { committedBy }: Re
   return { state: await job.stateAfter(value), decidedHere: false };
 }
 
-function refuseSeveralFiles({ record }: Job, { files }: Winners): void {
+export function refuseSeveralFiles({ record }: Job, { files }: Winners): void {
   if (record.options.singleFile !== true || files <= 1) return;
   throw new CommitterError(
     'TOO_MANY_FILES',

@@ -6,7 +6,6 @@ import type { Change } from '../../core/records/change-record.js';
 import { forbidsOverwrites } from '../../core/records/job-record.js';
 import { latestStart, startOfObject, startOfUpload } from '../../core/uploads/upload-order.js';
 import { joinKey, parseUri } from '../../core/uri.js';
-import type { Turn } from '../turn/call-turn.js';
 import type { Job } from '../records/job.js';
 import type { WinnerSets } from '../records/winner-sets.js';
 import { eachLimit } from '../support/map-limit.js';
@@ -105,13 +104,14 @@ interface Lead {
  */
 export async function chooseTrialUpload(
   ctx: DecisionContext,
-  turn: Turn,
+  job: Job,
+  storeNowMs: number,
   sets: WinnerSets,
   overwritten: Overwritten,
 ): Promise<string | undefined> {
   if (overwritten.size === 0) return undefined;
   // Without this correction, a daemon whose clock is behind would take every recent object for a newer one.
-  const behindMs = Math.max(0, turn.storeNowMs - ctx.clock.nowMs());
+  const behindMs = Math.max(0, storeNowMs - ctx.clock.nowMs());
   async function* overwriting(): AsyncGenerator<readonly [PendingFile, Existing]> {
     for await (const { files } of sets.withUploads()) {
       for (const file of files) {
@@ -122,7 +122,7 @@ export async function chooseTrialUpload(
   }
   let least: Lead | undefined;
   await eachLimit(overwriting(), ctx.options.completeConcurrency, async ([file, object]) => {
-    const lead = await leadOf(ctx, turn.job, file, object, behindMs);
+    const lead = await leadOf(ctx, job, file, object, behindMs);
     if (lead.isOutranked) {
       throw new CommitterError(
         'DESTINATION_EXISTS',

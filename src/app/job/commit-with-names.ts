@@ -3,6 +3,7 @@ import type { TaskAttempt } from '../../core/ids.js';
 import type { CallSignal } from '../../ports/call-signal.js';
 import { PackedList } from '../../core/collections/packed-list.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
+import { checkCommit } from './check-commit.js';
 import {
   beginCommit,
   commitWinners,
@@ -40,8 +41,17 @@ export class CommitWithNames {
   }
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {
+    return commitWinners(this.begun, { exact: this.#all() }, cancelled);
+  }
+
+  check(): Promise<string[]> {
+    const exact = this.#all();
+    return checkCommit(this.begun, exact.length === 0 ? {} : { exact });
+  }
+
+  #all(): PackedList<TaskAttempt> {
     if (this.#winners.length !== this.count) this.#refuseCount();
-    return commitWinners(this.begun, { exact: this.#winners }, cancelled);
+    return this.#winners;
   }
 
   #refuseCount(): never {

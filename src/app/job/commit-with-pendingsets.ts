@@ -6,6 +6,7 @@ import type { CallSignal } from '../../ports/call-signal.js';
 import type { DriverPendingset } from '../task-records/claims.js';
 import { openSubmitted } from '../task-records/driver-records.js';
 import { checkSubmission } from '../task-records/modes.js';
+import { checkCommit } from './check-commit.js';
 import {
   beginCommit,
   commitWinners,
@@ -18,7 +19,7 @@ import type { JobContext } from './context.js';
 
 const maxPendingsets = 1_000_000;
 
-/** One CommitJobWithPendingsets. Pendingsets arrive in batches. Only {@link commit} writes to the store. */
+/** One CommitJobWithPendingsets. Pendingsets arrive in batches. Adding them writes nothing to the store. */
 export class CommitWithPendingsets {
   readonly #submitted: DriverPendingset[] = [];
   readonly #byTask = new Map<TaskName, TaskAttempt>();
@@ -70,11 +71,18 @@ export class CommitWithPendingsets {
   }
 
   commit(cancelled?: CallSignal): Promise<CommitJobResult> {
+    return commitWinners(this.begun, { submitted: this.#all() }, cancelled);
+  }
+
+  check(): Promise<string[]> {
+    return checkCommit(this.begun, { submitted: this.#all() });
+  }
+
+  #all(): DriverPendingset[] {
     const submitted = this.#submitted;
     if (submitted.length !== this.count) this.#refuseCount();
     // Sort by task, so that a retry writes identical claims.
-    submitted.sort((a, b) => (a.attempt.task < b.attempt.task ? -1 : 1));
-    return commitWinners(this.begun, { submitted }, cancelled);
+    return submitted.sort((a, b) => (a.attempt.task < b.attempt.task ? -1 : 1));
   }
 
   /** A cancelled stream can look like a normal end. Only the count shows that pendingsets are missing. */

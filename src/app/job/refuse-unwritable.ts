@@ -82,6 +82,15 @@ export async function refuseUnwritable(
   return warnings;
 }
 
+/** A commit deletes the old success marker first, so a job that may not delete would fail after its tasks. */
+export async function refuseLastingMarker({ store }: Root, destination: StoreUri): Promise<void> {
+  await refusalOf(deleteNothing(store, destination), ['access-denied'], (storeMessage) =>
+    denied(
+      msg`cannot write to ${formatUri(destination)}, because the commit must delete the old _SUCCESS there, and the store does not allow that: ${storeMessage}. Grant the delete permission`,
+    ),
+  );
+}
+
 async function refusalOf<T>(
   trial: Promise<T> | undefined,
   kinds: readonly StoreErrorKind[],

@@ -14,7 +14,7 @@ import { protocolVersion } from '../../core/protocol-version.js';
 import { keyWarnings } from '../../core/job/setup-warnings.js';
 import { describeWriter } from '../../core/job/writer-protection.js';
 import { inHadoop, settings } from '../../core/text/advice.js';
-import { formatUri, parseUri, schemeOf, type StoreUri } from '../../core/uri.js';
+import { formatUri, isWithin, parseUri, schemeOf, type StoreUri } from '../../core/uri.js';
 import { repairCommand } from '../../core/text/job-command.js';
 import type { ObjectHead } from '../../ports/object-store.js';
 import { unfenced } from '../../ports/signed-writes.js';
@@ -38,7 +38,7 @@ import type { RerunAnswer } from './commit-job.js';
 import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
 import { appendsToFile, isNewDestination, wasNoFile } from './new-destination.js';
-import { checkEarly, refuseUnwritable } from './refuse-unwritable.js';
+import { checkEarly, refuseLastingMarker, refuseUnwritable } from './refuse-unwritable.js';
 import { endPredecessors } from './repair-destination.js';
 import { supersedeEarlierAttempts } from './supersede-earlier-attempts.js';
 
@@ -50,6 +50,7 @@ export interface SetupJobInput {
   readonly protocolVersion: number;
   readonly mayGroupRecords?: boolean | undefined;
   readonly allowWideOverwrite?: boolean | undefined;
+  readonly replacesBlindly?: boolean | undefined;
   readonly readAge?: ReadAge | undefined;
   readonly writeName?: string | undefined;
   readonly ownDeletions?: readonly OwnDeletion[] | undefined;
@@ -130,6 +131,10 @@ export async function setupJob(
   // Read the marker before writing job.json. A later marker may be this job's own, and must be kept.
   // A marker in a new destination is an overlapping run's, and must be kept too.
   const oldMarker = adopts === undefined && !isNew ? await readMarker() : undefined;
+  const removesMarker = oldMarker !== undefined && removesMarkerEarly(input, address.destination, oldMarker);
+  // An overwrite has been tested already.
+  if (isFirst && oldMarker !== undefined && options.conflictMode === 'append')
+    await refuseLastingMarker(root, address.destination);
   const record: JobRecord = {
     token,
     jobAttempt,
@@ -162,7 +167,7 @@ export async function setupJob(
   }
   await refuseEarlyAbort(ctx, attempt, principal);
   const job = new Job(root, created.value);
-  if (oldMarker !== undefined && job.record.adopts === undefined)
+  if (removesMarker && job.record.adopts === undefined)
     await removeUnchanged(unfenced(root.store), markerOf(record), oldMarker.etag, inTime(ctx));
   const recoveredSkippedTasks = await recoverSkippedTasks(ctx, job, input.skippedTaskPrefix);
 
@@ -184,7 +189,22 @@ export async function setupJob(
   };
 }
 
-/** If existing data may prevent a job's commit, the old success marker is kept until the job publishes. */
+/** Sensors wait for the marker, so it goes early only if the framework would have deleted it by now. */
+function removesMarkerEarly(
+  { replacesBlindly, readAge, options }: SetupJobInput,
+  destination: StoreUri,
+  marker: ObjectHead,
+): boolean {
+  const mayBeRefused = readAge !== undefined || options.singleFile === true;
+  if (replacesBlindly !== true || mayBeRefused || marker.hidesDirectoryIfDeleted === true) return false;
+  const covers = (path: string): boolean => isWithin(parseUri(path, 'options.conflict_paths'), destination);
+  return (
+    options.conflictMode === 'replace' &&
+    (options.conflictScope === 'destination' || options.conflictPaths.some(covers))
+  );
+}
+
+/** Such a job may never have to delete the old success marker. */
 function mayPublishNothing(options: JobOptions): boolean {
   return (
     forbidsOverwrites(options) || options.publishManifest === true || options.idempotencyKey !== undefined

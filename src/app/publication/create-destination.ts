@@ -1,29 +1,69 @@
-import { isStoreError } from '../../ports/object-store.js';
+import { parentKey, type StoreUri } from '../../core/uri.js';
+import { isStoreError, type PutOptions } from '../../ports/object-store.js';
+import { ifAbsent } from '../records/roots.js';
 import type { Commit } from './commit.js';
 import { markerAttributes } from './output-attributes.js';
 
 /** Creates the destination directory of a job without a success marker, unless it holds an object. */
 export async function createDestination(commit: Commit): Promise<void> {
-  const { ctx, job, sets, record } = commit;
+  const { job, sets, record } = commit;
   if (record?.options.createDestination !== true || record.options.successMarker) return;
-  const { store } = job.root;
-  const marker = { bucket: job.destination.bucket, key: `${job.destination.key}/` };
+  const { bucket, key } = job.destination;
   // The job's first file usually shows that the directory exists, which saves the listing.
-  if (job.destination.key === '' || sets.firstKeys(1)[0]?.startsWith(marker.key) === true) return;
+  if (key === '' || sets.firstKeys(1)[0]?.startsWith(`${key}/`) === true) return;
+  await ifAllowed(commit, async () => {
+    if ((await job.root.store.list(bucket, `${key}/`, { maxKeys: 1 })).objects.length > 0) return;
+    // Once another daemon has finished the job, the table may have been dropped.
+    await markDirectory(commit, job.destination, {}, () => commit.published.holds());
+  });
+}
+
+/**
+ * Writes the directory markers without which a store would hide the table from Spark once the success marker
+ * is deleted. A destination such as `day=1` would hide the table above it too.
+ */
+export async function keepTableVisible(commit: Commit): Promise<void> {
+  const { ctx, job, deciding } = commit;
+  const { destination } = job;
+  const table = { ...destination, key: parentKey(destination.key) };
+  const isPartition =
+    destination.key.includes('=', table.key.length) &&
+    ctx.roots.rootOf(table) === ctx.roots.rootOf(destination);
+  const isRunning = async (): Promise<boolean> => (await deciding.readOutcome()) === undefined;
+  for (const directory of isPartition ? [destination, table] : [destination]) {
+    if (directory.key !== '')
+      await ifAllowed(commit, () => markDirectory(commit, directory, ifAbsent(job.root), isRunning));
+  }
+}
+
+async function markDirectory(
+  commit: Commit,
+  { bucket, key }: StoreUri,
+  condition: PutOptions,
+  check: () => Promise<boolean>,
+): Promise<void> {
+  const attributes = markerAttributes(commit);
+  const options = {
+    ...condition,
+    attributes,
+    isDirectory: true,
+    contentType: 'application/x-directory',
+  } as const;
+  const put = { bucket, key: `${key}/` };
+  await commit.fence.send({
+    writes: () => [{ store: commit.job.root.store, put, body: new Uint8Array(), options }],
+    check,
+  });
+}
+
+async function ifAllowed({ ctx, job }: Commit, mark: () => Promise<void>): Promise<void> {
   try {
-    if ((await store.list(marker.bucket, marker.key, { maxKeys: 1 })).objects.length > 0) return;
-    const attributes = markerAttributes(commit);
-    const options = { attributes, isDirectory: true, contentType: 'application/x-directory' } as const;
-    await commit.fence.send({
-      writes: () => [{ store, put: marker, body: new Uint8Array(), options }],
-      // Once another daemon has finished the job, the table may have been dropped.
-      check: () => commit.published.holds(),
-    });
+    await mark();
   } catch (error) {
     if (isStoreError(error, 'precondition-failed', 'conflict', 'immutable')) return;
-    // A retry would be refused too, and the published job could never be finished.
+    // A retry would be refused too, and the job could never be finished.
     if (!isStoreError(error, 'access-denied', 'invalid', 'unsupported')) throw error;
     const fields = { job: job.token, destination: job.record.destination, error: error.message };
-    ctx.logger.warn('could not create the empty destination directory', fields);
+    ctx.logger.warn('could not write a directory marker', fields);
   }
 }

@@ -14,6 +14,7 @@ import { Limit } from '../support/limit.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { ignoring } from '../support/store-errors.js';
 import type { Commit } from './commit.js';
+import { keepTableVisible } from './create-destination.js';
 import { markerAttributes } from './output-attributes.js';
 import type { PublicationContext } from './context.js';
 import { Rollback } from './rollback.js';
@@ -25,6 +26,7 @@ export interface OldMarker {
   /** `undefined` if there is none. */
   readonly etag: string | undefined;
   readonly body: Uint8Array | undefined;
+  readonly hidesDirectoryIfDeleted: boolean;
 }
 
 /**
@@ -37,17 +39,16 @@ export async function findOldMarker(ctx: PublicationContext, turn: Turn): Promis
   if (!excludesSiblings(record)) await turn.listAgain(patiently(ctx));
   await outwaitClosingSiblings(ctx, turn);
   const object = markerOf(record);
-  const etag = (await headOrList(root.store, object, patiently(ctx)))?.etag;
+  const { etag, hidesDirectoryIfDeleted = false } =
+    (await headOrList(root.store, object, patiently(ctx))) ?? {};
   // Only a rollback needs the content, so ignore a failure. The marker may have another writer's KMS key.
   const read = etag === undefined ? undefined : await root.store.get(object).catch(() => undefined);
-  return { object, etag, body: read?.body };
+  return { object, etag, body: read?.body, hidesDirectoryIfDeleted };
 }
 
 /** Deletes the success markers of the destination and the emptied directories, before any data changes. */
-export async function removeOldMarkers(
-  { ctx, deciding, plan, fence }: Commit,
-  old: OldMarker,
-): Promise<void> {
+export async function removeOldMarkers(commit: Commit, old: OldMarker): Promise<void> {
+  const { ctx, deciding, plan, fence } = commit;
   async function remove(store: FencedStore, marker: ObjectRef, ifMatch?: string): Promise<void> {
     const condition = (): DeleteOptions =>
       store.capabilities.conditionalDelete && ifMatch !== undefined ? { ifMatch } : {};
@@ -67,6 +68,7 @@ export async function removeOldMarkers(
     });
     await deleting.catch(ignoring('precondition-failed', 'not-found'));
   }
+  if (old.hidesDirectoryIfDeleted) await keepTableVisible(commit);
   if (old.etag !== undefined) await remove(deciding.root.store, old.object, old.etag);
   const nested: Deletion[] = [];
   for (const deletion of plan.deletions) if (isSuccessMarker(deletion.key)) nested.push(deletion);

@@ -8,6 +8,8 @@ import type { AbortTaskResponse as _commitbridge_v1_AbortTaskResponse, AbortTask
 import type { AddRemovalsRequest as _commitbridge_v1_AddRemovalsRequest, AddRemovalsRequest__Output as _commitbridge_v1_AddRemovalsRequest__Output } from './commitbridge/v1/AddRemovalsRequest.js';
 import type { AddRemovalsResponse as _commitbridge_v1_AddRemovalsResponse, AddRemovalsResponse__Output as _commitbridge_v1_AddRemovalsResponse__Output } from './commitbridge/v1/AddRemovalsResponse.js';
 import type { AdminServiceClient as _commitbridge_v1_AdminServiceClient, AdminServiceDefinition as _commitbridge_v1_AdminServiceDefinition } from './commitbridge/v1/AdminService.js';
+import type { CheckCommitRequest as _commitbridge_v1_CheckCommitRequest, CheckCommitRequest__Output as _commitbridge_v1_CheckCommitRequest__Output } from './commitbridge/v1/CheckCommitRequest.js';
+import type { CheckCommitResponse as _commitbridge_v1_CheckCommitResponse, CheckCommitResponse__Output as _commitbridge_v1_CheckCommitResponse__Output } from './commitbridge/v1/CheckCommitResponse.js';
 import type { CheckStoreRequest as _commitbridge_v1_CheckStoreRequest, CheckStoreRequest__Output as _commitbridge_v1_CheckStoreRequest__Output } from './commitbridge/v1/CheckStoreRequest.js';
 import type { CheckStoreResponse as _commitbridge_v1_CheckStoreResponse, CheckStoreResponse__Output as _commitbridge_v1_CheckStoreResponse__Output } from './commitbridge/v1/CheckStoreResponse.js';
 import type { ClosedFile as _commitbridge_v1_ClosedFile, ClosedFile__Output as _commitbridge_v1_ClosedFile__Output } from './commitbridge/v1/ClosedFile.js';
@@ -92,6 +94,8 @@ export interface ProtoGrpcType {
       AddRemovalsRequest: MessageTypeDefinition<_commitbridge_v1_AddRemovalsRequest, _commitbridge_v1_AddRemovalsRequest__Output>
       AddRemovalsResponse: MessageTypeDefinition<_commitbridge_v1_AddRemovalsResponse, _commitbridge_v1_AddRemovalsResponse__Output>
       AdminService: SubtypeConstructor<typeof grpc.Client, _commitbridge_v1_AdminServiceClient> & { service: _commitbridge_v1_AdminServiceDefinition }
+      CheckCommitRequest: MessageTypeDefinition<_commitbridge_v1_CheckCommitRequest, _commitbridge_v1_CheckCommitRequest__Output>
+      CheckCommitResponse: MessageTypeDefinition<_commitbridge_v1_CheckCommitResponse, _commitbridge_v1_CheckCommitResponse__Output>
       CheckStoreRequest: MessageTypeDefinition<_commitbridge_v1_CheckStoreRequest, _commitbridge_v1_CheckStoreRequest__Output>
       CheckStoreResponse: MessageTypeDefinition<_commitbridge_v1_CheckStoreResponse, _commitbridge_v1_CheckStoreResponse__Output>
       ChecksumAlgorithm: EnumTypeDefinition

@@ -7,6 +7,8 @@ import type { AbortTaskRequest as _commitbridge_v1_AbortTaskRequest, AbortTaskRe
 import type { AbortTaskResponse as _commitbridge_v1_AbortTaskResponse, AbortTaskResponse__Output as _commitbridge_v1_AbortTaskResponse__Output } from './commitbridge/v1/AbortTaskResponse.js';
 import type { AddRemovalsRequest as _commitbridge_v1_AddRemovalsRequest, AddRemovalsRequest__Output as _commitbridge_v1_AddRemovalsRequest__Output } from './commitbridge/v1/AddRemovalsRequest.js';
 import type { AddRemovalsResponse as _commitbridge_v1_AddRemovalsResponse, AddRemovalsResponse__Output as _commitbridge_v1_AddRemovalsResponse__Output } from './commitbridge/v1/AddRemovalsResponse.js';
+import type { CheckCommitRequest as _commitbridge_v1_CheckCommitRequest, CheckCommitRequest__Output as _commitbridge_v1_CheckCommitRequest__Output } from './commitbridge/v1/CheckCommitRequest.js';
+import type { CheckCommitResponse as _commitbridge_v1_CheckCommitResponse, CheckCommitResponse__Output as _commitbridge_v1_CheckCommitResponse__Output } from './commitbridge/v1/CheckCommitResponse.js';
 import type { ClosedFile as _commitbridge_v1_ClosedFile, ClosedFile__Output as _commitbridge_v1_ClosedFile__Output } from './commitbridge/v1/ClosedFile.js';
 import type { ClosedFiles as _commitbridge_v1_ClosedFiles, ClosedFiles__Output as _commitbridge_v1_ClosedFiles__Output } from './commitbridge/v1/ClosedFiles.js';
 import type { CommitJobHeader as _commitbridge_v1_CommitJobHeader, CommitJobHeader__Output as _commitbridge_v1_CommitJobHeader__Output } from './commitbridge/v1/CommitJobHeader.js';
@@ -85,6 +87,8 @@ export interface ProtoGrpcType {
       AbortTaskResponse: MessageTypeDefinition<_commitbridge_v1_AbortTaskResponse, _commitbridge_v1_AbortTaskResponse__Output>
       AddRemovalsRequest: MessageTypeDefinition<_commitbridge_v1_AddRemovalsRequest, _commitbridge_v1_AddRemovalsRequest__Output>
       AddRemovalsResponse: MessageTypeDefinition<_commitbridge_v1_AddRemovalsResponse, _commitbridge_v1_AddRemovalsResponse__Output>
+      CheckCommitRequest: MessageTypeDefinition<_commitbridge_v1_CheckCommitRequest, _commitbridge_v1_CheckCommitRequest__Output>
+      CheckCommitResponse: MessageTypeDefinition<_commitbridge_v1_CheckCommitResponse, _commitbridge_v1_CheckCommitResponse__Output>
       ChecksumAlgorithm: EnumTypeDefinition
       ClosedFile: MessageTypeDefinition<_commitbridge_v1_ClosedFile, _commitbridge_v1_ClosedFile__Output>
       ClosedFiles: MessageTypeDefinition<_commitbridge_v1_ClosedFiles, _commitbridge_v1_ClosedFiles__Output>

@@ -186,7 +186,7 @@ export const publicationMutations: readonly Mutation[] = [
       ),
       edit(
         'app/job/setup-job.ts',
-        'if (oldMarker !== undefined && job.record.adopts === undefined)',
+        'if (removesMarker && job.record.adopts === undefined)',
         'if (oldMarker !== undefined)',
       ),
     ],

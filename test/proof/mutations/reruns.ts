@@ -139,6 +139,7 @@ export const rerunMutations: readonly Mutation[] = [
     'the setup deletes the marker',
     twice,
     edit('app/job/setup-job.ts', 'options.idempotencyKey !== undefined', 'false'),
+    edit('app/job/setup-job.ts', 'if (removesMarker &&', 'if (oldMarker !== undefined &&'),
   ),
   mutation(
     'the answer of the setup is not final',

@@ -199,7 +199,7 @@ describe('create_destination', () => {
     );
     await job.commit();
     expect(daemon.logs.map(({ message }) => message)).toContainEqual(
-      expect.stringContaining('empty destination'),
+      expect.stringContaining('directory marker'),
     );
   });
 });

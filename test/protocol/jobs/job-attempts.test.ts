@@ -64,13 +64,16 @@ describe('SetupJob', () => {
     await expectError(committed.through(daemon.client, { setupId: 'new' }).setup(), 'JOB_COMMITTED');
   });
 
-  it.each([0, 1, 2, 3, 4])('SetupJob serves every option at protocol version %i', async (protocolVersion) => {
-    const options = { idempotencyKey: 'k', singleFile: true };
-    expect(await first.setup(options, { protocolVersion })).toMatchObject({ token: first.token });
-  });
+  it.each([0, 1, 2, 3, 4, 5])(
+    'SetupJob serves every option at protocol version %i',
+    async (protocolVersion) => {
+      const options = { idempotencyKey: 'k', singleFile: true };
+      expect(await first.setup(options, { protocolVersion })).toMatchObject({ token: first.token });
+    },
+  );
 
   it('SetupJob rejects an unsupported protocol version, and a staging store without conditional PUT', async () => {
-    await expectError(first.setup({}, { protocolVersion: 5 }), 'UNSUPPORTED', /daemons first/);
+    await expectError(first.setup({}, { protocolVersion: 6 }), 'UNSUPPORTED', /daemons first/);
     await expectError(first.setup({}, { protocolVersion: -1 }), 'UNSUPPORTED');
     const poor = await startMemoryDaemon({ capabilities: { conditionalPut: false } });
     await expectError(first.through(poor.client).setup(), 'UNSUPPORTED', /roots\[\]\.staging/);

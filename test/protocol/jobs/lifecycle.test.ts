@@ -176,14 +176,14 @@ describe('the success marker', () => {
     expect(marker.metrics.files).toBe(130);
   });
 
-  it('with skipSuccessMarker, no _SUCCESS is written, but SetupJob still removes the old _SUCCESS', async () => {
+  it('with skipSuccessMarker, no _SUCCESS is written, but the commit still removes the old _SUCCESS', async () => {
     const first = newJob();
     await first.setup();
     await first.commit();
     expect(first.marker()).toBeDefined();
     const second = newJob({ destination: first.destination });
     await second.setup({ skipSuccessMarker: true });
-    expect(second.marker()).toBeUndefined();
+    expect(second.marker()).toBeDefined();
     await second.runTask(0, { b: 'b' });
     await second.commit();
     expect(second.marker()).toBeUndefined();

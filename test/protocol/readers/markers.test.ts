@@ -1,6 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
-import { bucket, closeAllDaemons, expectError, smallParts } from '../../support/memory-daemon/index.js';
+import {
+  bucket,
+  closeAllDaemons,
+  expectError,
+  smallParts,
+  startMemoryDaemon,
+  TestJob,
+} from '../../support/memory-daemon/index.js';
 import { append, fail, replace, SharedTable } from '../../support/memory-daemon/shared-table.js';
 
 const partitions = { conflictScope: 'CONFLICT_SCOPE_PARTITIONS' } as const;
@@ -24,6 +31,34 @@ describe('the marker of a complete table', () => {
       const { job } = await table.job(['day=1/old'], options);
       await expectError(job.commit(), 'DESTINATION_EXISTS');
       expect(job.marker()).toBe('old');
+    },
+  );
+
+  const blind = { replacesBlindly: true };
+  const paths = (...conflictPaths: string[]) =>
+    ({ ...replace, conflictScope: 'CONFLICT_SCOPE_PATHS', conflictPaths }) as const;
+
+  it.each([
+    ['an append', append, blind],
+    ['an overwrite that its commit may refuse', replace, {}],
+    ['an overwrite that has read the table', replace, { ...blind, readAge: { millis: 1 } }],
+    ['an overwrite with one file', { ...replace, singleFile: true }, blind],
+    ['a dynamic overwrite', { ...replace, ...partitions }, blind],
+    ['the overwrite of one partition', paths(`s3a://${bucket}/t/day=1`), blind],
+  ])('stays if %s fails before its commit', async (_, options, more) => {
+    const job = new TestJob((await startMemoryDaemon({ memory })).client, memory, table);
+    await job.setup(options, more);
+    await job.runTask(0, { 'day=1/a': 'a' });
+    await job.abort();
+    expect(job.marker()).toBe('old');
+  });
+
+  it.each([replace, paths(`s3a://${bucket}/t`)])(
+    'goes at the start of a blind overwrite with %j',
+    async (options) => {
+      const job = new TestJob((await startMemoryDaemon({ memory })).client, memory, table);
+      await job.setup(options, blind);
+      expect(job.marker()).toBeUndefined();
     },
   );
 

@@ -311,7 +311,7 @@ describe('GetServerInfo', () => {
       expect(await daemon.client.getServerInfo({ destination })).toMatchObject({
         version: '0.0.0-test',
         minProtocolVersion: 1,
-        maxProtocolVersion: 4,
+        maxProtocolVersion: 5,
         dataPlanes: ['DATA_PLANE_DIRECT', 'DATA_PLANE_INLINE', 'DATA_PLANE_STREAM'],
         limits: { maxKeyBytes: '1024', maxParts: 10_000, minPartBytes: '16', maxSignedParts: 1_000 },
       });

@@ -149,7 +149,7 @@ it('an overwrite fails if the daemon has no permission to delete the old files',
 
   double.become([]);
   const job = newJob({ destination });
-  await job.setup(replace);
+  await job.setup(replace, { replacesBlindly: true });
   await job.runTask(0, { new: 'new' });
   double.become(['keeps-files']);
   await expectError(

@@ -71,7 +71,7 @@ const calls: Readonly<Record<string, Prepare>> = {
     const job = new TestJob(daemon.client, daemon.memory, { destination: old.destination });
     return {
       job,
-      call: () => job.setup(),
+      call: () => job.setup({ conflictMode: 'CONFLICT_MODE_REPLACE' }, { replacesBlindly: true }),
       check: async () => {
         expect(job.marker()).toBeUndefined();
         await job.runTask(0, { a: 'a' });

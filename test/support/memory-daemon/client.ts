@@ -162,6 +162,10 @@ export class DaemonClient {
     return this.#clientStream('CommitJobWithReads');
   }
 
+  checkCommitStream(): ClientStream<wire.CheckCommitRequest, wire.CheckCommitResponse__Output> {
+    return this.#clientStream('CheckCommit');
+  }
+
   uploadPartStream(): ClientStream<wire.UploadPartRequest, wire.UploadPartResponse__Output> {
     return this.#clientStream('UploadPart', 'UploadService');
   }

@@ -111,12 +111,32 @@ export class TestJob {
     header: wire.CommitJobWithReadsHeader = {},
   ): Promise<wire.CommitJobResponse__Output> {
     const stream = this.client.commitWithReadsStream();
+    for (const message of this.#withReads(attempts, directories, header)) stream.send(message);
+    return (await stream.end()).commit!;
+  }
+
+  /** Returns the directories that {@link commitWithReads} would write. */
+  async checkCommit(
+    attempts: readonly TestAttempt[],
+    directories: readonly wire.ReadDirectory[] = [],
+  ): Promise<string[]> {
+    const stream = this.client.checkCommitStream();
+    for (const commit of this.#withReads(attempts, directories, {})) stream.send({ commit });
+    return (await stream.end()).directories;
+  }
+
+  #withReads(
+    attempts: readonly TestAttempt[],
+    directories: readonly wire.ReadDirectory[],
+    header: wire.CommitJobWithReadsHeader,
+  ): wire.CommitJobWithReadsRequest[] {
     const commit = { job: this.ref, namesAttempts: true, pendingsetCount: attempts.length };
     const readCount = directories.reduce((sum, { files = [] }) => sum + 1 + files.length, 0);
-    stream.send({ header: { commit, readCount, ...header } });
-    stream.send({ batch: { attempts: attempts.map(({ ref }) => ref) } });
-    for (const directory of directories) stream.send({ reads: { directories: [directory] } });
-    return (await stream.end()).commit!;
+    return [
+      { header: { commit, readCount, ...header } },
+      { batch: { attempts: attempts.map(({ ref }) => ref) } },
+      ...directories.map((directory) => ({ reads: { directories: [directory] } })),
+    ];
   }
 
   abort(request: Omit<wire.AbortJobRequest, 'job'> = {}): Promise<wire.AbortJobResponse__Output> {

@@ -163,6 +163,8 @@ export type { UploadPartRequest } from '../../../src/rpc/generated/commitbridge/
 export type { UploadPartResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/UploadPartResponse.js';
 export type { AddRemovalsRequest } from '../../../src/rpc/generated/commitbridge/v1/AddRemovalsRequest.js';
 export type { AddRemovalsResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/AddRemovalsResponse.js';
+export type { CheckCommitRequest } from '../../../src/rpc/generated/commitbridge/v1/CheckCommitRequest.js';
+export type { CheckCommitResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/CheckCommitResponse.js';
 export type { FindOmittedTasksRequest } from '../../../src/rpc/generated/commitbridge/v1/FindOmittedTasksRequest.js';
 export type { FindOmittedTasksResponse__Output } from '../../../src/rpc/generated/commitbridge/v1/FindOmittedTasksResponse.js';
 export type { ListFilesRequest } from '../../../src/rpc/generated/commitbridge/v1/ListFilesRequest.js';

@@ -5,9 +5,11 @@ import type { Protection as _commitbridge_v1_Protection, Protection__Output as _
 export interface GetServerInfoRequest {
   'destination'?: (string);
   'protection'?: (_commitbridge_v1_Protection | null);
+  'deletedDirectories'?: (string)[];
 }
 
 export interface GetServerInfoRequest__Output {
   'destination': (string);
   'protection': (_commitbridge_v1_Protection__Output | null);
+  'deletedDirectories': (string)[];
 }

@@ -11,6 +11,7 @@ export interface GetServerInfoResponse {
   'limits'?: (_commitbridge_v1_Limits | null);
   'capabilities'?: ({[key: string]: boolean});
   'givesProtection'?: (boolean);
+  'deletionHarmsJob'?: (boolean);
 }
 
 export interface GetServerInfoResponse__Output {
@@ -21,4 +22,5 @@ export interface GetServerInfoResponse__Output {
   'limits': (_commitbridge_v1_Limits__Output | null);
   'capabilities': ({[key: string]: boolean});
   'givesProtection': (boolean);
+  'deletionHarmsJob': (boolean);
 }

@@ -8,6 +8,8 @@ import type { AbortTaskRequest as _commitbridge_v1_AbortTaskRequest, AbortTaskRe
 import type { AbortTaskResponse as _commitbridge_v1_AbortTaskResponse, AbortTaskResponse__Output as _commitbridge_v1_AbortTaskResponse__Output } from '../../commitbridge/v1/AbortTaskResponse.js';
 import type { AddRemovalsRequest as _commitbridge_v1_AddRemovalsRequest, AddRemovalsRequest__Output as _commitbridge_v1_AddRemovalsRequest__Output } from '../../commitbridge/v1/AddRemovalsRequest.js';
 import type { AddRemovalsResponse as _commitbridge_v1_AddRemovalsResponse, AddRemovalsResponse__Output as _commitbridge_v1_AddRemovalsResponse__Output } from '../../commitbridge/v1/AddRemovalsResponse.js';
+import type { CheckCommitRequest as _commitbridge_v1_CheckCommitRequest, CheckCommitRequest__Output as _commitbridge_v1_CheckCommitRequest__Output } from '../../commitbridge/v1/CheckCommitRequest.js';
+import type { CheckCommitResponse as _commitbridge_v1_CheckCommitResponse, CheckCommitResponse__Output as _commitbridge_v1_CheckCommitResponse__Output } from '../../commitbridge/v1/CheckCommitResponse.js';
 import type { CommitJobRequest as _commitbridge_v1_CommitJobRequest, CommitJobRequest__Output as _commitbridge_v1_CommitJobRequest__Output } from '../../commitbridge/v1/CommitJobRequest.js';
 import type { CommitJobResponse as _commitbridge_v1_CommitJobResponse, CommitJobResponse__Output as _commitbridge_v1_CommitJobResponse__Output } from '../../commitbridge/v1/CommitJobResponse.js';
 import type { CommitJobWithPendingsetsRequest as _commitbridge_v1_CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsRequest__Output as _commitbridge_v1_CommitJobWithPendingsetsRequest__Output } from '../../commitbridge/v1/CommitJobWithPendingsetsRequest.js';
@@ -68,6 +70,15 @@ export interface JobServiceClient extends grpc.Client {
   addRemovals(argument: _commitbridge_v1_AddRemovalsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_AddRemovalsResponse__Output>): grpc.ClientUnaryCall;
   addRemovals(argument: _commitbridge_v1_AddRemovalsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_AddRemovalsResponse__Output>): grpc.ClientUnaryCall;
   addRemovals(argument: _commitbridge_v1_AddRemovalsRequest, callback: grpc.requestCallback<_commitbridge_v1_AddRemovalsResponse__Output>): grpc.ClientUnaryCall;
+  
+  CheckCommit(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  CheckCommit(metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  CheckCommit(options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  CheckCommit(callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  checkCommit(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  checkCommit(metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  checkCommit(options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
+  checkCommit(callback: grpc.requestCallback<_commitbridge_v1_CheckCommitResponse__Output>): grpc.ClientWritableStream<_commitbridge_v1_CheckCommitRequest>;
   
   CommitJob(argument: _commitbridge_v1_CommitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_commitbridge_v1_CommitJobResponse__Output>): grpc.ClientUnaryCall;
   CommitJob(argument: _commitbridge_v1_CommitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_commitbridge_v1_CommitJobResponse__Output>): grpc.ClientUnaryCall;
@@ -218,6 +229,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   AddRemovals: grpc.handleUnaryCall<_commitbridge_v1_AddRemovalsRequest__Output, _commitbridge_v1_AddRemovalsResponse>;
   
+  CheckCommit: grpc.handleClientStreamingCall<_commitbridge_v1_CheckCommitRequest__Output, _commitbridge_v1_CheckCommitResponse>;
+  
   CommitJob: grpc.handleUnaryCall<_commitbridge_v1_CommitJobRequest__Output, _commitbridge_v1_CommitJobResponse>;
   
   CommitJobWithPendingsets: grpc.handleClientStreamingCall<_commitbridge_v1_CommitJobWithPendingsetsRequest__Output, _commitbridge_v1_CommitJobWithPendingsetsResponse>;
@@ -256,6 +269,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   AbortJob: MethodDefinition<_commitbridge_v1_AbortJobRequest, _commitbridge_v1_AbortJobResponse, _commitbridge_v1_AbortJobRequest__Output, _commitbridge_v1_AbortJobResponse__Output>
   AbortTask: MethodDefinition<_commitbridge_v1_AbortTaskRequest, _commitbridge_v1_AbortTaskResponse, _commitbridge_v1_AbortTaskRequest__Output, _commitbridge_v1_AbortTaskResponse__Output>
   AddRemovals: MethodDefinition<_commitbridge_v1_AddRemovalsRequest, _commitbridge_v1_AddRemovalsResponse, _commitbridge_v1_AddRemovalsRequest__Output, _commitbridge_v1_AddRemovalsResponse__Output>
+  CheckCommit: MethodDefinition<_commitbridge_v1_CheckCommitRequest, _commitbridge_v1_CheckCommitResponse, _commitbridge_v1_CheckCommitRequest__Output, _commitbridge_v1_CheckCommitResponse__Output>
   CommitJob: MethodDefinition<_commitbridge_v1_CommitJobRequest, _commitbridge_v1_CommitJobResponse, _commitbridge_v1_CommitJobRequest__Output, _commitbridge_v1_CommitJobResponse__Output>
   CommitJobWithPendingsets: MethodDefinition<_commitbridge_v1_CommitJobWithPendingsetsRequest, _commitbridge_v1_CommitJobWithPendingsetsResponse, _commitbridge_v1_CommitJobWithPendingsetsRequest__Output, _commitbridge_v1_CommitJobWithPendingsetsResponse__Output>
   CommitJobWithReads: MethodDefinition<_commitbridge_v1_CommitJobWithReadsRequest, _commitbridge_v1_CommitJobWithReadsResponse, _commitbridge_v1_CommitJobWithReadsRequest__Output, _commitbridge_v1_CommitJobWithReadsResponse__Output>

@@ -19,6 +19,7 @@ export interface SetupJobRequest {
   'destinationWasAbsent'?: (boolean);
   'skippedTaskPrefix'?: (string);
   'allowWideOverwrite'?: (boolean);
+  'replacesBlindly'?: (boolean);
 }
 
 export interface SetupJobRequest__Output {
@@ -35,4 +36,5 @@ export interface SetupJobRequest__Output {
   'destinationWasAbsent': (boolean);
   'skippedTaskPrefix': (string);
   'allowWideOverwrite': (boolean);
+  'replacesBlindly': (boolean);
 }
