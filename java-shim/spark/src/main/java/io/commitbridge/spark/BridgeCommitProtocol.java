@@ -18,6 +18,7 @@ import io.commitbridge.internal.spark.protocol.Deletions;
 import io.commitbridge.internal.spark.protocol.OtherProtocols;
 import io.commitbridge.internal.spark.rewrites.ReadRecorder;
 import io.commitbridge.internal.spark.statement.HiveInsert;
+import io.commitbridge.internal.spark.statement.PendingTable;
 import io.commitbridge.internal.spark.statement.RunningWrite;
 import java.io.Serializable;
 import org.apache.hadoop.conf.Configuration;
@@ -131,6 +132,10 @@ public class BridgeCommitProtocol extends FileCommitProtocol implements Serializ
     if (staged != null && HiveStaging.setUp(staged, path, context)) {
       protocol = staged;
     } else {
+      PendingTable table = staged == null ? null : PendingTable.of(context.getConfiguration());
+      if (table != null) {
+        Undeclared.run(() -> table.dropBeforeTasks("its tasks write to Hive's staging directory"));
+      }
       protocol.setupJob(context);
     }
   }

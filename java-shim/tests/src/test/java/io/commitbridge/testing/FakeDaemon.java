@@ -54,7 +54,7 @@ public final class FakeDaemon implements AutoCloseable {
   /** False imitates a daemon whose part sizes are configured. */
   public volatile boolean knowsParallelParts;
   public volatile List<DataPlane> planes = Arrays.asList(DataPlane.DATA_PLANE_DIRECT);
-  public volatile int maxVersion = 4;
+  public volatile int maxVersion = 5;
   public volatile long maxMessageBytes = 4 * 1024 * 1024;
   /** As a daemon whose store can't presign. */
   public volatile long maxInlineBytes;

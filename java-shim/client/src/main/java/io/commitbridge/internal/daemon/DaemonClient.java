@@ -12,6 +12,8 @@ import io.commitbridge.proto.v1.AbortJobRequest;
 import io.commitbridge.proto.v1.AbortJobResponse;
 import io.commitbridge.proto.v1.AbortTaskRequest;
 import io.commitbridge.proto.v1.AdminServiceGrpc;
+import io.commitbridge.proto.v1.CheckCommitRequest;
+import io.commitbridge.proto.v1.CheckCommitResponse;
 import io.commitbridge.proto.v1.CheckStoreRequest;
 import io.commitbridge.proto.v1.CheckStoreResponse;
 import io.commitbridge.proto.v1.ClosedFile;
@@ -54,6 +56,7 @@ import io.commitbridge.proto.v1.UploadServiceGrpc;
 import io.commitbridge.proto.v1.UploadedPart;
 import io.grpc.Channel;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +74,7 @@ import org.apache.hadoop.fs.Path;
 /** The calls of the protocol, blocking, with their time limits. Errors are IOExceptions. */
 public final class DaemonClient {
   /** A daemon drops the fields that it does not know, so it must have at least this version. */
-  public static final int PROTOCOL_VERSION = 4;
+  public static final int PROTOCOL_VERSION = 5;
   /** Validating a file, or aborting its upload, takes the daemon less than this. */
   private static final long PER_FILE_MS = 10;
   /** An abort that doesn't arrive costs little: the daemon's ledger knows the uploads. */
@@ -119,9 +122,10 @@ public final class DaemonClient {
    * A job's first call. It fails within seconds if nothing listens, which is most likely a wrong
    * address. A daemon that has answered before is probably restarting, so the call waits for it.
    */
-  public GetServerInfoResponse getServerInfo(String destination) throws IOException {
-    GetServerInfoRequest request =
-        GetServerInfoRequest.newBuilder().setDestination(destination).build();
+  public GetServerInfoResponse getServerInfo(String destination, String... deletedDirectories)
+      throws IOException {
+    GetServerInfoRequest request = GetServerInfoRequest.newBuilder().setDestination(destination)
+        .addAllDeletedDirectories(Arrays.asList(deletedDirectories)).build();
     long total = settings.connectTimeoutMs;
     // One endpoint that swallows packets must leave time for the others.
     long each = Math.max(500, total / Math.max(1, settings.endpoints.size()));
@@ -244,6 +248,31 @@ public final class DaemonClient {
             new MessageStream<CommitJobWithPendingsetsRequest, CommitJobWithPendingsetsResponse>(
                 messages.get()).send(
                     stream -> streaming(channel, deadlineMs).commitJobWithPendingsets(stream))));
+  }
+
+  /** Returns the directories that {@link #commitJobWithWinners} would write, or its refusal. */
+  public List<String> checkWinners(CommitJobHeader header, List<TaskAttemptRef> winners,
+      Supplier<ReadAge> read, NamedReads files) throws IOException {
+    return checkCommit(() -> CommitMessages.ofWinners(header, winners, read), files);
+  }
+
+  /** The same for {@link #commitJobWithPendingsets}. */
+  public List<String> checkPendingsets(CommitJobHeader header, List<byte[]> pendingsets,
+      Supplier<ReadAge> read, NamedReads files) throws IOException {
+    return checkCommit(() -> CommitMessages.ofJob(header, pendingsets, read), files);
+  }
+
+  private List<String> checkCommit(Supplier<List<CommitJobWithPendingsetsRequest>> messages,
+      NamedReads files) throws IOException {
+    NamedReads reads = files == null ? new NamedReads(Collections.emptyList(), false) : files;
+    long total = settings.commitJobTimeoutMs;
+    Limits limits = new Limits(total, settings.rpcRetryTimeoutMs, total);
+    return call("CheckCommit", limits, (channel, deadlineMs) ->
+        new MessageStream<CheckCommitRequest, CheckCommitResponse>(Iterables.transform(
+            CommitMessages.withReads(messages.get(), reads),
+            message -> CheckCommitRequest.newBuilder().setCommit(message).build()))
+            .send(stream -> streaming(channel, deadlineMs).checkCommit(stream)))
+        .getDirectoriesList();
   }
 
   public AbortJobResponse abortJob(AbortJobRequest request) throws IOException {

@@ -48,6 +48,14 @@ public final class S3aSettings {
     }
   }
 
+  /** Whether S3A aborts the uploads below a directory when it deletes that directory. */
+  public static boolean abortsUploadsOnDelete(Path directory, Configuration conf)
+      throws IOException {
+    return directory.toUri().getScheme().startsWith("s3")
+        && new S3aBucket(directory.toUri().getAuthority(), conf)
+            .flag("directory.operations.purge.uploads", false);
+  }
+
   static boolean purges(Path destination, Configuration conf) {
     String ofBucket = "fs.s3a.bucket." + destination.toUri().getAuthority() + ".multipart.purge";
     return "s3a".equals(destination.toUri().getScheme())

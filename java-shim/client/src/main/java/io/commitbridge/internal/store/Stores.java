@@ -67,6 +67,14 @@ public final class Stores {
     }
   }
 
+  /** Whether deleting the directories would break a running job with this destination. */
+  public boolean deletionHarms(Path destination, List<Path> directories) throws IOException {
+    try (Closeable held = holdDaemon(Collections.singletonList(destination), conf)) {
+      return client.getServerInfo(destination.toString(),
+          directories.stream().map(Path::toString).toArray(String[]::new)).getDeletionHarmsJob();
+    }
+  }
+
   /** Lists the directories that the daemon serves from the store that the application reads. */
   public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories) throws IOException {
     return listCommittedFiles(directories, (directory, files) -> false);

@@ -31,6 +31,7 @@ import io.commitbridge.proto.v1.SetupTaskResponse;
 import io.commitbridge.proto.v1.TaskAttemptRef;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -156,6 +157,7 @@ public final class DaemonCommitter extends OutputCommitter {
   @Override
   public void commitJob(JobContext context) throws IOException {
     boolean isRepeated = committed;
+    prepare(() -> checkNames(context, Collections.emptyList()));
     publish(context, () -> commit(context, CommitJobRequest.newBuilder()));
     if (!isRepeated) {
       FlinkSinks.refuseSecondCommit(context, destination);
@@ -176,7 +178,25 @@ public final class DaemonCommitter extends OutputCommitter {
 
   /** As commitJob, publishing exactly the given attempts. */
   public void commitJob(JobContext context, List<TaskAttemptRef> winners) throws IOException {
+    prepare(() -> checkNames(context, winners));
     publish(context, () -> commitNames(context, winners));
+  }
+
+  private List<String> checkNames(JobContext context, List<TaskAttemptRef> winners)
+      throws IOException {
+    return client(context).checkWinners(header(context), winners, rerun.read(), readCheck.reads());
+  }
+
+  /** Lets the job's statement change its catalog. The engine aborts the job if that fails. */
+  private void prepare(Rerun.CommitCheck check) throws IOException {
+    try {
+      readCheck.send(() -> rerun.beforeCommit(check));
+    } catch (IOException e) {
+      throw rerun.failed(e);
+    }
+    if (rerun.hasDroppedTable()) {
+      readCheck.afterDrop(rerun.needsEmptyDestination());
+    }
   }
 
   private void commitNames(JobContext context, List<TaskAttemptRef> winners) throws IOException {
@@ -194,15 +214,31 @@ public final class DaemonCommitter extends OutputCommitter {
   /** As commitJob, publishing what the tasks' {@link #pendingset} says. */
   public void commitJobWithPendingsets(JobContext context, List<byte[]> pendingsets,
       List<TaskAttemptRef> winners) throws IOException {
+    prepare(() -> {
+      List<String> directories = new ArrayList<>();
+      orByNames(context, () -> directories.addAll(client(context)
+          .checkPendingsets(header(context), pendingsets, rerun.read(), readCheck.reads())),
+          () -> directories.addAll(checkNames(context, winners)));
+      return directories;
+    });
     Interrupts.Action submit = () -> answered(committing(context)
         .commitJobWithPendingsets(header(context), pendingsets, rerun.read(), readCheck.reads()));
-    publish(context, JobSetup.isWithDriver(context.getConfiguration()) ? submit
-        : () -> OversizedCommit.send(submit, () -> commitNames(context, winners)));
+    publish(context, () -> orByNames(context, submit, () -> commitNames(context, winners)));
+  }
+
+  private static void orByNames(JobContext context, Interrupts.Action withPendingsets,
+      Interrupts.Action withNames) throws IOException {
+    if (JobSetup.isWithDriver(context.getConfiguration())) {
+      withPendingsets.run();
+    } else {
+      OversizedCommit.send(withPendingsets, withNames);
+    }
   }
 
   private DaemonClient committing(JobContext context) {
     boolean mayCancel = new Cancellation(context.getConfiguration(), binding).abortsUndecidedJob();
-    return mayCancel ? client(context).cancellingOnInterrupt() : client(context);
+    return mayCancel && !rerun.hasDroppedTable()
+        ? client(context).cancellingOnInterrupt() : client(context);
   }
 
   private CommitJobHeader header(JobContext context) throws IOException {

@@ -4,7 +4,10 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Interrupts;
 import io.commitbridge.internal.daemon.NamedReads;
+import io.commitbridge.proto.v1.ReadDirectory;
+import io.commitbridge.proto.v1.ReadExtent;
 import java.io.IOException;
+import java.util.Collections;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,8 @@ public final class ReadCheck {
 
   private final String destination;
   private NamedReads reads;
+  /** What the daemon has compared, or will compare. */
+  private NamedReads checked;
 
   ReadCheck(String destination) {
     this.destination = destination;
@@ -44,11 +49,21 @@ public final class ReadCheck {
   /** Sets the reads, which may be null. */
   void name(NamedReads named) throws IOException {
     reads = named;
+    checked = named;
     if (reads != null && reads.count() > NamedReads.MAX_COUNT) {
       throw failure(destination, reads.keepsNewFiles(), TOO_LARGE, "It has read " + reads.count()
           + " files and directories, and the limit is " + NamedReads.MAX_COUNT + ". Overwrite"
           + " fewer partitions at once", null);
     }
+  }
+
+  /**
+   * Call this if the read files have been checked and then dropped. A read of an empty directory
+   * lets the commit replace no file.
+   */
+  void afterDrop(boolean needsEmptyDestination) {
+    ReadDirectory empty = ReadDirectory.newBuilder().setExtent(ReadExtent.READ_EXTENT_TREE).build();
+    reads = needsEmptyDestination ? new NamedReads(Collections.singletonList(empty), false) : null;
   }
 
   /** Returns null if the commit is not checked. */
@@ -72,7 +87,7 @@ public final class ReadCheck {
 
   /** Returns what the log line of the commit says about the check. */
   String describe(long keptFiles) {
-    return reads == null ? ""
-        : " checked=" + reads.files() + (reads.keepsNewFiles() ? " kept=" + keptFiles : "");
+    return checked == null ? ""
+        : " checked=" + checked.files() + (checked.keepsNewFiles() ? " kept=" + keptFiles : "");
   }
 }

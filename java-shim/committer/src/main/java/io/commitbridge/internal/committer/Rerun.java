@@ -55,6 +55,25 @@ public interface Rerun {
   /** Records that the job has used its idempotency key. */
   default void succeeded(boolean addedRows) throws IOException {}
 
+  /** Raises the refusal that the commit would get now. */
+  interface CommitCheck {
+    /** Returns the directories that get data files, relative to the destination. */
+    List<String> run() throws IOException;
+  }
+
+  /** Runs between the last task and the commit. */
+  default void beforeCommit(CommitCheck check) throws IOException {}
+
+  /** Whether the job's statement has dropped its table, so that a refusal would leave none. */
+  default boolean hasDroppedTable() {
+    return false;
+  }
+
+  /** Whether the files that the commit would replace can only be those of another job. */
+  default boolean needsEmptyDestination() {
+    return false;
+  }
+
   /** Returns the error to throw for a failed SetupJob or commit. */
   default IOException failed(IOException error) {
     return error;

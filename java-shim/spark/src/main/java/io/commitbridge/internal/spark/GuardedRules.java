@@ -26,7 +26,6 @@ import io.commitbridge.internal.spark.rewrites.ReadRecorder;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import io.commitbridge.internal.spark.stale.StaleReads;
-import io.commitbridge.internal.spark.tables.CatalogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -282,8 +281,7 @@ public final class GuardedRules {
   public static void onCatalogEvent(ExternalCatalogEvent event) {
     String name = event.getClass().getSimpleName();
     try {
-      if (name.matches("(DropTable|DropDatabase|RenameTable)(Pre)?Event")
-          && !CatalogEntry.isDroppingOnlyTheEntry()) {
+      if (name.matches("(DropTable|DropDatabase|RenameTable)(Pre)?Event")) {
         SparkSession session = SparkSession.active();
         if (OwnDeletions.areRecorded(Catalogs.configuration(session))) {
           CatalogDeletions.onEvent(session, event);

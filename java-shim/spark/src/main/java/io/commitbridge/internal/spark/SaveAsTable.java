@@ -1,5 +1,6 @@
 package io.commitbridge.internal.spark;
 
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.hive.HiveInsertStrategy;
 import io.commitbridge.internal.spark.hive.NewHiveTable;
 import io.commitbridge.internal.spark.internals.Catalogs;
@@ -15,6 +16,7 @@ import io.commitbridge.internal.spark.tables.HeldDrops;
 import io.commitbridge.internal.spark.tables.NewDefinition;
 import io.commitbridge.internal.spark.tables.ReplacedTable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
@@ -23,14 +25,18 @@ import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.plans.logical.Command;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.datasources.CreateTable;
+import org.apache.spark.sql.execution.datasources.DataSource;
+import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.slf4j.LoggerFactory;
 import scala.Option;
+import scala.runtime.BoxedUnit;
 
 /**
  * Plans an overwriting {@code saveAsTable}. Spark drops the table and then runs a command that
@@ -113,12 +119,47 @@ public final class SaveAsTable {
     }
     CatalogTable named = SparkMethod.COPY_WITH_NAME.copy(
         table, Catalogs.table(session, table.identifier()).identifier());
+    if (readsTable(queryOf(command), named.identifier())) {
+      // Spark's own command refuses this before its drop.
+      return Collections.emptyList();
+    }
     QueryExecution create = Catalogs.state(session).executePlan(
         new CreateTable(named, SaveMode.Overwrite, Option.apply(queryOf(command))),
         CommandExecutionMode.ALL());
     CatalogTable analyzed = createdTable(create.analyzed());
     return canReplace(create.analyzed(), analyzed == null ? named : analyzed, true)
         ? CommandNode.plan(command, create::assertCommandExecuted) : Collections.emptyList();
+  }
+
+  private boolean readsTable(LogicalPlan query, TableIdentifier name) {
+    List<Object> sources = sourcesOf(query);
+    return !sources.isEmpty() && !Collections.disjoint(
+        sources, sourcesOf(session.table(name.quotedString()).queryExecution().analyzed()));
+  }
+
+  /** Returns what Spark compares to find that a query reads a table. It skips subqueries. */
+  private static List<Object> sourcesOf(LogicalPlan plan) {
+    List<Object> sources = new ArrayList<>();
+    plan.foreach(node -> {
+      if (node instanceof LogicalRelation) {
+        sources.add(((LogicalRelation) node).relation());
+      } else if (node instanceof HiveTableRelation) {
+        sources.add(((HiveTableRelation) node).tableMeta().identifier());
+      }
+      return BoxedUnit.UNIT;
+    });
+    return sources;
+  }
+
+  /** A custom format may choose a committer of its own, which would not drop the old table. */
+  private boolean isCommitted(NewDefinition wanted) {
+    if (GuardedRules.isProtocolOurs(Catalogs.configuration(session))) {
+      return true;
+    }
+    String format = DataSource.lookupDataSource(
+        wanted.table.provider().get(), Catalogs.state(session).conf()).getName();
+    return format.startsWith("org.apache.spark.sql.") && CommitterOverwrites.isCommitted(
+        session, wanted.conf, wanted.location, format.contains(".parquet."));
   }
 
   /**
@@ -133,6 +174,7 @@ public final class SaveAsTable {
     String reason = !wanted.isBridged() ? "the daemon does not serve its new location"
         : !isPlain(table.identifier()) ? "the old table is not a file source or Hive table"
         : leftToHive != null ? leftToHive
+        : !isCommitted(wanted) ? "the committer classes may not commit its format"
         : !isSparks(create) ? "a session extension creates it with " + create.nodeName()
         : SparkRule.SAVE_AS_TABLE.obstacle(wanted.conf);
     if (reason != null && isFirstCheck) {
@@ -148,7 +190,7 @@ public final class SaveAsTable {
     }
     String obstacle = SparkRule.HIVE_TABLE.obstacle(conf);
     return obstacle != null
-        ? obstacle : new HiveInsertStrategy(session).unsupportedTable(table, conf);
+        ? obstacle : new HiveInsertStrategy(session).unsupportedTable(table);
   }
 
   private void replace(LogicalPlan planned) {
@@ -156,9 +198,9 @@ public final class SaveAsTable {
     LogicalPlan create = SparkMethod.CHILDREN.list(planned).isEmpty()
         ? planned : new RunningStatement(session).plan();
     // A method reference would load the class even on a Spark that it does not support.
-    new ReplacedTable(session, new NewDefinition(session, createdTable(create)), queryOf(create))
-        .overwrite((spark, table, query, options, createTable) ->
-            NewHiveTable.write(spark, table, query, options, createTable));
+    NewDefinition wanted = new NewDefinition(session, createdTable(create));
+    Undeclared.run(() -> new ReplacedTable(session, wanted, queryOf(create)).overwrite(
+        (spark, table, query, options) -> NewHiveTable.write(spark, table, query, options)));
   }
 
   /** Returns the table of a command that an overwriting {@code saveAsTable} runs, or null. */

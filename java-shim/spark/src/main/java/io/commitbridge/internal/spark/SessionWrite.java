@@ -17,9 +17,9 @@ import io.commitbridge.internal.spark.keys.KeyUse;
 import io.commitbridge.internal.spark.keys.OwnDeletions;
 import io.commitbridge.internal.spark.rewrites.OverwriteCheck;
 import io.commitbridge.internal.spark.stale.StaleReads;
+import io.commitbridge.internal.spark.statement.PendingTable;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.internal.spark.statement.RunningWrite;
-import io.commitbridge.internal.spark.tables.ReplacedTable;
 import io.commitbridge.proto.v1.OwnDeletion;
 import io.commitbridge.proto.v1.ReadAge;
 import io.commitbridge.proto.v1.SetupJobRequest;
@@ -32,6 +32,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,8 @@ final class SessionWrite implements Rerun {
   private final RunningStatement statement;
   private final RunningWrite running;
   private final KeyUse key;
+  /** Null unless the write is a saveAsTable that replaces a table. */
+  private final PendingTable table;
   /** False for the committer classes. */
   private final boolean defersDeletions;
   private final boolean replaces;
@@ -66,6 +69,7 @@ final class SessionWrite implements Rerun {
     running = binding instanceof RunningWrite.Binding
         ? ((RunningWrite.Binding) binding).write() : new RunningWrite(null);
     key = new KeyUse(session, destination, conf);
+    table = PendingTable.of(conf);
   }
 
   /** Checks and returns the write that this thread sets up. */
@@ -128,7 +132,29 @@ final class SessionWrite implements Rerun {
 
   @Override
   public void describe(SetupJobRequest.Builder request) {
-    request.setWriteName(key.writeName());
+    // Without the history of reads, only the commit shows whether the query has read a copy.
+    boolean isBlind = read == null
+        && (overwrite == null || SparkRule.STALE_READS.obstacle(conf) == null);
+    request.setWriteName(key.writeName()).setReplacesBlindly(
+        isBlind && hasOverwriteMode() && table == null && !statement.overwritesTable());
+  }
+
+  @Override
+  public void beforeCommit(CommitCheck check) throws IOException {
+    if (table != null && table.outcome == PendingTable.Outcome.UNKNOWN) {
+      table.beforeCommit(check);
+    }
+  }
+
+  @Override
+  public boolean hasDroppedTable() {
+    return table != null && table.hasDroppedOldTable();
+  }
+
+  @Override
+  public boolean needsEmptyDestination() {
+    return hasDroppedTable() && defersDeletions
+        && table.table.tableType().equals(CatalogTableType.MANAGED());
   }
 
   @Override
@@ -138,6 +164,9 @@ final class SessionWrite implements Rerun {
 
   @Override
   public void succeeded(boolean addedRows) throws CommitbridgeException {
+    if (table != null) {
+      table.outcome = PendingTable.Outcome.PUBLISHED;
+    }
     QueryExecution query = statement.execution();
     History.OF_DRIVER.add(new FinishedJob(WriteAuthor.of(session), destination,
         running.idInNames(conf), replaces || hasOverwriteMode(),
@@ -163,11 +192,18 @@ final class SessionWrite implements Rerun {
 
   @Override
   public Supplier<ReadAge> read() {
-    return read == null ? null : read::age;
+    return read == null || hasDroppedTable() ? null : read::age;
   }
 
   @Override
   public IOException failed(IOException error) {
+    if (needsEmptyDestination()
+        && FailedCommit.reason(error).matches("STALE_READ|DESTINATION_EXISTS")) {
+      table.outcome = PendingTable.Outcome.FOUND_OTHER_FILES;
+      return new CommitbridgeException("DESTINATION_EXISTS", "saveAsTable has dropped the old table"
+          + " but published nothing, because another job has since written to " + destination
+          + ". Check the table before you run the write again", error);
+    }
     if (!FailedCommit.reason(error).equals("STALE_READ")) {
       return error;
     }
@@ -190,6 +226,6 @@ final class SessionWrite implements Rerun {
   }
 
   private boolean dropsTableFirst() {
-    return statement.overwritesTable() && conf.get(ReplacedTable.KEEPS_TABLE) == null;
+    return statement.overwritesTable() && (table == null || table.hasDroppedOldTable());
   }
 }

@@ -52,7 +52,7 @@ class LifecycleTest extends Fixture {
     SetupJobRequest setup = daemon.only(SetupJobRequest.class);
     assertEquals(JobRef.newBuilder().addTokens(uuid).setJobAttempt(2)
         .setDestination("s3a://bucket/table").build(), setup.getJob());
-    assertEquals(4, setup.getProtocolVersion());
+    assertEquals(5, setup.getProtocolVersion());
     assertEquals(ConflictMode.CONFLICT_MODE_APPEND, setup.getOptions().getConflictMode());
     assertTrue(setup.getOptions().getEmptySuccessMarker());
     TaskAttemptRef attempt = TaskAttemptRef.newBuilder().setTask("m-000012").setAttemptNumber(3)
@@ -214,7 +214,7 @@ class LifecycleTest extends Fixture {
 
   @Test
   void olderDaemonIsRefused() throws Exception {
-    daemon.maxVersion = 3;
+    daemon.maxVersion = 4;
     IOException e = assertThrows(IOException.class, () -> committer(task(0, 0)).setupJob(job()));
     assertTrue(e.getMessage().contains("Upgrade the daemons first"), e.getMessage());
     assertTrue(e.getMessage().contains("9.9.9"), e.getMessage());

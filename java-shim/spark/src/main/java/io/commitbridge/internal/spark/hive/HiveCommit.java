@@ -8,6 +8,7 @@ import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.HiveInsert.Kind;
 import io.commitbridge.internal.spark.statement.HiveInsert.Mode;
+import io.commitbridge.internal.spark.statement.PendingTable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ public final class HiveCommit {
   }
 
   private HiveTable readTable() {
-    NewHiveTable created = NewHiveTable.of(conf);
+    PendingTable created = PendingTable.of(conf);
     CatalogTable definition =
         created != null ? created.table : catalog.getTable(insert.database(), insert.table());
     return new HiveTable(catalog, definition, conf);
@@ -169,8 +170,8 @@ public final class HiveCommit {
   /** Records the published partitions, which Hive cannot find in its empty staging directory. */
   public synchronized void finish() throws IOException {
     if (table.isNew()) {
-      NewHiveTable.of(conf).create.accept(
-          added.stream().map(assigned::get).collect(Collectors.toList()));
+      // saveAsTable has added them before the commit.
+      return;
     }
     table.add(added);
     table.update(existing);

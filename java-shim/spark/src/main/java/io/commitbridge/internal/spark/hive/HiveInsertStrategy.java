@@ -64,7 +64,9 @@ public final class HiveInsertStrategy {
       return;
     }
     HiveInsert insert = new HiveInsert(conf);
-    String reason = unsupportedTable(table, conf);
+    String reason = Catalogs.listsMovedFiles(conf)
+        ? "hive.metastore.dml.events is true, and its events must list the moved files"
+        : unsupportedTable(table);
     if (reason != null) {
       insert.leaveToHive(reason);
       return;
@@ -91,11 +93,6 @@ public final class HiveInsertStrategy {
     if (!existing.isEmpty() && !existing.get(name).equals(hive.defaultLocation(name))) {
       reason = hive.unsupportedLocation(name, existing.get(name), staging);
     }
-    if (kind == Kind.STATIC && mode == Mode.APPEND && existing.isEmpty()
-        && hive.hasData(directory)) {
-      reason = "the new partition's directory " + directory + " already has files, which Hive"
-          + " replaces";
-    }
     // The commit would keep the emptied directory, and Hive's readers fail on a directory.
     if (kind == Kind.UNPARTITIONED && mode != Mode.APPEND && hive.hasSubdirectory(directory)) {
       reason = "the table's directory " + directory + " has subdirectories, which Hive deletes";
@@ -114,16 +111,13 @@ public final class HiveInsertStrategy {
     }
   }
 
-  /** Returns why every insert into the table is left to Hive, or null. */
-  public String unsupportedTable(CatalogTable table, Configuration conf) {
+  /** Returns why the daemon may commit no insert into the table, or null. */
+  public String unsupportedTable(CatalogTable table) {
     if (!HiveFormats.isHives(table)) {
       return "the table's output format is not one of Hive's own";
     }
     if (table.properties().get("transactional").exists("true"::equalsIgnoreCase)) {
       return "the table is transactional";
-    }
-    if (conf.getBoolean("hive.metastore.dml.events", false)) {
-      return "hive.metastore.dml.events is true, and its events must list the moved files";
     }
     // An accelerator may run the command with a writer and a configuration of its own. The insert
     // would then reach Hive as an append, without a commit that deletes the old files.

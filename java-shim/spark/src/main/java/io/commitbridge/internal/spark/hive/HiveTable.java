@@ -5,6 +5,7 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.engine.Threads;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Metastore;
+import io.commitbridge.internal.spark.statement.PendingTable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class HiveTable {
 
   /** Whether the catalog still has an old table of this name, whose partitions do not count. */
   boolean isNew() {
-    return NewHiveTable.of(conf) != null;
+    return PendingTable.of(conf) != null;
   }
 
   boolean isPartitioned() {
@@ -122,7 +123,7 @@ final class HiveTable {
   }
 
   /** Whether a directory holds anything that readers of a table do not skip. */
-  boolean hasData(Path directory) throws IOException {
+  private boolean hasData(Path directory) throws IOException {
     return visibleEntries(directory).findAny().isPresent();
   }
 

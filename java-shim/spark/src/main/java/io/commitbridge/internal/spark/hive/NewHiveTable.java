@@ -6,15 +6,10 @@ import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkCommand;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -24,31 +19,12 @@ import org.apache.spark.sql.internal.SessionState;
 import scala.Option;
 import scala.runtime.BoxedUnit;
 
-/**
- * Runs the insert of Spark's CreateHiveTableAsSelectCommand while the catalog still has an old
- * table of that name. The new table is created between the commit and Hive's load.
- */
+/** Runs the insert of Spark's CreateHiveTableAsSelectCommand before its table is in the catalog. */
 public final class NewHiveTable {
-  private static final String ID = "commitbridge.internal.hive.new-table";
-  /** Not a ThreadLocal, because adaptive query execution may commit in another thread. */
-  private static final Map<String, NewHiveTable> RUNNING = new ConcurrentHashMap<>();
+  private NewHiveTable() {}
 
-  final CatalogTable table;
-  final Consumer<Collection<Path>> create;
-
-  private NewHiveTable(CatalogTable table, Consumer<Collection<Path>> create) {
-    this.table = table;
-    this.create = create;
-  }
-
-  /** Returns null if the insert with this configuration writes a table that is in the catalog. */
-  static NewHiveTable of(Configuration conf) {
-    return RUNNING.get(conf.get(ID, ""));
-  }
-
-  /** After the commit, this gives the written partitions' directories to {@code create}. */
-  public static void write(SparkSession session, CatalogTable table, LogicalPlan query,
-      Map<String, String> options, Consumer<Collection<Path>> create) {
+  public static void write(
+      SparkSession session, CatalogTable table, LogicalPlan query, Map<String, String> options) {
     SessionState state = Catalogs.state(session);
     LogicalPlan insert;
     try {
@@ -59,21 +35,12 @@ public final class NewHiveTable {
     }
     // Spark writes an unpartitioned Parquet or ORC table with its own writers.
     if (SparkCommand.FILE_WRITE.is(insert)) {
-      run(state, Plans.withOptions(insert, options));
-      create.accept(Collections.emptyList());
-      return;
+      insert = Plans.withOptions(insert, options);
+    } else {
+      Object staging = SparkMethod.INSERT_STAGING.call(insert);
+      options.forEach(((Configuration) SparkMethod.STAGING_CONF.call(staging))::set);
     }
-    Configuration conf =
-        (Configuration) SparkMethod.STAGING_CONF.call(SparkMethod.INSERT_STAGING.call(insert));
-    String id = UUID.randomUUID().toString();
-    options.forEach(conf::set);
-    conf.set(ID, id);
-    RUNNING.put(id, new NewHiveTable(table, create));
-    try {
-      run(state, insert);
-    } finally {
-      RUNNING.remove(id);
-    }
+    state.executePlan(insert, CommandExecutionMode.ALL()).assertCommandExecuted();
   }
 
   private static LogicalPlan insertInto(CatalogTable table, LogicalPlan query) {
@@ -92,9 +59,5 @@ public final class NewHiveTable {
     // Spark 4 uses its own writers only for an insert with this tag.
     insert.setTagValue(new TreeNodeTag<>("by_ctas"), BoxedUnit.UNIT);
     return insert;
-  }
-
-  private static void run(SessionState state, LogicalPlan insert) {
-    state.executePlan(insert, CommandExecutionMode.ALL()).assertCommandExecuted();
   }
 }

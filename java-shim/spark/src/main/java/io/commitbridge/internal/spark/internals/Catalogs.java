@@ -1,6 +1,9 @@
 package io.commitbridge.internal.spark.internals;
 
 import java.lang.reflect.Method;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -42,10 +45,33 @@ public final class Catalogs {
     return (CatalogTable) SparkMethod.TABLE_METADATA.call(state(session).catalog(), name);
   }
 
-  /** Whether dropping the table deletes its files. */
+  /** Whether dropping the table may delete its files. Most catalogs ignore {@link #PURGE}. */
   public static boolean ownsItsFiles(CatalogTable table) {
     return table.tableType().equals(CatalogTableType.MANAGED())
         || table.properties().get(PURGE).exists("true"::equalsIgnoreCase);
+  }
+
+  /**
+   * Returns the location that Spark reads, and the one that a Hive metastore deletes. They differ
+   * if a tool has changed only the latter.
+   */
+  public static List<URI> locations(SparkSession session, CatalogTable table) {
+    List<URI> locations = new ArrayList<>(Collections.singleton(table.location()));
+    Object catalog = external(session).unwrapped();
+    if (catalog.getClass().getSimpleName().equals("HiveExternalCatalog")) {
+      // With Hive 4, getMethods() fails for the class of Spark's Hive client.
+      Option<?> raw = (Option<?>) ByName.reflect(() -> ByName.callAs(
+          Class.forName("org.apache.spark.sql.hive.client.HiveClient"),
+          ByName.call(catalog, "client"), "getTableOption", table.database(),
+          table.identifier().table()));
+      raw.foreach(it -> ((CatalogTable) it).storage().locationUri().map(locations::add));
+    }
+    return locations;
+  }
+
+  /** Whether the metastore's events must list the files that Hive has moved into a table. */
+  public static boolean listsMovedFiles(Configuration conf) {
+    return conf.getBoolean("hive.metastore.dml.events", false);
   }
 
   /** Returns a query's schema without the metadata that Spark keeps out of a new table. */

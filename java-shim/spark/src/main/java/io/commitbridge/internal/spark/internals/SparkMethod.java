@@ -20,6 +20,9 @@ public enum SparkMethod {
   RAW_TABLE_METADATA(".catalyst.catalog.SessionCatalog getTableRawMetadata(TableIdentifier)"),
   DROP_PARTITIONS(".catalyst.catalog.SessionCatalog"
       + " dropPartitions(TableIdentifier,Seq,boolean,boolean,boolean)"),
+  CREATE_PARTITIONS(
+      ".catalyst.catalog.SessionCatalog createPartitions(TableIdentifier,Seq,boolean)"),
+  NEW_PARTITION(".catalyst.catalog.CatalogTablePartition new(Map,CatalogStorageFormat)"),
   ALTER_PARTITIONS(".catalyst.catalog.SessionCatalog alterPartitions(TableIdentifier,Seq)"),
   LIST_TABLES(".catalyst.catalog.ExternalCatalog listTables(String)"),
   TABLES_BY_NAME(".catalyst.catalog.ExternalCatalog getTablesByName(String,Seq)"),
@@ -29,13 +32,10 @@ public enum SparkMethod {
       + " new(TableIdentifier,CatalogTableType,CatalogStorageFormat,StructType,Option)"),
   PARTITION_COLUMN_NAMES(".catalyst.catalog.CatalogTable partitionColumnNames()"),
   COPY_WITH_NAME(".catalyst.catalog.CatalogTable copy(TableIdentifier)"),
-  COPY_WITH_TYPE(".catalyst.catalog.CatalogTable copy(TableIdentifier,CatalogTableType)"),
   COPY_WITH_STORAGE(
       ".catalyst.catalog.CatalogTable copy(TableIdentifier,CatalogTableType,CatalogStorageFormat)"),
   COPY_WITH_SCHEMA(".catalyst.catalog.CatalogTable"
       + " copy(TableIdentifier,CatalogTableType,CatalogStorageFormat,StructType)"),
-  COPY_WITH_PROPERTIES(".catalyst.catalog.CatalogTable copy(TableIdentifier,CatalogTableType,"
-      + "CatalogStorageFormat,StructType,Option,Seq,Option,String,long,long,String,Map)"),
   COPY_WITH_LOCATION(".catalyst.catalog.CatalogStorageFormat copy(Option)"),
   COPY_WITH_STORAGE_OPTIONS(
       ".catalyst.catalog.CatalogStorageFormat copy(Option,Option,Option,Option,boolean,Map)"),

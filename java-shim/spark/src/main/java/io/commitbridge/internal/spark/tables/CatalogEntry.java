@@ -1,181 +1,218 @@
 package io.commitbridge.internal.spark.tables;
 
-import com.google.common.collect.ImmutableMap;
-import io.commitbridge.internal.engine.Place;
-import io.commitbridge.internal.spark.internals.ByName;
+import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.committer.Rerun;
+import io.commitbridge.internal.settings.KeepNewFiles;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.SparkMethod;
-import java.util.ArrayList;
-import java.util.Collection;
+import io.commitbridge.internal.spark.statement.PendingTable;
+import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
-import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.command.DropTableCommand;
 import org.apache.spark.sql.execution.command.ExecutedCommandExec;
 import org.apache.spark.sql.execution.command.RepairTableCommand;
-import org.apache.spark.sql.internal.SessionState;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** Gives a table its new definition and partitions, after its new files are committed. */
-public final class CatalogEntry {
-  private static final String REPAIR = "MSCK REPAIR TABLE";
-  private static final ThreadLocal<Boolean> IS_DROPPING = ThreadLocal.withInitial(() -> false);
+/**
+ * Takes a table's entry in the catalog through an overwriting {@code saveAsTable}. The entry stays
+ * if the commit alone turns the old rows into the new ones. Otherwise the steps have stock Spark's
+ * order, and only the tasks come first. See docs/design/spark.md#overwriting-a-table.
+ */
+final class CatalogEntry extends PendingTable {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogEntry.class);
+
+  /** Between DROPPED and the end of the statement, a failure loses the old table. */
+  private enum Stage { OLD, KEPT, DROPPED, CREATED }
 
   private final SparkSession session;
-  private final SessionState state;
   private final SessionCatalog catalog;
-  private final CatalogTable wanted;
+  private final NewDefinition wanted;
   private final TableIdentifier name;
-  private final boolean tracksPartitions;
+  private final boolean isHive;
+  private final boolean isLoadedByHive;
+  private final Partitions partitions;
+  private final TableDirectory directory;
+  private volatile Stage stage = Stage.OLD;
+  private volatile List<String> written = Collections.emptyList();
 
-  CatalogEntry(SparkSession session, CatalogTable wanted) {
+  /** @param table the new table as Spark's own command would store it */
+  CatalogEntry(SparkSession session, NewDefinition wanted, CatalogTable table) {
+    super(table);
     this.session = session;
     this.wanted = wanted;
-    state = Catalogs.state(session);
-    catalog = state.catalog();
-    name = wanted.identifier();
-    tracksPartitions = wanted.partitionSchema().fields().length > 0
-        && (NewDefinition.isHive(wanted) || state.conf().manageFilesourcePartitions());
+    catalog = Catalogs.state(session).catalog();
+    name = table.identifier();
+    isHive = NewDefinition.isHive(table);
+    isLoadedByHive = isHive && Catalogs.listsMovedFiles(Catalogs.configuration(session));
+    partitions = new Partitions(session, table, wanted.conf);
+    directory = new TableDirectory(session, wanted);
   }
 
-  /** Whether this thread is dropping an entry whose directory has the new table's files. */
-  public static boolean isDroppingOnlyTheEntry() {
-    return IS_DROPPING.get();
-  }
-
-  /** Reads the catalog on each call, because another job may replace the table during a write. */
-  boolean isUnchanged() {
-    CatalogTable stored = stored();
-    return stored != null
-        && TableDefinitions.areEqual(stored, partitionsOf(stored), wanted, tracksPartitions);
-  }
-
-  void replaceFileSourceTable() {
-    replace(() -> new ExecutedCommandExec(new RepairTableCommand(name, false, true, REPAIR))
-        .executeCollect());
-    if (tracksPartitions) {
-      // As in Spark's own command, this passes through the optimizer but reaches no listener.
-      state.executePlan(new RepairTableCommand(name, true, false, REPAIR),
-          CommandExecutionMode.SKIP()).toRdd();
-    }
-  }
-
-  /** The insert adds the written partitions itself. */
-  void replaceHiveTable(Collection<Path> written) {
-    Set<Place> places = written.stream().map(Place::of).collect(Collectors.toSet());
-    replace(() -> dropPartitions(place -> !places.contains(place), true));
-  }
-
-  private void replace(Runnable dropStalePartitions) {
-    if (!isUnchanged()) {
-      recreate();
-      return;
-    }
-    if (tracksPartitions) {
-      dropStalePartitions.run();
-      // The metastore computes a partition's size again if the old figures are removed.
-      List<Object> partitions = new ArrayList<>();
-      for (Object partition : partitionsOf(stored())) {
-        partitions.add(SparkMethod.COPY_WITH_STATS.copy(
-            SparkMethod.COPY_WITH_PARAMETERS.copy(partition, ByName.emptyMap()), Option.empty()));
-      }
-      if (!partitions.isEmpty()) {
-        SparkMethod.ALTER_PARTITIONS.call(catalog, name, ByName.seq(partitions));
+  void beforeTasks() throws IOException {
+    CatalogTable old = stored();
+    directory.refuseOtherFiles(old);
+    Catalogs.verifyColumns(session, table);
+    if (!isUnchanged(old)) {
+      refuseKeepNewFiles();
+      String harm = directory.harmOfDrop(old);
+      if (harm != null) {
+        dropBeforeTasks(harm);
       }
     }
-    if (!NewDefinition.isHive(wanted) || stored().stats().isDefined()) {
-      catalog.alterTableStats(name, Option.empty());
-    }
   }
 
-  private void recreate() {
-    try {
+  @Override
+  public void dropBeforeTasks(String reason) throws IOException {
+    if (stage == Stage.OLD) {
+      wanted.beforeEarlyDrop(reason, !isLoadedByHive);
       drop();
-      // The directory has the new files by now, so it must not be checked for being empty.
-      catalog.createTable(NewDefinition.isHive(wanted) ? withoutSize() : wanted, false, false);
-    } catch (Exception e) {
-      // The program gets the catalog's own exception, as it would in stock Spark.
-      LoggerFactory.getLogger(CatalogEntry.class).error("saveAsTable has committed the new files in"
-          + " {}, but could not replace the table {} in the catalog. To start again, drop the table"
-          + " if it exists, and delete that directory", wanted.location(), name.unquotedString());
-      throw e;
     }
   }
 
-  /** Stock Spark creates a Hive table while it is empty, and only Hive's load records a size. */
-  private CatalogTable withoutSize() {
-    return tracksPartitions ? wanted : SparkMethod.COPY_WITH_PROPERTIES.copy(wanted,
-        ByName.with(wanted.properties(), ImmutableMap.of("numFiles", "0", "totalSize", "0")));
-  }
-
-  /** Drops the old table with the files that it owns, except in the new table's directory. */
-  private void drop() {
-    CatalogTable old = stored();
-    if (old == null) {
-      return;
-    }
-    // One bucket may have two schemes.
-    Place directory = Place.of(new Path(wanted.location())).withoutScheme();
-    Predicate<Place> hasNewFiles = place -> place.withoutScheme().overlaps(directory);
-    boolean sharesDirectory = hasNewFiles.test(Place.of(new Path(old.location())));
-    if (Catalogs.ownsItsFiles(old) && sharesDirectory) {
-      dropPartitions(hasNewFiles.negate(), false);
-      makeExternal();
-    } else if (Catalogs.ownsItsFiles(old)) {
-      dropPartitions(hasNewFiles, true);
-    }
-    IS_DROPPING.set(sharesDirectory);
-    try {
-      // The command also uncaches the old table's queries.
-      new ExecutedCommandExec(new DropTableCommand(name, true, false, false)).executeCollect();
-    } finally {
-      IS_DROPPING.remove();
-    }
-  }
-
-  private void makeExternal() {
-    CatalogTable old = stored();
-    catalog.alterTable(SparkMethod.COPY_WITH_PROPERTIES.copy(
-        SparkMethod.COPY_WITH_TYPE.copy(old, CatalogTableType.EXTERNAL()),
-        ByName.without(old.properties(), Catalogs.PURGE)));
-    if (Catalogs.ownsItsFiles(stored())) {
-      throw new IllegalStateException("saveAsTable did not drop " + name.unquotedString()
-          + ", because the catalog did not make that table external. A drop would delete the new"
-          + " files. With this catalog, drop the table before a write that changes its definition");
-    }
-  }
-
-  private void dropPartitions(Predicate<Place> isDropped, boolean keepsFiles) {
-    List<Object> specs = new ArrayList<>();
-    for (CatalogTablePartition partition : partitionsOf(stored())) {
-      if (isDropped.test(Place.of(new Path(partition.location())))) {
-        specs.add(partition.spec());
+  @Override
+  public void beforeCommit(Rerun.CommitCheck check) throws IOException {
+    // Only the daemon knows the written partitions under the committer classes.
+    written = partitions.areTracked ? check.run() : written;
+    if (stage == Stage.OLD) {
+      // Another session may have replaced or dropped the table while the tasks ran.
+      CatalogTable old = stored();
+      if (isUnchanged(old) && partitions.canStay(written)) {
+        keep();
+      } else {
+        refuseDrop(old);
+        if (!partitions.areTracked) {
+          check.run();
+        }
+        drop();
       }
     }
-    if (!specs.isEmpty()) {
-      SparkMethod.DROP_PARTITIONS.call(catalog, name, ByName.seq(specs), true, false, keepsFiles);
+    if (stage != Stage.DROPPED && !isLoadedByHive) {
+      // They have no files yet. If they came after the commit, a failure would hide their rows.
+      partitions.add(written);
     }
   }
 
-  /** Returns null if another job has dropped the table. */
+  @Override
+  public boolean hasDroppedOldTable() {
+    return stage == Stage.DROPPED || stage == Stage.CREATED;
+  }
+
+  /** Call this if the write has succeeded. */
+  void afterWrite() throws IOException {
+    if (stage == Stage.DROPPED) {
+      create();
+      if (partitions.areTracked) {
+        planRepair().toRdd();
+      }
+    } else if (stage == Stage.CREATED) {
+      if (!isLoadedByHive) {
+        resetStatistics(null);
+      }
+    } else {
+      CatalogTable kept = stored();
+      if (!TableDefinitions.areEqual(kept, table, partitions.areTracked)) {
+        throw new CommitbridgeException("CONCURRENT_OPERATION", "saveAsTable has written its files"
+            + " to " + table.location() + ", but the table " + name.unquotedString() + " does not"
+            + " have their definition. Another session has probably replaced or dropped it at the"
+            + " same time. Run the write again");
+      }
+      partitions.matchDirectories(written);
+      resetStatistics(kept);
+    }
+  }
+
+  /** Drops a new Hive table that lacks its rows, as Spark's own command does. */
+  void afterFailure(Exception failure) {
+    boolean hasRows = outcome == Outcome.PUBLISHED && !isLoadedByHive;
+    // With another job's files, the table of this name is probably that job's too.
+    if (stage != Stage.CREATED || hasRows || outcome == Outcome.FOUND_OTHER_FILES) {
+      return;
+    }
+    try {
+      catalog.dropTable(name, true, false);
+    } catch (Exception e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  private boolean isUnchanged(CatalogTable old) {
+    return !isLoadedByHive && TableDefinitions.areEqual(old, table, partitions.areTracked)
+        && partitions.areDefault(old);
+  }
+
+  private void keep() {
+    if (partitions.areTracked && !isHive) {
+      // Access control must see stock's command. It is not run, because it alters the table.
+      planRepair().optimizedPlan();
+    }
+    stage = Stage.KEPT;
+  }
+
+  private void refuseDrop(CatalogTable old) throws IOException {
+    refuseKeepNewFiles();
+    directory.refuseOtherFiles(old);
+    String harm = directory.harmOfDrop(old);
+    if (harm != null) {
+      throw new CommitbridgeException("CONCURRENT_OPERATION", "saveAsTable changed nothing,"
+          + " because it would now have to drop " + name.unquotedString() + ", and " + harm
+          + ". Drop the table, and run the write again");
+    }
+  }
+
+  private void refuseKeepNewFiles() throws IOException {
+    if (KeepNewFiles.isSet(wanted.conf)) {
+      throw KeepNewFiles.refusal(
+          name.unquotedString(), "saveAsTable changes the table's definition. Use insertInto");
+    }
+  }
+
+  private void drop() throws IOException {
+    // The command also uncaches the old table's queries, which the write could not refresh.
+    new ExecutedCommandExec(new DropTableCommand(name, true, false, false)).executeCollect();
+    stage = Stage.DROPPED;
+    directory.refuseOtherFiles(null);
+    if (isHive) {
+      // Spark creates a Hive table before its files, so that a rerun can drop them.
+      create();
+      stage = Stage.CREATED;
+    }
+  }
+
+  private void create() {
+    catalog.createTable(table, false, false);
+  }
+
+  /** As in Spark's own command, this passes through the optimizer but reaches no listener. */
+  private QueryExecution planRepair() {
+    return Catalogs.state(session).executePlan(
+        new RepairTableCommand(name, true, false, "MSCK REPAIR TABLE"), CommandExecutionMode.SKIP());
+  }
+
+  /** Stock Spark needs no right to alter a table, so a failure must not fail the statement. */
+  private void resetStatistics(CatalogTable kept) {
+    try {
+      if (kept != null && kept.stats().isDefined()) {
+        catalog.alterTableStats(name, Option.empty());
+      }
+      partitions.resetStatistics();
+    } catch (Exception e) {
+      LOG.warn("saveAsTable has replaced the rows of {}, but could not remove the statistics of the"
+          + " old rows. Run ANALYZE TABLE: {}", name.unquotedString(), e.toString());
+    }
+  }
+
+  /** Returns null if another session has dropped the table. */
   private CatalogTable stored() {
     return catalog.tableExists(name)
         ? (CatalogTable) SparkMethod.RAW_TABLE_METADATA.call(catalog, name) : null;
-  }
-
-  private List<CatalogTablePartition> partitionsOf(CatalogTable table) {
-    return table.tracksPartitionsInCatalog() && table.partitionSchema().fields().length > 0
-        ? Catalogs.partitions(Catalogs.external(session), table, Option.empty())
-        : new ArrayList<>();
   }
 }

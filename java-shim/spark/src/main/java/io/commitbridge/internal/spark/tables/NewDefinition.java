@@ -11,6 +11,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.execution.datasources.DataSource;
 import org.apache.spark.sql.execution.datasources.FileFormat;
 import org.apache.spark.sql.execution.datasources.v2.FileDataSourceV2;
@@ -25,7 +26,7 @@ public final class NewDefinition {
 
   public final CatalogTable table;
   public final Configuration conf;
-  final Path location;
+  public final Path location;
   private final SparkSession session;
 
   public NewDefinition(SparkSession session, CatalogTable table) {
@@ -51,6 +52,10 @@ public final class NewDefinition {
 
   public static boolean isHive(CatalogTable table) {
     return table.provider().exists("hive"::equalsIgnoreCase);
+  }
+
+  boolean isManaged() {
+    return table.tableType().equals(CatalogTableType.MANAGED());
   }
 
   /** Whether the daemon is to publish the table's files. */

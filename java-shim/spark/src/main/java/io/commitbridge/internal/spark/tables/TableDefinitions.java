@@ -24,28 +24,29 @@ final class TableDefinitions {
 
   private TableDefinitions() {}
 
-  /** An unknown table property counts as a difference. */
-  static boolean areEqual(CatalogTable stored, List<CatalogTablePartition> partitions,
-      CatalogTable wanted, boolean tracksPartitions) {
-    if (!comparedFields(stored).equals(comparedFields(wanted))) {
+  /** An unknown table property counts as a difference. The stored table may be null. */
+  static boolean areEqual(CatalogTable stored, CatalogTable wanted, boolean tracksPartitions) {
+    if (stored == null || !comparedFields(stored).equals(comparedFields(wanted))) {
       return false;
-    }
-    for (CatalogTablePartition partition : partitions) {
-      if (!new Path(partition.location()).equals(Catalogs.defaultLocation(stored, partition))
-          || NewDefinition.isHive(stored)
-              && !hiveFormat(partition.storage()).equals(hiveFormat(stored.storage()))) {
-        return false;
-      }
     }
     boolean isManaged = wanted.tableType().equals(CatalogTableType.MANAGED());
     Object properties = without(stored.properties(), GENERATED);
-    if (isManaged && stored.properties().contains(TRANSLATED.get(0))) {
+    boolean isTranslated = stored.properties().contains(TRANSLATED.get(0));
+    if (isManaged && isTranslated) {
       properties = without(properties, TRANSLATED);
     }
-    return isManaged == Catalogs.ownsItsFiles(stored)
+    return isManaged == (isTranslated ? Catalogs.ownsItsFiles(stored)
+            : stored.tableType().equals(CatalogTableType.MANAGED()))
         && properties.equals(wanted.properties())
         && (stored.partitionSchema().fields().length == 0
             || stored.tracksPartitionsInCatalog() == tracksPartitions);
+  }
+
+  /** Whether a partition has the location and the format that a new one would get. */
+  static boolean isDefault(CatalogTablePartition partition, CatalogTable table) {
+    return new Path(partition.location()).equals(Catalogs.defaultLocation(table, partition))
+        && (!NewDefinition.isHive(table)
+            || hiveFormat(partition.storage()).equals(hiveFormat(table.storage())));
   }
 
   private static List<Object> comparedFields(CatalogTable table) {
