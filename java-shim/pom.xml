@@ -22,6 +22,7 @@
     <module>spark</module>
     <module>plugin</module>
     <module>tests</module>
+    <module>spark-tests</module>
     <module>bundle</module>
   </modules>
 

@@ -6,7 +6,7 @@ import { Log } from './log.mjs';
 import { preparations, withPrerequisites } from './preparations.mjs';
 import { printHeader, printResult } from './report.mjs';
 import { requireTools } from './requirements.mjs';
-import { runJava, runVitest } from './runners.mjs';
+import { runJava, runJavaOnSpark, runVitest } from './runners.mjs';
 import { runConcurrently } from './schedule.mjs';
 import { filesOf } from './selection.mjs';
 
@@ -99,6 +99,7 @@ function hasJvms({ needs }) {
 /** @type {(suite: Suite) => Record<string, number>} */
 function resourcesOf({ tests, needs }) {
   if (tests === runJava) return { maven: 1 };
+  if (tests === runJavaOnSpark) return { maven: 1, clusters: 1 };
   if (needs.includes('two-cores')) return { clusters: 2, suites: 3 };
   return hasJvms({ needs }) ? { clusters: 1 } : { suites: 1 };
 }

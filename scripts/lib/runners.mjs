@@ -41,18 +41,24 @@ export function runScale() {
 }
 
 /** @returns {Promise<Counts>} */
-export async function runJava() {
-  const modules = ['tests', 'bundle'].map((name) => join(root, 'java-shim', name));
+export function runJava() {
+  // The tests of retries mostly wait for real timers.
+  return runMaven('verify', ['tests', 'bundle'], 2);
+}
+
+/** @returns {Promise<Counts>} */
+export function runJavaOnSpark() {
+  return runMaven('test', ['spark-tests'], 1);
+}
+
+/** @type {(goal: string, names: string[], forks: number) => Promise<Counts>} */
+async function runMaven(goal, names, forks) {
+  const modules = names.map((name) => join(root, 'java-shim', name));
   removeSurefireReports(modules);
   const timeout = '-Djunit.jupiter.execution.timeout.default=5m';
   const jvm = `-DargLine=${smallJvm.join(' ')}`;
-  // The tests of retries mostly wait for real timers.
-  const forks = '-DforkCount=2';
-  const exitCode = await passThrough(
-    'mvn',
-    mavenArgs('verify', [timeout, jvm, forks], 'tests,bundle'),
-    options,
-  );
+  const args = mavenArgs(goal, [timeout, jvm, `-DforkCount=${forks}`], names.join(','));
+  const exitCode = await passThrough('mvn', args, options);
   if (exitCode !== 0) return withRunFailure(surefireCounts(modules), exitCode);
   // The tests of one module must not hide that the other ran none.
   return modules.map((module) => withRunFailure(surefireCounts([module]), exitCode)).reduce(sumOf);

@@ -2,7 +2,7 @@
 import { runChecks } from './checks.mjs';
 import { testGoClient, testRustClient } from './clients.mjs';
 import { testPythonPackage } from './python-package.mjs';
-import { proof, runJava, runScale, runVitest } from './runners.mjs';
+import { proof, runJava, runJavaOnSpark, runScale, runVitest } from './runners.mjs';
 
 /** Each command runs its own tier and those above it. */
 export const tiers = {
@@ -115,6 +115,7 @@ const table = [
   ['ci', 'differential/histories',    inMatrix('histories/'),                      ['daemon', 'pip-spark'], newestPip],
   ['ci', 'guide/newest',              inMatrix('guide/'),                          pluginJar, newestPip],
   ['ci', 'spark/tour/oldest',         inMatrix('tour.'),                           [...hive, 'nginx'], oldest],
+  ['ci', 'java-on-spark',             runJavaOnSpark,                              ['daemon', 'bundle']],
   ['ci', 'mapreduce/overlaps',        ['e2e/mapreduce/overlaps.'],                 hadoop],
   ['ci', 'install/packages',          ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],

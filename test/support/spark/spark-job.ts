@@ -12,6 +12,7 @@ export type SparkStep =
   | SqlStep
   | TimedSqlStep
   | ProgramStep
+  | ProofStep
   | WatchStep
   | LoadStep
   | RegistryStep
@@ -176,6 +177,24 @@ export interface ProgramStep {
   conf?: StepConf;
 }
 
+type PlainStatement = Pick<ProgramStep['statements'][number], 'sql' | 'save'>;
+
+/** Runs one scenario of `StatementProof.java`. With `rounds`, it races the statement and its first rival. */
+export interface ProofStep {
+  do: 'proof';
+  before: PlainStatement[];
+  statement: PlainStatement;
+  rivals: PlainStatement[];
+  /** The URI of a directory on a disk, and the path of `call-proxy.mjs`. */
+  root: string;
+  proxy: string;
+  /** One of this many faults is tried, and the seed says which. */
+  every: number;
+  seed: number;
+  rounds?: number;
+  conf?: StepConf;
+}
+
 /** Runs one statement, and reports its calls of the built-in metastore and the plans that a listener sees. */
 export interface WatchStep {
   do: 'watch';
@@ -241,6 +260,8 @@ export interface StepResult {
   registries?: number[];
   statements?: StatementResult[];
   queries?: { start: number; end: number; rows: number; heap?: number }[];
+  proof?: { states: number; violations: string[]; excused: string[] };
+  races?: Record<'bridged' | 'stock', Record<string, number>>;
   calls?: string[];
   plans?: Record<'analyzed' | 'optimized' | 'executed', string>;
   setup_s?: number;

@@ -58,7 +58,7 @@ export async function installHive4({ spark }: SparkVersion): Promise<string[]> {
 export async function startMetastore(
   kind: MetastoreKind,
   spark: SparkVersion,
-  s3: S3Access,
+  s3?: S3Access,
 ): Promise<Metastore> {
   if (kind === 'built-in') {
     return { conf: sparkConf(embedded), jars: [await buildListener(await installSparkJars(spark))] };
@@ -87,12 +87,12 @@ function buildListener(jars: string): Promise<string> {
   });
 }
 
-async function startServer(hive: string[], spark: SparkVersion, s3: S3Access): Promise<Metastore> {
+async function startServer(hive: string[], spark: SparkVersion, s3?: S3Access): Promise<Metastore> {
   const home = await mkdtemp(join(tmpdir(), 'commitbridge-metastore-'));
   const port = await freePort();
   const keys = {
     ...inMemory,
-    ...s3aConf(s3),
+    ...(s3 && s3aConf(s3)),
     'fs.s3.impl': 'org.apache.hadoop.fs.s3a.S3AFileSystem',
     'metastore.thrift.bind.host': '127.0.0.1',
     'metastore.warehouse.dir': join(home, 'warehouse'),

@@ -4,7 +4,7 @@ import { bindings, stock } from '../bindings.js';
 import { unpublishable, type Lab } from './lab.js';
 import type { Statement } from './program.js';
 
-type Definition = Partial<NonNullable<Statement['save']>>;
+export type Definition = Partial<NonNullable<Statement['save']>>;
 
 const external = { path: '$here/t' };
 const byP = { partition_by: 'p' };
@@ -67,7 +67,7 @@ export const pairs: Record<string, [old: Definition, next: Definition, ...betwee
   ],
 };
 
-function save({ query, ...definition }: Definition, rows: string): Statement {
+export function save({ query, ...definition }: Definition, rows: string): Statement {
   const table = { format: 'parquet', path: '', table: '$db.t', mode: 'overwrite' } as const;
   return { save: { ...table, ...definition, query: `select ${query ?? 'id, id % 3 p'} from ${rows}` } };
 }

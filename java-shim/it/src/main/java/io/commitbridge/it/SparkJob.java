@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.commitbridge.it.differential.ProgramStep;
+import io.commitbridge.it.differential.ProofStep;
 import io.commitbridge.it.differential.WatchStep;
 import io.commitbridge.it.matrix.MatrixStep;
 import java.io.File;
@@ -118,6 +119,9 @@ public final class SparkJob {
         break;
       case "program":
         ProgramStep.run(spark, step, result);
+        break;
+      case "proof":
+        ProofStep.run(spark, step, result);
         break;
       case "watch":
         WatchStep.run(spark, step, result);
