@@ -147,7 +147,7 @@ const table = [
   ['release', 'spark/oldest',         [...wholeMatrix, ...inMatrix('hadoop-cloud.')], [...matrix, 'hive'], oldest],
   ['release', 'spark/newest',         [...wholeMatrix, ...inMatrix('unknown-spark.')], [...matrix, 'hive']],
   ['release', 'servers/ozone',        ['servers/ozone'],                           [...spark, 's3-servers']],
-  ['release', 'servers/others',       ['servers/'],                                [...spark, 's3-servers']],
+  ['release', 'servers/others',       ['servers/'],                                [...spark, 's3-servers', 'minio']],
   ['release', 'differential/oldest',  inMatrix('differential.'),                   hive, oldest],
   ['release', 'differential/hive4',   inMatrix('differential.'),                   hive, hive4],
   ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],

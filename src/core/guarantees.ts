@@ -107,7 +107,8 @@ export const guarantees: readonly Guarantee[] = [
   {
     id: 'G1',
     title: 'Nothing is visible before the commit',
-    promise: 'A job that fails before its commit changes no data, although it usually removes `_SUCCESS`.',
+    promise:
+      'A job that fails before its commit changes no data. Only a static overwrite from Spark may have removed `_SUCCESS`.',
     assumptions: [
       'The job writes through Commitbridge, and Spark does not [drop the table first](spark.md#overwriting-a-table).',
     ],

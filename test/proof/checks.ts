@@ -379,7 +379,7 @@ export class Checks {
       const isDone = (token: string): boolean => this.isPublished(token);
       if (marked !== undefined && !this.tokens().some((token) => token === marked && isDone(token)))
         this.violate(`the success marker in ${destination} belongs to ${marked}, which was not published`);
-      // Another job's setupJob deletes the marker, and only a successful commit writes a new one.
+      // Another job's commit deletes the marker, and only a successful commit writes a new one.
       const areAllDone = drivers.every(
         ({ options }) =>
           options.options?.successMarker !== false &&

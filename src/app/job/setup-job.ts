@@ -132,9 +132,6 @@ export async function setupJob(
   // A marker in a new destination is an overlapping run's, and must be kept too.
   const oldMarker = adopts === undefined && !isNew ? await readMarker() : undefined;
   const removesMarker = oldMarker !== undefined && removesMarkerEarly(input, address.destination, oldMarker);
-  // An overwrite has been tested already.
-  if (isFirst && oldMarker !== undefined && options.conflictMode === 'append')
-    await refuseLastingMarker(root, address.destination);
   const record: JobRecord = {
     token,
     jobAttempt,
@@ -160,7 +157,13 @@ export async function setupJob(
       options.allowOtherLocations ? ctx.roots.writableBy(principal) : [],
     ),
   };
-  const created = await attempt.createJob(record);
+  const [created] = await allDone(
+    attempt.createJob(record),
+    // An overwrite has had this test already.
+    oldMarker && options.conflictMode === 'append'
+      ? refuseLastingMarker(root, address.destination)
+      : undefined,
+  );
   if (created.status === 'exists') {
     refuseOtherDriver(ctx, created.value, record);
     refuseRepeatedSetup(token, await attempt.readState());

@@ -39,11 +39,14 @@ export async function findOldMarker(ctx: PublicationContext, turn: Turn): Promis
   if (!excludesSiblings(record)) await turn.listAgain(patiently(ctx));
   await outwaitClosingSiblings(ctx, turn);
   const object = markerOf(record);
-  const { etag, hidesDirectoryIfDeleted = false } =
-    (await headOrList(root.store, object, patiently(ctx))) ?? {};
+  const found = await headOrList(root.store, object, patiently(ctx));
   // Only a rollback needs the content, so ignore a failure. The marker may have another writer's KMS key.
-  const read = etag === undefined ? undefined : await root.store.get(object).catch(() => undefined);
-  return { object, etag, body: read?.body, hidesDirectoryIfDeleted };
+  const read =
+    found?.sizeBytes === 0
+      ? { body: new Uint8Array() }
+      : found && (await root.store.get(object).catch(() => undefined));
+  const hidesDirectoryIfDeleted = found?.hidesDirectoryIfDeleted === true;
+  return { object, etag: found?.etag, body: read?.body, hidesDirectoryIfDeleted };
 }
 
 /** Deletes the success markers of the destination and the emptied directories, before any data changes. */

@@ -66,11 +66,11 @@ describe.each(hiveVersions())('Spark %s with the ABFS connector on a fake ADLS G
     expect(await expectAsStock({ conf: {}, statements })).toContain('t row [1]');
   });
 
-  it('a saveAsTable that changes the columns of a managed table is committed by the daemon', async () => {
+  it('a saveAsTable that changes the columns of a managed table drops it first, and is committed by the daemon', async () => {
     const statements = ['v', 'w'].map((column) => saveDays(`select 1 ${column}, 1 day`, 'overwrite'));
     const { difference, outcomes } = await lab.compare({ store: 'adls', conf: {}, statements });
     expect(difference).toBeUndefined();
-    expect(outcomes).toEqual(['committed', 'committed']);
+    expect(outcomes).toEqual(['committed', expect.stringMatching(/^warned: a drop on ADLS Gen2/)]);
   });
 
   generatedPrograms(() => lab, ['adls'], fresh);

@@ -33,8 +33,7 @@ export function interrupts(stage: () => Stage): void {
       const save = { do: 'save', query, format: 'parquet', path: uri(directory) } as const;
       const conf = uploads[binding];
       await stage().run({ ...save, conf });
-      // Ignore `_SUCCESS`, because the next job deletes the previous job's marker.
-      const before = (await stage().exactFiles(directory)).filter((file) => file !== '_SUCCESS');
+      const before = await stage().exactFiles(directory);
       const gate = new Gate(stage().observer, { kind: 'part', key: new RegExp(`^${directory}/`) });
       const written = stage().fails({ ...save, conf, interrupt_on_cancel });
       await Promise.race([gate.reached, written]);

@@ -32,10 +32,11 @@ export function replacedTables(stage: () => Stage, { spark }: SparkVersion): voi
       expect(await stage().fails({ ...write, query: failing })).toContain('on purpose');
       expect(await stage().sql('select count(*) from managed.t')).toEqual(['[10]']);
 
-      // Spark 4.1 is the first version that lets the jar see a query of the table itself.
-      const source = /^(3\.|4\.0\.)/.test(spark) ? 'range(10)' : 'managed.t';
+      const ofItself = { ...write, query: 'select id * 2 as twice from managed.t' };
+      expect(await stage().fails(ofItself)).toMatch(/being read from/);
+
       const layout = { partition_by: 'p', buckets: 2, bucket_by: 'twice' };
-      await stage().run({ ...write, ...layout, query: `select id * 2 as twice, id % 2 as p from ${source}` });
+      await stage().run({ ...write, ...layout, query: `select id * 2 as twice, id % 2 as p from range(10)` });
       const rows = Array.from({ length: 10 }, (_, id) => `[${id * 2},${id % 2}]`).sort();
       expect(await stage().sql('select * from managed.t')).toEqual(rows);
       expect(await stage().sql('select * from managed.t where p = 1')).toHaveLength(5);

@@ -17,7 +17,7 @@ it.each(['before', 'after'] as const)(
     faults.watch(({ op, key }) =>
       op === 'delete' && key === marker.key && ++deletes === 1 ? { fail, kind: 'conflict' } : undefined,
     );
-    await job.setup();
+    await job.setup({ conflictMode: 'CONFLICT_MODE_REPLACE' }, { replacesBlindly: true });
     expect(await memory.head(marker)).toBeUndefined();
     expect(deletes).toBe(fail === 'before' ? 2 : 1);
   },

@@ -397,7 +397,7 @@ describe('the success marker', () => {
         const append = new TestJob(client, memory, { destination, token: name });
         await append.setup();
         await append.attempt(0).commit();
-        // SetupJob of the second job has removed the first marker. Simulate a third job that writes its marker now.
+        // A third job writes its marker while the second one runs.
         if (name === 'two') await memory.put({ bucket, key: keyOf('_SUCCESS') }, Buffer.from('three'), {});
         await append.commit();
         expect(append.marker()).toContain(name);

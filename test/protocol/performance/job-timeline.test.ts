@@ -24,7 +24,7 @@ let job: TestJob;
 beforeEach(async () => {
   daemon = await startMemoryDaemon({ ledgerIntervalMs: 3_600_000 });
   const earlier = new TestJob(daemon.client, daemon.memory);
-  await earlier.setup();
+  await earlier.setup({ emptySuccessMarker: true });
   await earlier.runTask(0, { old: 'old' });
   await earlier.commit();
   await daemon.idle();
@@ -59,15 +59,13 @@ it('an append waits for these rounds', async () => {
   expect(await timelineOf(append)).toMatchInlineSnapshot(`
     [
       "head _SUCCESS, head destination, list job, list queue",
-      "delete absent",
-      "put job.json",
+      "delete absent, put job.json",
       "get decision, get job.json, put intent",
       "list queue, list tasks",
       "head destination, head new, put plan, put ticket",
       "put decision",
       "list queue, put changes",
       "head _SUCCESS",
-      "get _SUCCESS",
       "get outcome",
       "delete _SUCCESS",
       "complete new",
@@ -89,7 +87,6 @@ it('an overwrite waits for these rounds', async () => {
       "head destination, head new, list destination, put ticket",
       "put plan",
       "head _SUCCESS, put decision",
-      "get _SUCCESS",
       "put changes",
       "get outcome",
       "delete _SUCCESS",
@@ -106,8 +103,7 @@ it('an append of an inline file with grouped records, as from Spark, waits for t
   expect(await timelineOf(append, { isGrouped: true, isInline: true })).toMatchInlineSnapshot(`
     [
       "head _SUCCESS, head destination, list job, list queue",
-      "delete absent",
-      "put job.json",
+      "delete absent, put job.json",
       "get decision, get job.json, put intent",
       "list queue, put claims",
       "list tasks",
@@ -115,7 +111,6 @@ it('an append of an inline file with grouped records, as from Spark, waits for t
       "put decision",
       "list queue, put changes",
       "head _SUCCESS",
-      "get _SUCCESS",
       "get outcome",
       "delete _SUCCESS",
       "get outcome",

@@ -118,3 +118,38 @@ describe('the marker in a partition', () => {
     },
   );
 });
+
+describe('a store that hides a directory without its marker', () => {
+  const directories = (): string[] => memory.objects().flatMap(({ key }) => (key.endsWith('/') ? key : []));
+  function hideDirectories(): void {
+    const head = memory.head.bind(memory);
+    memory.head = async (object) => {
+      const found = await head(object);
+      return found && { ...found, hidesDirectoryIfDeleted: true };
+    };
+  }
+
+  it('gets a directory marker before _SUCCESS is deleted, also for the table above a partition', async () => {
+    hideDirectories();
+    const ready = await table.job(['hour=1/a'], append, { below: 'day=1' });
+    const finish = await ready.commitUntil(({ op, key }) => op === 'delete' && key.endsWith('/_SUCCESS'));
+    expect(directories()).toEqual(['t/', 't/day=1/']);
+    await finish();
+  });
+
+  it.each(['before', 'after'] as const)('keeps _SUCCESS if that PUT fails %s taking effect', async (when) => {
+    hideDirectories();
+    const { daemon, job } = await table.job(['day=3/a'], append);
+    daemon.faults.watch(({ op, key }) => (op === 'sendPut' && key === 't/' ? { fail: when } : undefined));
+    await expectError(job.commit(), 'STORE_UNAVAILABLE');
+    expect(job.marker()).toBe('old');
+    daemon.faults.watch();
+    await job.commit();
+    expect(directories()).toEqual(['t/']);
+  });
+
+  it('is the only one that gets a directory marker', async () => {
+    await (await table.job(['day=3/a'], append)).job.commit();
+    expect(directories()).toEqual([]);
+  });
+});

@@ -4,7 +4,7 @@ import { mavenArgs } from '../../../scripts/lib/setup.mjs';
 import { cacheDir, installOnce, repoRoot, runTool } from '../servers/index.js';
 
 /** The commit of the newest release. */
-export const lastRelease = 'cf28de03';
+export const lastRelease = 'a6fb867c';
 
 /** Copies the files of a release, or only those below `paths`, into a directory. */
 async function unpackRelease(commit: string, cwd: string, ...paths: string[]): Promise<void> {

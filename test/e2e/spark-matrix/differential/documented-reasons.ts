@@ -3,7 +3,7 @@
 // left out, so the judge rejects them.
 import { dirname } from 'node:path/posix';
 import { movedPartitions } from './facts.js';
-import type { Program, Statement } from './program.js';
+import { dropsTable, type Program, type Statement } from './program.js';
 
 export interface Write {
   store: Program['store'];
@@ -28,7 +28,7 @@ export const refusals: Reason[] = [
   {
     name: 'a directory with files is not in the catalog',
     message: /was not committed: partition .* is not in the catalog, but (.*) has files\./,
-    applies: (write, directory) => !isStatic(write) && appendsOverForeignFiles(write, directory),
+    applies: appendsOverForeignFiles,
   },
   {
     name: 'two partitions share a directory',
@@ -52,10 +52,12 @@ export const warnings: Reason[] = [
     isLeftToHive: true,
   },
   {
-    name: 'a new Hive partition already has files',
-    message: /left to Hive, because the new partition's directory (.*) already has files/,
-    applies: (write, directory) => isStatic(write) && appendsOverForeignFiles(write, directory),
-    isLeftToHive: true,
+    name: 'a drop on ADLS Gen2 would discard the blocks of uploads',
+    message: /saveAsTable drops the table .* before it writes, because the drop would delete the job's/,
+    applies: ({ store, statement, before }) =>
+      store === 'adls' &&
+      dropsTable(statement) &&
+      before.some((fact) => /^t (type MANAGED|property external\.table\.purge=)/.test(fact)),
   },
   {
     // The comparison of the files shows whether stock keeps it too.

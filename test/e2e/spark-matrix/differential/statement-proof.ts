@@ -7,7 +7,7 @@ import { bundleJar } from '../../../support/java/bundle-jar.js';
 import { repoRoot } from '../../../support/servers/index.js';
 import { SparkRun, type SparkVersion, type StepResult } from '../../../support/spark/index.js';
 import { recommended } from '../bindings.js';
-import { derbyOptions, startMetastore, type MetastoreKind } from './metastore.js';
+import { derbyOptions, startMetastore, type Metastore, type MetastoreKind } from './metastore.js';
 import { pairs, save, type Definition } from './overwritten-tables.js';
 import type { Statement } from './program.js';
 
@@ -65,7 +65,7 @@ export const scenarios: Record<string, Scenario> = {
   ...Object.fromEntries(otherStatements),
 };
 
-/** One Spark application with a metastore, and a daemon for a directory on a disk. */
+/** One Spark application, and a daemon for a directory on a disk. */
 export class ProofLab {
   private constructor(
     private readonly spark: SparkRun,
@@ -73,7 +73,12 @@ export class ProofLab {
     private readonly undo: (() => unknown)[],
   ) {}
 
-  static async start(version: SparkVersion, kind: MetastoreKind, jar = bundleJar): Promise<ProofLab> {
+  /** Without a metastore, the application has Spark's own catalog in memory. */
+  static async start(
+    version: SparkVersion,
+    kind: MetastoreKind | undefined,
+    jar = bundleJar,
+  ): Promise<ProofLab> {
     const undo: (() => unknown)[] = [];
     try {
       const disk = await realpath(await mkdtemp(join(tmpdir(), 'commitbridge-statements-')));
@@ -81,7 +86,7 @@ export class ProofLab {
       const roots = [{ uri: `file://${disk}`, store: 'disk' }];
       const daemon = await Daemon.serve({ stores: { disk: { type: 'file' } }, roots });
       undo.push(() => daemon.stop());
-      const metastore = await startMetastore(kind, version);
+      const metastore: Metastore = kind === undefined ? { conf: {} } : await startMetastore(kind, version);
       undo.push(() => metastore.stop?.());
       const spark = await SparkRun.start({
         steps: [],

@@ -2,6 +2,11 @@ package io.commitbridge.it.statements;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
@@ -9,6 +14,8 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
 
 /** Reports the catalog's calls to {@link Calls}, in the sessions that begin after it. */
 public final class WatchedCatalog extends ExternalCatalogWithListener {
+  private static final Map<List<Object>, Object> ANSWERS = new HashMap<>();
+
   private final ExternalCatalog real;
 
   private WatchedCatalog(ExternalCatalog real) {
@@ -41,15 +48,30 @@ public final class WatchedCatalog extends ExternalCatalogWithListener {
 
   private static Object watch(Class<?> type, Object real, Predicate<String> isWatched) {
     return Delegates.of(type, real.getClass().getClassLoader(), (method, args) -> {
-      Calls.Call call = () -> {
-        try {
-          return method.invoke(real, args);
-        } catch (InvocationTargetException e) {
-          throw e.getCause();
-        }
-      };
+      Calls.Call call = () -> invoke(real, method, args);
       return isWatched.test(method.getName()) ? Calls.around(method.getName(), call) : call.run();
     });
+  }
+
+  /** An embedded metastore takes most of the proof's time, so it answers each read only once. */
+  private static synchronized Object invoke(Object real, Method method, Object[] args)
+      throws Throwable {
+    boolean isRead = method.getName().matches("(get|list).*|.*Exists|version");
+    List<Object> question = Arrays.asList(method, Arrays.asList(args));
+    if (!isRead) {
+      ANSWERS.clear();
+    } else if (real instanceof ExternalCatalog && ANSWERS.containsKey(question)) {
+      return ANSWERS.get(question);
+    }
+    try {
+      Object answer = method.invoke(real, args);
+      if (isRead) {
+        ANSWERS.put(question, answer);
+      }
+      return answer;
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {
