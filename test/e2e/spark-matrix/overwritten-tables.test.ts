@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe } from 'vitest';
 import { Lab } from './differential/lab.js';
 import { chosenMetastore } from './differential/metastore.js';
+import { oddTables } from './differential/odd-tables.js';
 import { overwrittenTables, pairs } from './differential/overwritten-tables.js';
 import { hiveVersions } from './versions.js';
 
@@ -14,4 +15,5 @@ describe.each(hiveVersions())(`saveAsTable on Spark %s with the ${metastore} met
   afterAll(() => lab.stop());
 
   overwrittenTables(() => lab, Object.keys(pairs));
+  oddTables(() => lab, metastore);
 });

@@ -72,7 +72,7 @@ export function save({ query, ...definition }: Definition, rows: string): Statem
   return { save: { ...table, ...definition, query: `select ${query ?? 'id, id % 3 p'} from ${rows}` } };
 }
 
-function withSetting(key: string, value: string, write: Statement): Statement[] {
+export function withSetting(key: string, value: string, write: Statement): Statement[] {
   return [
     { sql: `set \`${key}\`=${value}`, isUnobserved: true },
     write,
@@ -80,13 +80,13 @@ function withSetting(key: string, value: string, write: Statement): Statement[] 
   ];
 }
 
-const conf = {
+export const conf = {
   'hive.exec.dynamic.partition.mode': 'nonstrict',
   // The test itself reads the table just after a rollback, which would fail the next write.
   'commitbridge.spark.stale-read-check': 'false',
 };
-const failing = "range(10, 12, 1, 2) where id = 10 or raise_error('on purpose')";
-const errorsOf = (results: StatementResult[]): string[] => results.flatMap(({ error }) => error ?? []);
+export const failing = "range(10, 12, 1, 2) where id = 10 or raise_error('on purpose')";
+export const errorsOf = (results: StatementResult[]): string[] => results.flatMap(({ error }) => error ?? []);
 
 /** Tests that a failed `saveAsTable` changes nothing, and that the next one gives stock Spark's table. */
 export function overwrittenTables(lab: () => Lab, names: string[]): void {
@@ -127,9 +127,13 @@ export function overwrittenTables(lab: () => Lab, names: string[]): void {
       const [old, next, ...between] = pairs[name]!;
       const before = [save(old, 'range(0, 3, 1, 1)'), ...between.map((sql) => ({ sql }))];
       const write = save(next, 'range(10, 12, 1, 2)');
+      // A commit that fails after the drop loses the table, as in stock.
+      const keepsEntry = /^(?!an external Hive table keeps).*(stays as it is|keeps its partitioning)/.test(
+        name,
+      );
       const failures = [
         save(next, failing),
-        ...withSetting('commitbridge.job.token', `${unpublishable}-$db`, write),
+        ...(keepsEntry ? withSetting('commitbridge.job.token', `${unpublishable}-$db`, write) : []),
         ...withSetting('commitbridge.task-records', 'nowhere', write),
       ];
       const ours = await lab().run({ store: 'faulty', conf, statements: [...before, ...failures, write] });
@@ -137,7 +141,7 @@ export function overwrittenTables(lab: () => Lab, names: string[]): void {
 
       expect(errorsOf(theirs)).toEqual([]);
       expect(errorsOf(ours)).toEqual(
-        ['on purpose', 'refused by the test', "is 'nowhere'"].map((text): unknown =>
+        ['on purpose', ...(keepsEntry ? ['refused by the test'] : []), "is 'nowhere'"].map((text): unknown =>
           expect.stringContaining(text),
         ),
       );
@@ -178,7 +182,7 @@ export function overwrittenTables(lab: () => Lab, names: string[]): void {
     expect(refused?.state).toEqual(created?.state);
   });
 
-  // These programs build the states in which a driver can die between its commit and the new catalog entry.
+  // These programs build the states that a driver of release 0.5.0, or of stock Spark, can leave.
   const committed: Statement = {
     save: { query: 'select 4L id, 4L added', format: 'parquet', mode: 'overwrite', path: '$here/db/t' },
   };

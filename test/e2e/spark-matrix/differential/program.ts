@@ -11,6 +11,8 @@ export interface Statement {
   save?: Omit<SaveStep, 'do'>;
   /** Creates a file without a committer. */
   put?: { path: string; text: string };
+  /** Changes the table `t` in the metastore, without Spark. */
+  metastore?: { location: string } | { key: string; value: string };
   /** This write fails on purpose, in a task unless `denies` is set. The same write without the fault follows. */
   isFaulty?: boolean;
   /** The state after this statement is not read, which saves time. */

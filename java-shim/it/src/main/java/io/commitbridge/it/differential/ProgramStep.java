@@ -1,5 +1,7 @@
 package io.commitbridge.it.differential;
 
+import static org.apache.commons.lang3.reflect.MethodUtils.invokeMethod;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -34,6 +36,8 @@ public final class ProgramStep {
           spark.sql(statement.get("sql").asText());
         } else if (statement.has("put")) {
           put(spark, statement.get("put"));
+        } else if (statement.has("metastore")) {
+          alterInMetastore(spark, step.get("database").asText(), statement.get("metastore"));
         } else {
           MatrixStep.save(spark, statement.get("save"));
         }
@@ -57,6 +61,20 @@ public final class ProgramStep {
     }
     // All sessions share the cache, and each later write would search it.
     spark.catalog().clearCache();
+  }
+
+  /** Changes the table {@code t} behind Spark's back, as Hive's own tools do. */
+  private static void alterInMetastore(SparkSession spark, String database, JsonNode change)
+      throws ReflectiveOperationException {
+    Object client = invokeMethod(spark.sharedState().externalCatalog().unwrapped(), "client");
+    Object raw = invokeMethod(client, "getRawHiveTable", database, "t");
+    Object table = invokeMethod(raw, true, "rawTable");
+    if (change.has("location")) {
+      invokeMethod(table, "setDataLocation", new Path(change.get("location").asText()));
+    } else {
+      invokeMethod(table, "setProperty", change.get("key").asText(), change.get("value").asText());
+    }
+    invokeMethod(client, "alterTableProps", raw, invokeMethod(raw, true, "hiveTableProps"));
   }
 
   private static void put(SparkSession spark, JsonNode file) throws IOException {

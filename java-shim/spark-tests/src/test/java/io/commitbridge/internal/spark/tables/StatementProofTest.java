@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A sample of the proof, on Spark's own catalog. statements.test.ts has the whole proof. */
 class StatementProofTest {
   private static final int SEED = Math.floorMod(
-      System.getenv().getOrDefault("COMMITBRIDGE_TEST_SEED", "").hashCode(), 3);
+      System.getenv().getOrDefault("COMMITBRIDGE_TEST_SEED", "").hashCode(), 6);
 
   private static Statement save(String columns, int first, String... partitionBy) {
     return (session, table) -> session.range(first, first + 2, 1, 1).selectExpr(columns.split(";"))
@@ -28,7 +28,7 @@ class StatementProofTest {
     try (StatementProof proof =
         new StatementProof(SharedSpark.session(), Map.of(), SharedSpark.ROOT_URI, proxy)) {
       StatementProof.Report report =
-          proof.prove(new Scenario(before, statement, List.of(rival)), i -> i % 3 == SEED);
+          proof.prove(new Scenario(before, statement, List.of(rival)), i -> i % 6 == SEED);
       assertEquals(List.of(), report.violations);
       assertTrue(report.states > 10, "states: " + report.states);
     }

@@ -9,6 +9,7 @@ import io.commitbridge.internal.spark.internals.UnknownSparkException;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.HiveInsert.Kind;
 import io.commitbridge.internal.spark.statement.HiveInsert.Mode;
+import io.commitbridge.internal.spark.statement.RunningStatement;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.PlanLater;
 import org.apache.spark.sql.execution.SparkPlan;
@@ -79,8 +81,9 @@ public final class HiveInsertStrategy {
         : (Boolean) SparkMethod.INSERT_IF_NOT_EXISTS.call(command)
             ? Mode.OVERWRITE_IF_NOT_EXISTS : Mode.OVERWRITE;
     boolean isEmptied = conf.getBoolean(ReplacedPaths.DESTINATION, false);
-    // Hive replaces the files that it finds in the directory of a new partition.
-    if (hive.isNew() && kind == Kind.DYNAMIC && !isEmptied) {
+    // Hive replaces the files in a new partition's directory, such as those of a dropped table.
+    if (kind == Kind.DYNAMIC && table.tableType().equals(CatalogTableType.EXTERNAL())
+        && (hive.isNew() || new RunningStatement(session).overwritesTable())) {
       mode = Mode.OVERWRITE;
     }
     Map<String, Path> existing =

@@ -6,8 +6,6 @@ import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
@@ -24,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 final class NewTables {
   private static final Logger LOG = LoggerFactory.getLogger(NewTables.class);
-  private static final List<String> COMMANDS = Arrays.asList("SaveAsV1TableCommand",
-      "CreateDataSourceTableAsSelectCommand", "CreateHiveTableAsSelectCommand");
 
   private NewTables() {}
 
@@ -40,13 +36,6 @@ final class NewTables {
       History.OF_DRIVER.deletions.add(
           new Deletion(destination, destination, Kind.FOUND_NOTHING, session, nanos));
     }
-  }
-
-  /** Whether the statement is a {@code saveAsTable} that drops its table if there is one. */
-  static boolean hasOverwriteMode(RunningStatement statement) {
-    LogicalPlan root = statement.root();
-    return root != null && COMMANDS.contains(root.nodeName())
-        && root.productIterator().contains(SaveMode.Overwrite);
   }
 
   private static boolean createsTable(RunningStatement statement) {

@@ -60,7 +60,7 @@ public final class OwnDeletions {
     if (plan != null && plan.nodeName().startsWith("InsertIntoHive")) {
       return !plan.productIterator().contains(true);
     }
-    return !NewTables.hasOverwriteMode(statement) && (statement.writes().isEmpty()
+    return !statement.overwritesTable() && (statement.writes().isEmpty()
         || statement.writes().stream().anyMatch(write -> write.mode() == SaveMode.Append));
   }
 

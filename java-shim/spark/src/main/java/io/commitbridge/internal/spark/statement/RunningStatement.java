@@ -83,11 +83,11 @@ public final class RunningStatement {
     return planOf(root == null ? id : root);
   }
 
-  /** Whether the outermost statement is a {@code saveAsTable} that overwrites a file source. */
+  /** Whether the outermost statement is a {@code saveAsTable} that drops its table, if any. */
   public boolean overwritesTable() {
     LogicalPlan root = root();
-    return (SparkCommand.CREATE_AS_SELECT.is(root) || SparkCommand.SAVE_AS_TABLE.is(root))
-        && root.productIterator().contains(SaveMode.Overwrite);
+    return (SparkCommand.CREATE_AS_SELECT.is(root) || SparkCommand.HIVE_AS_SELECT.is(root)
+        || SparkCommand.SAVE_AS_TABLE.is(root)) && root.productIterator().contains(SaveMode.Overwrite);
   }
 
   /** Returns the ID of the streaming query that this thread runs, or null. */
