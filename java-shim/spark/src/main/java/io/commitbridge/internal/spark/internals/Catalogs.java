@@ -69,6 +69,15 @@ public final class Catalogs {
     return locations;
   }
 
+  /**
+   * Whether a change of the table gives it the size that a new table would get. Hive's own
+   * metastore measures its location then. AWS Glue, which replaces Hive's client, does not.
+   */
+  public static boolean measuresOnAlter(SparkSession session, CatalogTable table) {
+    return Collections.frequency(locations(session, table), table.location()) > 1
+        && configuration(session).getValByRegex("^hive\\.i?metastore\\.?client\\.factory").isEmpty();
+  }
+
   /** Whether the metastore's events must list the files that Hive has moved into a table. */
   public static boolean listsMovedFiles(Configuration conf) {
     return conf.getBoolean("hive.metastore.dml.events", false);

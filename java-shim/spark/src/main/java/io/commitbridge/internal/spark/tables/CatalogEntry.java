@@ -200,7 +200,8 @@ final class CatalogEntry extends PendingTable {
   /** Stock Spark needs no right to alter a table, so a failure must not fail the statement. */
   private void resetStatistics(CatalogTable kept) {
     try {
-      if (kept != null && kept.stats().isDefined()) {
+      if (kept != null && (kept.stats().isDefined()
+          || !isHive && !partitions.areTracked && Catalogs.measuresOnAlter(session, kept))) {
         catalog.alterTableStats(name, Option.empty());
       }
       partitions.resetStatistics();
