@@ -289,7 +289,10 @@ function isStale(fact: string): boolean {
 }
 
 /** A generated query takes its ids from a range. An unreadable table still reports the rows of its readable partitions. */
-function missingRows({ statement: { sql, save }, state }: Step): string[] {
+function missingRows({ statement: { sql, save }, state, changes }: Step): string[] {
+  // As in stock Spark, the session's listing of the table lacks a write by path, so only its files show it.
+  const isByPath = save !== undefined && save.table === undefined;
+  if (isByPath && changes.some((fact) => fact.startsWith(`after: file ${save.path}/`))) return [];
   const [, first = 0, end = 0] = /range\((\d+), (\d+)/.exec(sql ?? save?.query ?? '')?.map(Number) ?? [];
   const found = captured(afterRefresh(state), /^t (?:cannot be read, but has )?row \[(\d+)/);
   return Array.from({ length: end - first }, (_, index) => String(first + index)).filter(
