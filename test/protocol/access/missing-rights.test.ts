@@ -129,6 +129,24 @@ it('an overwrite replaces files that it may delete but not read', async () => {
   expect(job.visible()).toEqual(files);
 });
 
+it('an append needs the permission to delete _SUCCESS, and no other file', async () => {
+  const double = await startDouble();
+  await putOld(double, 't/_SUCCESS', 'u/_SUCCESS');
+  const newJob = await new S3Scene(double).serve();
+  double.options.policy = [
+    ...without('s3:DeleteObject'),
+    {
+      Action: 's3:*',
+      Resource: [`${staging}/*`, 'tables/t*/_SUCCESS'].map((key) => `arn:aws:s3:::${bucket}/${key}`),
+    },
+  ];
+  await (await written(newJob({ destination: `${uri}/t` }), files, append)).commit();
+  await expect(newJob({ destination: `${uri}/u` }).setup(append)).rejects.toThrow(
+    'must delete the old _SUCCESS',
+  );
+  expect(keysOf(double)).toEqual(expect.arrayContaining(['tables/t/a', 'tables/u/_SUCCESS']));
+});
+
 it('the search passes over new staging roots in which the writer may not delete', async () => {
   const { s3, source, run } = await startCommandLake();
   s3.options.policy = [everything, deny('s3:DeleteObject', '.*'), deny('s3:DeleteObject', 'tables/.*')];

@@ -59,7 +59,7 @@ it('an append waits for these rounds', async () => {
   expect(await timelineOf(append)).toMatchInlineSnapshot(`
     [
       "head _SUCCESS, head destination, list job, list queue",
-      "delete absent, put job.json",
+      "delete _SUCCESS, put job.json",
       "get decision, get job.json, put intent",
       "list queue, list tasks",
       "head destination, head new, put plan, put ticket",
@@ -103,7 +103,7 @@ it('an append of an inline file with grouped records, as from Spark, waits for t
   expect(await timelineOf(append, { isGrouped: true, isInline: true })).toMatchInlineSnapshot(`
     [
       "head _SUCCESS, head destination, list job, list queue",
-      "delete absent, put job.json",
+      "delete _SUCCESS, put job.json",
       "get decision, get job.json, put intent",
       "list queue, put claims",
       "list tasks",
