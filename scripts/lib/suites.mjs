@@ -150,6 +150,8 @@ const table = [
   ['release', 'servers/others',       ['servers/'],                                [...spark, 's3-servers', 'minio']],
   ['release', 'differential/oldest',  inMatrix('differential.'),                   hive, oldest],
   ['release', 'differential/hive4',   inMatrix('differential.'),                   hive, hive4],
+  ['release', 'statements/newest',    inMatrix('statements.'),                     hive],
+  ['release', 'statements/oldest',    inMatrix('statements.'),                     hive, { ...oldest, ...hive4 }],
   ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
   ['release', 'e2e/rolling-restart',  ['e2e/spark/rolling-restart.'],              spark],

@@ -5,6 +5,7 @@ import type { MetastoreKind } from './metastore.js';
 import { conf, errorsOf, failing, save, withSetting } from './overwritten-tables.js';
 import type { Statement } from './program.js';
 
+const purging = { ...conf, 'fs.s3a.directory.operations.purge.uploads': 'true' };
 const rowsOf = (result: StatementResult | undefined): string[] | undefined =>
   result?.state?.filter((fact) => fact.startsWith('t row'));
 
@@ -73,10 +74,39 @@ export function oddTables(lab: () => Lab, metastore: MetastoreKind): void {
 
   it('saveAsTable drops the table before its tasks if that drop would abort their uploads', async () => {
     const statements = [save({}, 'range(1)'), save({ query: 'id renamed' }, 'range(10, 11)')];
-    const purging = { ...conf, 'fs.s3a.directory.operations.purge.uploads': 'true' };
     const [, write] = await lab().run({ store: 's3', conf: purging, statements });
     expect(write?.log).toContainEqual(expect.stringMatching(/^WARN saveAsTable drops .*purge\.uploads/));
     expect(rowsOf(write)).toEqual(['t row [10]']);
+  });
+
+  it('such an early drop is refused if it would delete the files that the query reads', async () => {
+    const statements = [save({}, 'range(1)'), save({ query: 'id renamed' }, 'parquet.`$here/db/t`')];
+    const [created, refused] = await lab().run({ store: 's3', conf: purging, statements });
+    expect(refused?.error).toContain('which the drop of the old table would delete');
+    expect(refused?.state).toEqual(created?.state);
+  });
+
+  it('such an early drop also clears a partition that has files but no entry', async () => {
+    const statements = [
+      save({ partition_by: 'p' }, 'range(1)'),
+      { put: { path: '$here/db/t/p=1/other', text: '1\n' }, isUnobserved: true },
+      save({ partition_by: 'p' }, 'range(10, 11)'),
+    ];
+    const results = await lab().run({ store: 's3', conf: purging, statements });
+    expect(errorsOf(results)).toEqual([]);
+    expect(rowsOf(results.at(-1))).toEqual(['t row [10,1]']);
+  });
+
+  it('a failed commit keeps a Hive table whose partition column has a capital letter', async () => {
+    const table = { format: 'hive', partition_by: 'Day', query: 'id, 1 Day' } as const;
+    const failed = withSetting('commitbridge.job.token', `${unpublishable}-$db`, save(table, 'range(5, 6)'));
+    const results = await lab().run({
+      store: 'faulty',
+      conf,
+      statements: [save(table, 'range(1)'), ...failed],
+    });
+    expect(errorsOf(results)).toEqual([expect.stringContaining('refused by the test')]);
+    expect(rowsOf(results[2])).toEqual(['t row [0,1]']);
   });
 
   it.each([

@@ -51,6 +51,8 @@ const otherStatements = Object.entries(formats).flatMap(([kind, format]): [strin
   ];
 });
 
+const externalHive: Definition = { format: 'hive', path: '$here/t', partition_by: 'p' };
+
 export const renamesColumn = 'a managed table gets another name for its column';
 export const keepsPartitioning = 'a managed table keeps its partitioning, in dynamic mode';
 
@@ -59,6 +61,11 @@ export const scenarios: Record<string, Scenario> = {
   'a managed table stays as it is, but another session redefines it': overwrite({}, {}, [], {
     query: 'id b',
   }),
+  'an external Hive table rewrites its partitions with other columns': {
+    before: [save({ ...externalHive, query: 'id, 7 b, id % 2 p' }, 'range(0, 3, 1, 1)')],
+    statement: save({ ...externalHive, query: '7 b, id, id % 2 p' }, 'range(10, 12, 1, 1)'),
+    rivals: [save({ ...externalHive, query: 'id c, id % 2 p' }, 'range(20, 22, 1, 1)')],
+  },
   ...Object.fromEntries(
     Object.entries(pairs).map(([name, [old, next, ...between]]) => [name, overwrite(old, next, between)]),
   ),

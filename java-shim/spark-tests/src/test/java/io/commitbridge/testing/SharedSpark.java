@@ -67,12 +67,14 @@ public final class SharedSpark {
         + "roots: [{ uri: 'file://" + ROOT + "', store: disk }]\n");
     File log = home.resolve("daemon.log").toFile();
     Process daemon = new ProcessBuilder("node", REPOSITORY.resolve("dist/main.js").toString(),
-        "serve", "--config", config.toString()).redirectErrorStream(true).redirectOutput(log).start();
+        "serve", "--config", config.toString())
+        .redirectErrorStream(true).redirectOutput(log).start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> {
       daemon.destroyForcibly().onExit().join();
       FileUtil.fullyDelete(home.toFile());
     }));
-    for (Pattern address = Pattern.compile("127\\.0\\.0\\.1:[1-9]\\d*(?=\\D)"); daemon.isAlive(); ) {
+    Pattern address = Pattern.compile("127\\.0\\.0\\.1:[1-9]\\d*(?=\\D)");
+    while (daemon.isAlive()) {
       Matcher found = address.matcher(Files.readString(log.toPath()));
       if (found.find()) {
         return found.group();

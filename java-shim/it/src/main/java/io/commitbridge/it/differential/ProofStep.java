@@ -23,7 +23,8 @@ public final class ProofStep {
   public static void run(SparkSession spark, JsonNode step, ObjectNode result)
       throws IOException, ReflectiveOperationException {
     Map<String, String> conf = new HashMap<>();
-    step.path("conf").fields().forEachRemaining(it -> conf.put(it.getKey(), it.getValue().asText()));
+    step.path("conf").fields()
+        .forEachRemaining(it -> conf.put(it.getKey(), it.getValue().asText()));
     List<Scenario.Statement> rivals = new ArrayList<>();
     step.get("rivals").forEach(rival -> rivals.add(statement(JSON.createArrayNode().add(rival))));
     Scenario scenario = new Scenario(statement(step.get("before")),
@@ -32,8 +33,9 @@ public final class ProofStep {
         new StatementProof(spark, conf, step.get("root").asText(), step.get("proxy").asText())) {
       if (step.has("rounds")) {
         ObjectNode races = result.putObject("races");
-        races.set("bridged", JSON.valueToTree(proof.race(scenario, false, step.get("rounds").asInt())));
-        races.set("stock", JSON.valueToTree(proof.race(scenario, true, step.get("rounds").asInt())));
+        int rounds = step.get("rounds").asInt();
+        races.set("bridged", JSON.valueToTree(proof.race(scenario, false, rounds)));
+        races.set("stock", JSON.valueToTree(proof.race(scenario, true, rounds)));
       } else {
         int every = step.get("every").asInt();
         int offset = step.get("seed").asInt() % every;

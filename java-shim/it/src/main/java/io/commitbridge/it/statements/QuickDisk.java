@@ -22,7 +22,8 @@ public final class QuickDisk extends LocalFileSystem {
 
       @Override
       public FileStatus[] listStatus(Path path) throws IOException {
-        return Arrays.stream(super.listStatus(path)).map(QuickDisk::plain).toArray(FileStatus[]::new);
+        return Arrays.stream(super.listStatus(path)).map(QuickDisk::plain)
+            .toArray(FileStatus[]::new);
       }
     });
   }

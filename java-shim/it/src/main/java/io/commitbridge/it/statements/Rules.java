@@ -14,6 +14,8 @@ final class Rules {
   enum Rule {
     /** A query returns the old rows, the new rows or an error. */
     QUERY,
+    /** The same rule, broken by a table without rows. That excuses no wrong rows. */
+    QUERY_WITHOUT_ROWS,
     /** After a success, the table has the rows and the definition of that statement. */
     SUCCESS,
     /** After two, the table is as if they had run in either order. */
@@ -66,7 +68,8 @@ final class Rules {
   Map<Rule, String> judge(Sessions sessions, Table table, boolean hasSucceeded) {
     Map<Rule, String> broken = new EnumMap<>(Rule.class);
     String found = sessions.read(table);
-    require(broken, Rule.QUERY, found, old, once, Table.ERROR);
+    require(broken, found.endsWith("[]") ? Rule.QUERY_WITHOUT_ROWS : Rule.QUERY, found,
+        old, once, Table.ERROR);
     requireFiles(broken, table, keptFiles);
     if (hasSucceeded) {
       require(broken, Rule.SUCCESS, found, once);

@@ -4,6 +4,7 @@ import io.commitbridge.it.statements.Exploration.Fault;
 import io.commitbridge.it.statements.Rules.Rule;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ public final class StatementProof implements AutoCloseable {
   public Map<String, Integer> race(Scenario scenario, boolean isStock, int rounds) {
     Sessions sessions = isStock ? stock : bridged;
     List<String> right = new ArrayList<>();
-    for (Scenario.Statement each : new Scenario.Statement[] {scenario.statement, scenario.rivals.get(0)}) {
+    for (Scenario.Statement each : Arrays.asList(scenario.statement, scenario.rivals.get(0))) {
       Table table = stock.prepare(scenario.before);
       stock.second.succeeds(each, table);
       right.add(stock.read(table));
@@ -109,8 +110,8 @@ public final class StatementProof implements AutoCloseable {
       boolean isRight = right.contains(found) ? successes == 0 || succeeded[right.indexOf(found)]
           : successes == 0 && found.equals(Table.ERROR);
       boolean hasNoRows = found.endsWith("[]") || found.equals(Table.ERROR);
-      counts.merge(successes + " successes, " + (isRight ? "right" : hasNoRows ? "no rows" : "wrong"),
-          1, Integer::sum);
+      String end = isRight ? "right" : hasNoRows ? "no rows" : "wrong";
+      counts.merge(successes + " successes, " + end, 1, Integer::sum);
     }
     return counts;
   }

@@ -49,7 +49,8 @@ public final class Table {
       SparkSession.setActiveSession(judge);
       judge.sessionState().catalog().invalidateAllCachedTables();
       List<Row> rows = judge.table(database + ".t").collectAsList();
-      return definition() + " " + rows.stream().map(Row::toString).sorted().collect(Collectors.toList());
+      return definition() + " "
+          + rows.stream().map(Row::toString).sorted().collect(Collectors.toList());
     } catch (Exception | AssertionError e) {
       return ERROR;
     }
@@ -100,6 +101,7 @@ public final class Table {
   /** Masks the IDs of jobs and attempts. */
   private String nameOf(Path path) {
     return (path + "/").split(database)[1]
-        .replaceAll("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|_hive_[^/]*|(attempt|task)_[^/]*", "*");
+        .replaceAll("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "*")
+        .replaceAll("_hive_[^/]*|(attempt|task)_[^/]*", "*");
   }
 }

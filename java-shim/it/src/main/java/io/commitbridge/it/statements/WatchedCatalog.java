@@ -32,7 +32,8 @@ public final class WatchedCatalog extends ExternalCatalogWithListener {
       return;
     }
     ExternalCatalog real = shared.unwrapped();
-    field(spark.sharedState(), "externalCatalog").set(spark.sharedState(), new WatchedCatalog(real));
+    field(spark.sharedState(), "externalCatalog")
+        .set(spark.sharedState(), new WatchedCatalog(real));
     if (real.getClass().getSimpleName().equals("HiveExternalCatalog")) {
       // The jar sends its own requests to the metastore through this method.
       Object client = real.getClass().getMethod("client").invoke(real);

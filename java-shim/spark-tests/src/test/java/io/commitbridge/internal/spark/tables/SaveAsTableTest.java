@@ -95,7 +95,8 @@ public class SaveAsTableTest {
     writer("select * from $db.t").save(table.expand("$here/copy"));
     SharedSpark.session().sql("insert into " + name + " values (2)");
     SparkSession.setActiveSession(spark);
-    assertFails("STALE_READ", () -> writer("select id renamed from json.`$here/copy`").saveAsTable(name));
+    assertFails("STALE_READ",
+        () -> writer("select id renamed from json.`$here/copy`").saveAsTable(name));
     assertEquals("[[1], [2]]", rows());
     assertTrue(hasMarker());
   }
@@ -146,8 +147,8 @@ public class SaveAsTableTest {
   void aRefusedPartitionKeepsTheOldRows() {
     writer("select id, id p from range(2)").partitionBy("p").saveAsTable(name);
     Calls.listen((call, isAfter) -> assertAllowed(!call.equals("createPartitions")));
-    assertFails("denied by the test",
-        () -> writer("select id + 10 id, id p from range(1, 3)").partitionBy("p").saveAsTable(name));
+    DataFrameWriter<Row> write = writer("select id + 10 id, id p from range(1, 3)");
+    assertFails("denied by the test", () -> write.partitionBy("p").saveAsTable(name));
     assertEquals("[[0,0], [1,1]]", rows());
   }
 
@@ -174,8 +175,8 @@ public class SaveAsTableTest {
   void aRewriteKeepsTheMarkerIfATaskFails() {
     String path = table.expand("$here/db/t");
     writer("select 1L id").save(path);
-    assertFails("on purpose",
-        () -> writer("select * from json.`$here/db/t` where id = 0 or raise_error('on purpose')").save(path));
+    String failing = "select * from json.`$here/db/t` where id = 0 or raise_error('on purpose')";
+    assertFails("on purpose", () -> writer(failing).save(path));
     assertTrue(hasMarker());
   }
 }

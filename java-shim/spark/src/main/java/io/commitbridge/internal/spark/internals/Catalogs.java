@@ -74,8 +74,9 @@ public final class Catalogs {
    * metastore measures its location then. AWS Glue, which replaces Hive's client, does not.
    */
   public static boolean measuresOnAlter(SparkSession session, CatalogTable table) {
+    String otherClient = "^hive\\.i?metastore\\.?client\\.factory";
     return Collections.frequency(locations(session, table), table.location()) > 1
-        && configuration(session).getValByRegex("^hive\\.i?metastore\\.?client\\.factory").isEmpty();
+        && configuration(session).getValByRegex(otherClient).isEmpty();
   }
 
   /** Whether the metastore's events must list the files that Hive has moved into a table. */

@@ -55,13 +55,16 @@ public final class OwnDeletions {
       return true;
     }
     RunningStatement statement = new RunningStatement(session());
+    if (statement.overwritesTable()) {
+      return false;
+    }
     LogicalPlan plan = statement.plan();
     // Only an overwrite sets one of the flags of Hive's commands.
     if (plan != null && plan.nodeName().startsWith("InsertIntoHive")) {
       return !plan.productIterator().contains(true);
     }
-    return !statement.overwritesTable() && (statement.writes().isEmpty()
-        || statement.writes().stream().anyMatch(write -> write.mode() == SaveMode.Append));
+    return statement.writes().isEmpty()
+        || statement.writes().stream().anyMatch(write -> write.mode() == SaveMode.Append);
   }
 
   /** Records that the running statement has written the destination. */

@@ -87,7 +87,8 @@ public final class RunningStatement {
   public boolean overwritesTable() {
     LogicalPlan root = root();
     return (SparkCommand.CREATE_AS_SELECT.is(root) || SparkCommand.HIVE_AS_SELECT.is(root)
-        || SparkCommand.SAVE_AS_TABLE.is(root)) && root.productIterator().contains(SaveMode.Overwrite);
+        || SparkCommand.SAVE_AS_TABLE.is(root))
+        && root.productIterator().contains(SaveMode.Overwrite);
   }
 
   /** Returns the ID of the streaming query that this thread runs, or null. */

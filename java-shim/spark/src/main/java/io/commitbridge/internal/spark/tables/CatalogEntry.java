@@ -13,6 +13,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.command.DropTableCommand;
@@ -43,9 +44,11 @@ final class CatalogEntry extends PendingTable {
   private final TableDirectory directory;
   private volatile Stage stage = Stage.OLD;
   private volatile List<String> written = Collections.emptyList();
+  /** Whether a new Hive table must wait for the commit to get its partitions. */
+  private volatile boolean lacksPartitions;
 
   /** @param table the new table as Spark's own command would store it */
-  CatalogEntry(SparkSession session, NewDefinition wanted, CatalogTable table) {
+  CatalogEntry(SparkSession session, NewDefinition wanted, CatalogTable table, LogicalPlan query) {
     super(table);
     this.session = session;
     this.wanted = wanted;
@@ -54,25 +57,28 @@ final class CatalogEntry extends PendingTable {
     isHive = NewDefinition.isHive(table);
     isLoadedByHive = isHive && Catalogs.listsMovedFiles(Catalogs.configuration(session));
     partitions = new Partitions(session, table, wanted.conf);
-    directory = new TableDirectory(session, wanted);
+    directory = new TableDirectory(session, wanted, query);
   }
 
   void beforeTasks() throws IOException {
     CatalogTable old = stored();
     directory.refuseOtherFiles(old);
     Catalogs.verifyColumns(session, table);
-    if (!isUnchanged(old)) {
+    boolean isChanged = !isUnchanged(old);
+    if (isChanged) {
       refuseKeepNewFiles();
-      String harm = directory.harmOfDrop(old);
-      if (harm != null) {
-        dropBeforeTasks(harm);
-      }
+    }
+    String harm = isChanged || partitions.areTracked ? directory.harmOfDrop(old) : null;
+    // Writing a partition that has files but no entry would call for a drop after the tasks.
+    if (harm != null && (isChanged || !partitions.coverAllFiles())) {
+      dropBeforeTasks(harm);
     }
   }
 
   @Override
   public void dropBeforeTasks(String reason) throws IOException {
     if (stage == Stage.OLD) {
+      directory.refuseDropOfInput(stored(), reason);
       wanted.beforeEarlyDrop(reason, !isLoadedByHive);
       drop();
     }
@@ -95,7 +101,9 @@ final class CatalogEntry extends PendingTable {
         drop();
       }
     }
-    if (stage != Stage.DROPPED && !isLoadedByHive) {
+    // Until the commit, the new columns would read the old files of an external table.
+    lacksPartitions = stage == Stage.CREATED && !isLoadedByHive && partitions.haveFiles(written);
+    if (stage != Stage.DROPPED && !isLoadedByHive && !lacksPartitions) {
       // They have no files yet. If they came after the commit, a failure would hide their rows.
       partitions.add(written);
     }
@@ -114,7 +122,10 @@ final class CatalogEntry extends PendingTable {
         planRepair().toRdd();
       }
     } else if (stage == Stage.CREATED) {
-      if (!isLoadedByHive) {
+      if (lacksPartitions) {
+        partitions.add(written);
+        lacksPartitions = false;
+      } else if (!isLoadedByHive) {
         resetStatistics(null);
       }
     } else {
@@ -132,7 +143,7 @@ final class CatalogEntry extends PendingTable {
 
   /** Drops a new Hive table that lacks its rows, as Spark's own command does. */
   void afterFailure(Exception failure) {
-    boolean hasRows = outcome == Outcome.PUBLISHED && !isLoadedByHive;
+    boolean hasRows = outcome == Outcome.PUBLISHED && !isLoadedByHive && !lacksPartitions;
     // With another job's files, the table of this name is probably that job's too.
     if (stage != Stage.CREATED || hasRows || outcome == Outcome.FOUND_OTHER_FILES) {
       return;
@@ -193,8 +204,8 @@ final class CatalogEntry extends PendingTable {
 
   /** As in Spark's own command, this passes through the optimizer but reaches no listener. */
   private QueryExecution planRepair() {
-    return Catalogs.state(session).executePlan(
-        new RepairTableCommand(name, true, false, "MSCK REPAIR TABLE"), CommandExecutionMode.SKIP());
+    LogicalPlan repair = new RepairTableCommand(name, true, false, "MSCK REPAIR TABLE");
+    return Catalogs.state(session).executePlan(repair, CommandExecutionMode.SKIP());
   }
 
   /** Stock Spark needs no right to alter a table, so a failure must not fail the statement. */

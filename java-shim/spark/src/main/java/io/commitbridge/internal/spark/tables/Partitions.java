@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,13 +68,24 @@ final class Partitions {
     Set<String> known = inCatalog().keySet();
     List<String> added = new ArrayList<>(written);
     added.removeIf(known::contains);
+    return !haveFiles(added) && (!areOnlyWritten || new HashSet<>(written).containsAll(known));
+  }
+
+  /** Whether the catalog has a partition for each directory that has files. */
+  boolean coverAllFiles() throws IOException {
+    Set<String> unknown = onStore();
+    unknown.removeAll(inCatalog().keySet());
+    return !haveFiles(unknown);
+  }
+
+  boolean haveFiles(Collection<String> names) throws IOException {
     Set<String> withFiles = ConcurrentHashMap.newKeySet();
-    Threads.forEach(added, name -> {
+    Threads.forEach(names, name -> {
       if (!entriesOf(name).isEmpty()) {
         withFiles.add(name);
       }
     });
-    return withFiles.isEmpty() && (!areOnlyWritten || new HashSet<>(written).containsAll(known));
+    return !withFiles.isEmpty();
   }
 
   /** Adds those of the partitions that the catalog lacks. */
@@ -95,7 +107,8 @@ final class Partitions {
                 table.storage(), Option.apply(new Path(directory, name).toUri()))));
       }
     }
-    inBatches(added, it -> SparkMethod.CREATE_PARTITIONS.call(catalog, table.identifier(), it, true));
+    inBatches(added,
+        it -> SparkMethod.CREATE_PARTITIONS.call(catalog, table.identifier(), it, true));
   }
 
   /** Gives a table that has kept its entry the partitions that a new table would have. */
@@ -128,13 +141,20 @@ final class Partitions {
     Map<String, CatalogTablePartition> partitions = new HashMap<>();
     if (areTracked) {
       Place top = Place.of(directory);
-      for (CatalogTablePartition partition
-          : Catalogs.partitions(Catalogs.external(session), table, Option.empty())) {
+      List<CatalogTablePartition> all = SparkMethod.LIST_PARTITIONS.list(Catalogs.external(session),
+          asStored(table.database()), asStored(table.identifier().table()), Option.empty());
+      for (CatalogTablePartition partition : all) {
         Place place = Place.of(new Path(partition.location()));
         partitions.put(place.isWithin(top) ? place.below(top) : place.toString(), partition);
       }
     }
     return partitions;
+  }
+
+  /** Spark 3.3 leaves the names of a new table as the user has typed them. */
+  private String asStored(String name) {
+    return Catalogs.state(session).conf().caseSensitiveAnalysis()
+        ? name : name.toLowerCase(Locale.ROOT);
   }
 
   private Set<String> onStore() throws IOException {

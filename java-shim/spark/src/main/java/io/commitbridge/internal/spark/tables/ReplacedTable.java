@@ -55,7 +55,7 @@ public final class ReplacedTable {
   }
 
   public void overwrite(HiveWriter hive) throws IOException {
-    CatalogEntry entry = new CatalogEntry(session, wanted, storedForm());
+    CatalogEntry entry = new CatalogEntry(session, wanted, storedForm(), query);
     Map<String, String> options = new HashMap<>();
     try {
       entry.beforeTasks();
@@ -66,11 +66,11 @@ public final class ReplacedTable {
       } else {
         entry.during(options, () -> writeFiles(options));
       }
+      entry.afterWrite();
     } catch (Exception e) {
       entry.afterFailure(e);
       throw e;
     }
-    entry.afterWrite();
     SparkMethod.UPDATE_STATS.callStatic(session, table);
     state.catalog().refreshTable(table.identifier());
   }

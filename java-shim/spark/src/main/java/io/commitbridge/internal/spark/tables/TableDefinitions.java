@@ -5,11 +5,13 @@ import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.CatalogTableType;
+import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 
 /** Tells whether dropping a table and creating it again would give the same catalog entry. */
 final class TableDefinitions {
@@ -44,9 +46,15 @@ final class TableDefinitions {
 
   /** Whether a partition has the location and the format that a new one would get. */
   static boolean isDefault(CatalogTablePartition partition, CatalogTable table) {
-    return new Path(partition.location()).equals(Catalogs.defaultLocation(table, partition))
-        && (!NewDefinition.isHive(table)
-            || hiveFormat(partition.storage()).equals(hiveFormat(table.storage())));
+    boolean isHive = NewDefinition.isHive(table);
+    Path usual = new Path(table.location());
+    for (String column : table.partitionSchema().fieldNames()) {
+      // Hive names a partition's directory in lower case.
+      usual = new Path(usual, ExternalCatalogUtils.getPartitionPathString(
+          isHive ? column.toLowerCase(Locale.ROOT) : column, partition.spec().apply(column)));
+    }
+    return new Path(partition.location()).equals(usual)
+        && (!isHive || hiveFormat(partition.storage()).equals(hiveFormat(table.storage())));
   }
 
   private static List<Object> comparedFields(CatalogTable table) {

@@ -1,10 +1,12 @@
 package io.commitbridge.internal.spark.tables;
 
+import io.commitbridge.CommitbridgeException;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.engine.S3aSettings;
 import io.commitbridge.internal.spark.internals.Catalogs;
+import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.store.Stores;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -17,6 +19,9 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.CommandExecutionMode;
+import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 
 /**
  * The directory of the new table, and what the drop of the old one may mean for it. The answers
@@ -25,10 +30,12 @@ import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 final class TableDirectory {
   private final SparkSession session;
   private final NewDefinition wanted;
+  private final LogicalPlan query;
   private final Path path;
 
-  TableDirectory(SparkSession session, NewDefinition wanted) {
+  TableDirectory(SparkSession session, NewDefinition wanted, LogicalPlan query) {
     this.session = session;
+    this.query = query;
     this.wanted = wanted;
     path = Destination.qualify(wanted.location, wanted.conf);
   }
@@ -46,7 +53,8 @@ final class TableDirectory {
       return;
     }
     // Unlike in stock Spark, the write has made its work directories by now.
-    if (!list(path, wanted.conf, it -> !it.getName().matches("_temporary|\\..*_hive_.*")).isEmpty()) {
+    PathFilter isNoWork = it -> !it.getName().matches("_temporary|\\..*_hive_.*");
+    if (!list(path, wanted.conf, isNoWork).isEmpty()) {
       Catalogs.state(session).catalog().validateTableLocation(wanted.table);
     }
   }
@@ -63,6 +71,23 @@ final class TableDirectory {
     }
     return !deleted.isEmpty() && new Stores(wanted.conf, Progress.NONE).deletionHarms(path, deleted)
         ? "the drop would delete the job's state or its uploads" : null;
+  }
+
+  /** Refuses a drop before the tasks that would delete the files which they must read. */
+  void refuseDropOfInput(CatalogTable old, String reason) throws IOException {
+    List<Path> deleted = deletedBy(old);
+    // A cached DataFrame does not need its files.
+    for (LogicalPlan node : Plans.nodes(Catalogs.state(session)
+        .executePlan(query, CommandExecutionMode.SKIP()).withCachedData())) {
+      HadoopFsRelation source = Plans.fileSource(node);
+      for (Path root : source == null ? new ArrayList<Path>() : Plans.roots(source.location())) {
+        if (deleted.stream().anyMatch(it -> Place.of(root).isWithin(Place.of(it)))) {
+          throw new CommitbridgeException("INVALID_ARGUMENT", "saveAsTable changed nothing, because"
+              + " its query reads " + root + ", which the drop of the old table would delete. That"
+              + " drop must come first, because " + reason + ". Copy the rows elsewhere first");
+        }
+      }
+    }
   }
 
   /** Returns the directories that a catalog may delete with the table, which may be null. */
