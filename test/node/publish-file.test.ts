@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runInProcess } from '../support/daemon/command.js';
-import { Disk, startCommand, type Result } from './lakes.js';
+import { Disk, type Result } from './lakes.js';
 
 const disk = new Disk();
 const publish = (...args: string[]): Promise<Result> => runInProcess(['publish', ...args], disk.env);
@@ -12,7 +12,7 @@ it('`publish` takes a single file, and ignores the other files of its directory'
   expect((await publish(join(source, 'a.csv'), table)).stdout).toMatch(/^Published 1 file /);
   expect(await disk.read(table)).toEqual({ 'a.csv': 'a', _SUCCESS: '' });
 
-  const overwrite = [join(source, 'b.csv'), table, '--mode', 'overwrite'];
+  const overwrite = [join(source, 'b.csv'), table, '--mode', 'overwrite', '--force'];
   expect((await publish(...overwrite, '--dry-run')).stdout).toMatch(/^upload b.csv\ndelete a.csv\nWould/);
   await publish(...overwrite);
   expect(await disk.read(table)).toEqual({ 'b.csv': 'b', _SUCCESS: '' });
@@ -40,12 +40,16 @@ describe('an overwrite with a single file', () => {
     return { table, args: ['publish', file, table, '--mode', 'overwrite'] };
   }
 
-  it('deletes the other files in a script, and warns only if there were any', async () => {
+  it.each([[[]], [['--dry-run']]])('is refused in a script if other files exist, with %j', async (more) => {
     const { table, args } = overwriteOf(before);
-    const { code, stderr } = await startCommand(args, disk.env).result;
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/Warning: .*single file.*leave out --mode/)]);
-    expect(await disk.read(table)).toEqual(after);
-    expect((await startCommand(args, disk.env).result).stderr).not.toMatch(/single file/);
+    const { code, stderr } = await runInProcess([...args, ...more], disk.env);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/feb\.csv.*leave out --mode.*--force/)]);
+    expect(await disk.read(table)).toEqual(before);
+  });
+
+  it('replaces the only file of a directory in a script', async () => {
+    const { table, args } = overwriteOf({ 'mar.csv': 'old' });
+    expect([(await runInProcess(args, disk.env)).code, await disk.read(table)]).toEqual([0, after]);
   });
 
   it.each([

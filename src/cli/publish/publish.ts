@@ -33,7 +33,7 @@ export const publishCommand: Command = {
     'allow-empty': { type: 'boolean', doc: 'Publish even if the directory has no data files.' },
     force: {
       type: 'boolean',
-      doc: 'Let an overwrite replace a whole bucket or your home directory, or replace a directory with a single file without asking.',
+      doc: 'Let an overwrite replace a whole bucket or your home directory, or delete a directory’s other files although the source is a single file.',
     },
     'success-marker': {
       type: 'boolean',

@@ -24,7 +24,7 @@ import { withConfiguration, withoutConfiguration } from '../wording.js';
 import { checkChanges, checkNames, plannedChanges } from './dry-run.js';
 import { ProgressBar } from './progress-bar.js';
 import { parseRequest, type PublishRequest } from './request.js';
-import { confirmDeletions, warnOfDeletions } from './single-file.js';
+import { guardOtherFiles } from './single-file.js';
 import { Inventory, pathOf, sourceFiles, type Source } from './source.js';
 import { uploadSource } from './upload.js';
 
@@ -70,16 +70,15 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
         return;
       }
       const deleted = await preview(connection, request, io, output);
-      warnOfDeletions(request, deleted);
+      await guardOtherFiles(connection, request, undefined);
       output(
         { dryRun: true, destination, files, bytes, deleted, skipped },
         `Would publish ${amount}. Nothing was changed.`,
       );
     } else {
-      const isConfirmed = await confirmDeletions(connection, request, io);
-      const published = await publish(connection, request, inventory, deps);
+      const guarded = await guardOtherFiles(connection, request, io.confirm);
+      const published = await publish(connection, guarded, inventory, deps);
       const { committedBy, changes } = published;
-      if (!isConfirmed && committedBy === undefined) warnOfDeletions(request, changes?.deleted);
       output(
         { dryRun: false, ...published, skipped, ...changes },
         committedBy === undefined ? `Published ${amount}` : alreadyCommitted(destination, committedBy),

@@ -1,6 +1,5 @@
 // An overwrite replaces a directory, even if the source is one file. A user of `cp` expects otherwise.
 import type { Connection } from '../../client/connection.js';
-import { emitWarnings } from '../../client/errors.js';
 import { printable } from '../../core/text/printable.js';
 import { quote } from '../../core/uri.js';
 import { CommandError, exitCodes } from '../exit-codes.js';
@@ -11,31 +10,24 @@ import type { PublishRequest } from './request.js';
 const advice = 'To replace only the file of the same name, leave out --mode.';
 
 /**
- * Asks at a terminal before the overwrite deletes other files. Returns whether the user has agreed.
+ * Returns the request to run. It deletes other files only with `--force`, or with the user's consent.
  *
- * @throws CommandError if the user declines.
+ * @throws CommandError
  */
-export async function confirmDeletions(
+export async function guardOtherFiles(
   connection: Connection,
   request: PublishRequest,
-  { confirm }: CliIo,
-): Promise<boolean> {
-  if (confirm === undefined || !request.mayMeanOneFile) return false;
+  confirm: CliIo['confirm'],
+): Promise<PublishRequest> {
+  if (!request.mayMeanOneFile) return request;
   const others = await otherFiles(connection, request);
-  if (others === undefined) return false;
-  if (
-    await confirm(printable(`The overwrite of ${request.destination} deletes ${others}. ${advice} Continue?`))
-  )
-    return true;
-  throw new CommandError(exitCodes.expectation, 'The overwrite was not confirmed. Nothing was published.');
-}
-
-/** @param deleted is `undefined` if the daemon has not told the number. */
-export function warnOfDeletions(request: PublishRequest, deleted: number | undefined): void {
-  if (!request.mayMeanOneFile || deleted === 0) return;
-  emitWarnings([
-    `An overwrite deletes the other files of ${request.destination}, although the source is a single file. ${advice} If you intend the deletion, add --force.`,
-  ]);
+  // Another writer may add a file between this listing and the commit. An append keeps that file.
+  if (others === undefined) return { ...request, options: { ...request.options, conflictMode: 'append' } };
+  const problem = `The source is a single file, but the overwrite of ${request.destination} deletes ${others}. ${advice}`;
+  if (await confirm?.(printable(`${problem} Continue?`))) return request;
+  const why =
+    confirm === undefined ? `${problem} To delete them, add --force.` : 'The overwrite was not confirmed.';
+  throw new CommandError(exitCodes.expectation, `${why} Nothing was published.`);
 }
 
 async function otherFiles(
