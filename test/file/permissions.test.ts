@@ -40,10 +40,14 @@ function python(statement: string, path: string): string {
 }
 
 /** Each entry has Linux's tag, the rights, and an ID or -1. */
-function setDefaultAcl(directory: string, entries: string): void {
+function setAcl(path: string, kind: 'default' | 'access', entries: string): void {
   const acl = `struct.pack('<I', 2) + b''.join(struct.pack('<HHi', *entry) for entry in [${entries}])`;
-  python(`os.setxattr(path, 'system.posix_acl_default', ${acl})`, directory);
+  python(`os.setxattr(path, 'system.posix_acl_${kind}', ${acl})`, path);
 }
+
+/** This gives a file the same mode as the umask 022 does. */
+const deniesOneUser = '(1, 7, -1), (2, 0, 4243), (4, 5, -1), (16, 5, -1), (32, 5, -1)';
+const admitsOneUser = '(1, 6, -1), (2, 4, 4243), (4, 0, -1), (16, 4, -1), (32, 0, -1)';
 
 function rightsOf(path: string): unknown {
   const acl = python(
@@ -67,13 +71,27 @@ describe.each([
 
   it.runIf(process.platform === 'linux').each([
     ['excludes all others', '(1, 7, -1), (4, 0, -1), (32, 0, -1)'],
+    ['denies one user', deniesOneUser],
     ['admits one named group', `(1, 7, -1), (4, 0, -1), (8, 7, ${team}), (16, 7, -1), (32, 0, -1)`],
   ])('gets the rights of a plain write under a default ACL that %s', async (_what, entries) => {
-    setDefaultAcl(join(top, 't'), entries);
+    setAcl(join(top, 't'), 'default', entries);
     await write({ bucket, key: 't/p=1/a' });
     writeFileSync(join(top, 't/p=1/plain'), '');
     expect(rightsOf(join(top, 't/p=1/a'))).toEqual(rightsOf(join(top, 't/p=1/plain')));
     expect(readdirSync(join(top, 't'))).toEqual(['p=1']);
+  });
+
+  it.runIf(process.platform === 'linux').each([
+    ['denies one user', 'access', deniesOneUser],
+    ['admits one user, but not the group', 'access', admitsOneUser],
+    ['is absent, unlike that of its directory', 'default', admitsOneUser],
+  ] as const)('keeps the rights of the file that it replaces, whose ACL %s', async (_what, kind, entries) => {
+    const path = join(top, 't/a ü');
+    writeFileSync(path, '');
+    setAcl(kind === 'access' ? path : join(top, 't'), kind, entries);
+    const before = rightsOf(path);
+    await write({ bucket, key: 't/a ü' });
+    expect([statSync(path).size, rightsOf(path)]).toEqual([body.length, before]);
   });
 
   it.each([0o600, 0o664])('keeps the group and the mode %i of the file that it replaces', async (mode) => {

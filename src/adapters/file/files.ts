@@ -13,6 +13,7 @@ import {
   type PutResult,
 } from '../../ports/object-store.js';
 import { pruneStateDirectories } from '../directories/state-directories.js';
+import { Acls } from './acls.js';
 import { headFromStats, type Disk } from './disk.js';
 import { fileFailureOf, hasCode, ifThere, refusal } from './file-errors.js';
 import type { FileTree } from './file-tree.js';
@@ -31,6 +32,8 @@ export type StillWanted = () => void;
  * (docs/design/uploads.md#uploads-on-azure-and-disks).
  */
 export class Files {
+  readonly #acls = new Acls();
+
   constructor(
     private readonly tree: FileTree,
     private readonly disk: Disk,
@@ -71,7 +74,10 @@ export class Files {
       // The commit may replace a file with a directory of the same name.
       const directory = (await statOf(nearest))?.isFile() === true ? dirname(nearest) : nearest;
       try {
-        await createStaged(source, directory, id);
+        const places = [directory, this.tree.pathOf(this.tree.places.of(object).staging.key)];
+        await createStaged(source, directory, id, async () =>
+          (await Promise.all(places.map((place) => this.#acls.isOnDirectory(place)))).includes(true),
+        );
         return;
       } catch (error) {
         // Another job's commit may have emptied or removed the directory since `enter`.
@@ -96,7 +102,7 @@ export class Files {
     await this.#writeMetadata(object, etag, options.metadata ?? {});
     await this.disk
       .inDirectory(dirname(path), async () => {
-        if (!this.tree.isState(object)) await inheritPermissions(source, path, replaces);
+        if (!this.tree.isState(object)) await inheritPermissions(source, path, replaces, this.#acls);
         if (replaces) await this.#removeChecksums(object);
         stillWanted();
         await (replaces ? rename(source, path) : linkOnce(source, path, etag));

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { chmod, chown, link, lstat, open, stat, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { checkPrefix } from '../../core/layout/staging-layout.js';
+import { copyAcl, type Acls } from './acls.js';
 import { hasCode, ifThere } from './file-errors.js';
 
 const setgid = 0o2000;
@@ -12,12 +13,17 @@ const unnamedFile = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
 /**
  * Creates the empty file `staged` with the rights of a new file in `directory`.
  *
- * A file gets a directory's default ACL only if it is created there, and Node can neither read nor set an
- * ACL. So if the two places give different modes, the file is created in `directory` under a hidden name, and
- * moved away at once.
+ * A file gets a directory's default ACL only if it is created there. So if either place has an ACL, the
+ * file is created in `directory` under a hidden name, and moved away at once. That is not always done,
+ * because a reader may list the hidden file and then fail to find it.
  */
-export async function createStaged(staged: string, directory: string, id: string): Promise<void> {
-  if (process.platform !== 'linux' || (await giveSameMode(directory, dirname(staged))))
+export async function createStaged(
+  staged: string,
+  directory: string,
+  id: string,
+  hasAcl: () => Promise<boolean>,
+): Promise<void> {
+  if (process.platform !== 'linux' || ((await giveSameMode(directory, dirname(staged))) && !(await hasAcl())))
     return writeFile(staged, '', { flag: 'wx' });
   const hidden = join(directory, checkPrefix + id);
   try {
@@ -44,10 +50,15 @@ async function modeOfNewFile(directory: string): Promise<number | undefined> {
 }
 
 /**
- * Gives a staged file what `cp` would leave at `path`: the owner, group and mode of the file that it
+ * Gives a staged file what `cp` would leave at `path`: the owner, group, mode and ACL of the file that it
  * replaces, or else the group of a setgid directory. A link or rename alone keeps those of the staging root.
  */
-export async function inheritPermissions(source: string, path: string, replaces: boolean): Promise<void> {
+export async function inheritPermissions(
+  source: string,
+  path: string,
+  replaces: boolean,
+  acls: Acls,
+): Promise<void> {
   const old = replaces ? await ifThere(lstat(path)) : undefined;
   if (old?.isFile() !== true) {
     const { mode, gid } = await stat(dirname(path));
@@ -57,7 +68,10 @@ export async function inheritPermissions(source: string, path: string, replaces:
   const hasGroup = await isPermitted(chown(source, unchanged, old.gid));
   // The rights of the old group must not pass to another one, which gets those of all other users.
   const mode = hasGroup ? old.mode & 0o777 : (old.mode & 0o707) | ((old.mode & 0o007) << 3);
-  await isPermitted(chmod(source, mode));
+  const hasAcl =
+    process.platform === 'linux' && (await Promise.all([acls.isOn(path), acls.isOn(source)])).includes(true);
+  // Without its ACL, the old mode would admit users whom that ACL has denied.
+  await isPermitted(chmod(source, !hasAcl || (await copyAcl(path, source)) ? mode : mode & 0o700));
   await isPermitted(chown(source, old.uid, unchanged));
 }
 
