@@ -1,8 +1,6 @@
 import { isWithin } from '../core/uri.js';
-import { formatListen, isLoopback } from './addresses.js';
-import type { Config, RootConfig } from './config.js';
+import type { RootConfig } from './config.js';
 import type { SchemaValues } from './schema.js';
-import type { Settings } from './settings.js';
 
 /**
  * Decides who may write and read each root. A root without `principals` inherits from the nearest outer root.
@@ -39,17 +37,4 @@ export function withAccess(
     });
   }
   return decided;
-}
-
-/**
- * A key without a value counts as unset. A template that renders one must not open the daemon to the network.
- */
-export function refuseBlankAuthentication(config: Config, settings: Settings, problems: string[]): void {
-  const exposed = config.listen.find((address) => address.kind === 'tcp' && !isLoopback(address));
-  if (exposed === undefined || (config.auth.tokensFile ?? config.tls?.clientCa) !== undefined) return;
-  for (const key of ['auth.tokensFile', 'tls.clientCa'].filter((each) => settings.isBlank(each))) {
-    problems.push(
-      `${key} has no value, so anyone who reaches ${formatListen(exposed)} could call the daemon: name a file, or remove the key.`,
-    );
-  }
 }

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve as absolute } from 'node:path';
 import { textOf } from '../core/text/text-file.js';
-import { refuseBlankAuthentication } from './access.js';
 import { type Config, ConfigError } from './config.js';
 import { refuseContradictions } from './contradictions.js';
 import type { DerivedKeys } from './destination/derive.js';
@@ -53,13 +52,14 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   settings.put([], derived, ranks.derived, () => 'derived from the destination');
   const misplaced = settings.misplacedSecrets();
   if (misplaced.length > 0) throw new ConfigError([...problems, ...misplaced]);
+  const blank = settings.blankKeys();
+  if (blank.length > 0) throw new ConfigError([...problems, ...blank]);
   settings.readSecrets(readText);
   const { values, effective } = resolve(settings, problems);
   if (values === undefined || problems.length > 0) {
     throw new ConfigError(problems, problems.length === settings.missingSecrets);
   }
   const config = validate(values, problems, sources.env ?? {});
-  refuseBlankAuthentication(config, settings, problems);
   refuseContradictions(effective, problems);
   if (problems.length > 0) throw new ConfigError(problems);
   return { config, effective, isDerived: derived !== undefined };

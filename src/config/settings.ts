@@ -21,18 +21,18 @@ interface Setting {
  */
 export class Settings {
   readonly #settings = new Map<string, Setting>();
-  readonly #blank = new Set<string>();
+  readonly #blank = new Map<string, Pick<Setting, 'path' | 'originOf'>>();
   #missingSecrets = 0;
 
   constructor(private readonly problems: string[]) {}
 
   put(path: Path, raw: unknown, rank: number, originOf: Setting['originOf']): void {
-    if (raw === null) this.#blank.add(dotted(path));
+    if (raw === null && isKnown(path)) this.#blank.set(dotted(path), { path, originOf });
     if (raw === undefined || raw === null) return;
     if (typeof raw === 'object' && !Array.isArray(raw)) {
       for (const [name, value] of Object.entries(raw)) this.put([...path, name], value, rank, originOf);
     } else if (rank >= (this.#settings.get(dotted(path))?.rank ?? rank)) {
-      this.#settings.set(dotted(path), { path, raw: withoutBlanks(raw, path), rank, originOf });
+      this.#settings.set(dotted(path), { path, raw: normalized(raw, path), rank, originOf });
     }
   }
 
@@ -41,9 +41,22 @@ export class Settings {
     return this.#missingSecrets;
   }
 
-  /** Whether a source names this dotted key without a value. */
-  isBlank(key: string): boolean {
-    return this.#blank.has(key);
+  /**
+   * Describes each key that has no value in any source. A template leaves one for a missing variable, and the
+   * default could be another store, another staging root or no encryption.
+   */
+  blankKeys(): string[] {
+    const given = [...this.#settings.values()].filter(({ rank }) => rank > ranks.derived);
+    const unset = [...this.#blank.values()].filter(
+      ({ path }) => !given.some((other) => path.every((part, i) => other.path[i] === part)),
+    );
+    const inLists = given.flatMap(({ path, raw, originOf }) =>
+      blanksIn(raw, path).map((at) => ({ path: at, originOf })),
+    );
+    return [...unset, ...inLists].map(
+      ({ path, originOf }) =>
+        `${dotted(path)} (${originOf(path)}) has no value: give it one, or remove the key.`,
+    );
   }
 
   has(name: string): boolean {
@@ -157,20 +170,35 @@ export class Settings {
 }
 
 /**
- * Drops final line breaks, and unsets the keys without a value in the items of a list. An access list without
- * a value becomes empty, because `principals:` is what remains when the last name is removed.
+ * Drops final line breaks. An access list without a value becomes empty, because `principals:` is what
+ * remains when the last name is removed. A misspelled one is left for the schema to report.
  */
-function withoutBlanks(raw: unknown, path: Path): unknown {
-  if (raw === null) return keyAt(path)?.items === undefined ? undefined : [];
-  if (Array.isArray(raw)) return raw.map((item, index) => withoutBlanks(item, [...path, index]));
+function normalized(raw: unknown, path: Path): unknown {
+  if (raw === null) return isAccessList(String(path.at(-1))) ? [] : null;
+  if (Array.isArray(raw)) return raw.map((item, index) => normalized(item, [...path, index]));
   if (typeof raw === 'string') return withoutLineEnd(raw);
   if (typeof raw !== 'object') return raw;
-  // A misspelled access list is kept for the schema to report, because it may have been meant to close a
-  // root.
   const kept = Object.entries(raw).filter(
-    ([name, value]) => value !== null || nearest(name, ['principals', 'readers']) !== undefined,
+    ([name, value]) => value !== null || isAccessList(name) || isKnown([...path, name]),
   );
-  return Object.fromEntries(kept.map(([name, value]) => [name, withoutBlanks(value, [...path, name])]));
+  return Object.fromEntries(kept.map(([name, value]) => [name, normalized(value, [...path, name])]));
+}
+
+function isAccessList(name: string): boolean {
+  return nearest(name, ['principals', 'readers']) !== undefined;
+}
+
+/** No message may show another name without a value, because YAML reads a secret in braces as such a name. */
+function isKnown(path: Path): boolean {
+  return Object.hasOwn(keyAt(path.slice(0, -1))?.keys ?? {}, String(path.at(-1)));
+}
+
+function blanksIn(raw: unknown, path: Path): Path[] {
+  if (raw === null) return [path];
+  if (typeof raw !== 'object') return [];
+  return Object.entries(raw).flatMap(([name, value]) =>
+    blanksIn(value, [...path, Array.isArray(raw) ? Number(name) : name]),
+  );
 }
 
 /**

@@ -73,10 +73,6 @@ it('a misspelled list without a value is reported', () => {
   expect(() => grantsOf({ a: 'principal: ' })).toThrow('Did you mean roots[0].principals?');
 });
 
-it('any other key without a value is ignored', () => {
-  expect(grantsOf({ a: 'principals: [ann], comment: , staging: ' })).toEqual(['ann writes a', 'ann reads a']);
-});
-
 it('removing a name from any list never gives anyone more access', () => {
   const list = fc.option(fc.subarray(names), { nil: undefined, freq: 3 });
   const prefixes = ['a', 'a/b', 'a/b/c', 'd'];
@@ -113,19 +109,6 @@ it('removing a name from any list never gives anyone more access', () => {
     }),
     { numRuns: 40 },
   );
-});
-
-it.each([
-  ['auth', 'tokensFile'],
-  ['tls', 'clientCa'],
-])('%s.%s without a value does not open the daemon to other machines', (path, key) => {
-  const load = (listen: string): unknown =>
-    loadConfig({
-      env: { ...settingsOf({ a: '' }), COMMITBRIDGE_INSECURE: 'true', COMMITBRIDGE_LISTEN: listen },
-      flags: [{ path, value: `${key}:`, origin: 'flag' }],
-    });
-  expect(() => load('0.0.0.0:7420')).toThrow(`${path}.${key} has no value`);
-  expect(() => load('127.0.0.1:7420')).not.toThrow();
 });
 
 it('check prints who may write and read each root', async () => {
