@@ -11,6 +11,7 @@ import { unfenced } from '../ports/signed-writes.js';
 import { canHoldState } from '../ports/store-capabilities.js';
 import { GuessedStagings } from '../staging/guessed-stagings.js';
 import { OtherStagings } from '../staging/other-stagings.js';
+import { claimPrivateKeys } from '../staging/private-keys.js';
 import { refuseSplitQueue } from '../staging/split-queues.js';
 import { StagingMarkers } from '../staging/staging-markers.js';
 import type { ProbeDeps } from './store-probes.js';
@@ -38,6 +39,7 @@ export function setupChecks(
     confirmStaging: ({ uri }) => guessedStagings.confirm(uri),
     startProbe: async ({ uri }) => probeByUri.get(formatUri(uri))?.start(undefined),
     refuseSplitQueue: (root, destination) => refuseSplitQueue(root, destination, absent),
+    claimPrivateKeys,
     async tryOutput(root, destination, hasManifest = false) {
       const { uri } = root;
       const store = unfenced(root.store);

@@ -1,6 +1,6 @@
 import { renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runJob } from '../../src/index.js';
 import { runInProcess } from '../support/daemon/command.js';
 import { startServed } from '../support/daemon/served-daemon.js';
@@ -48,6 +48,35 @@ it('a rerun with --staging finds the key in the private staging root', async () 
   const table = disk.newTable();
   await publish('a', [table]);
   expect((await publish('b', [table, '--staging', disk.directoryWith({})])).stdout).toMatch(/^Already/);
+});
+
+describe('a keyed rerun with another home directory', () => {
+  const publishFrom = (home: string, name: string, table: string, key = 'monday'): Promise<Result> =>
+    runInProcess(['publish', disk.directoryWith({ [name]: 'row' }), table, `--idempotency-key=${key}`], {
+      XDG_STATE_HOME: home,
+    });
+
+  it('publishes once, and its new keys are found from the first one', async () => {
+    const [table, first, second] = [disk.newTable(), disk.directoryWith({}), disk.directoryWith({})];
+    await publishFrom(first, 'a', table);
+    expect((await publishFrom(second, 'again', table)).stdout).toMatch(/^Already/);
+    await publishFrom(second, 'b', table, 'tuesday');
+    expect((await publishFrom(first, 'again', table, 'tuesday')).stdout).toMatch(/^Already/);
+    expect(await disk.read(table)).toEqual({ a: 'row', b: 'row', _SUCCESS: '' });
+  });
+
+  it('publishes once if both runs start at the same time', async () => {
+    const table = disk.newTable();
+    await Promise.all(['a', 'b'].map((name) => publishFrom(disk.directoryWith({}), name, table)));
+    expect(Object.values(await disk.read(table)).sort()).toEqual(['', 'row']);
+  });
+
+  it('runs if the first home is gone, as in a new container', async () => {
+    const [table, first] = [disk.newTable(), disk.directoryWith({})];
+    await publishFrom(first, 'a', table);
+    rmSync(first, { recursive: true });
+    expect((await publishFrom(disk.directoryWith({}), 'b', table, 'tuesday')).stdout).toMatch(/^Published/);
+  });
 });
 
 it('a key is found and freed wherever its volume is mounted', async () => {

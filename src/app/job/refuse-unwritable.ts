@@ -10,7 +10,7 @@ import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
 import type { JobContext } from './context.js';
 
-type Writing = Pick<JobOptions, 'conflictMode' | 'publishManifest'>;
+type Writing = Pick<JobOptions, 'conflictMode' | 'publishManifest' | 'idempotencyKey'>;
 
 /** The results of the checks that change no table, and so may run before a job is known to be new. */
 interface EarlyChecks {
@@ -79,6 +79,7 @@ export async function refuseUnwritable(
         ),
     ),
   );
+  if (writing.idempotencyKey !== undefined) ctx.claimPrivateKeys?.(root, destination, writing.idempotencyKey);
   return warnings;
 }
 

@@ -12,6 +12,8 @@ export interface Probes {
   readonly startProbe?: (root: Root) => Promise<void>;
   /** @throws CommitterError UNSUPPORTED if other writers of the destination use another commit queue. */
   readonly refuseSplitQueue?: (root: Root, destination: StoreUri) => Promise<void>;
+  /** @throws CommitterError UNSUPPORTED if a staging root that the job cannot use may hold its key. */
+  readonly claimPrivateKeys?: (root: Root, destination: StoreUri, key: string) => void;
   /** Tests whether the store accepts files there. Returns warnings about missing optional permissions. */
   readonly tryOutput?: (root: Root, destination: StoreUri, hasManifest?: boolean) => Promise<string[]>;
   /** Tests whether the store applies the attributes to files in a directory. */

@@ -4,6 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ConfigError } from '../config.js';
 import type { Environment } from '../credentials.js';
+import { ownKeyPlacesOf } from './key-places.js';
 import { ancestry, isDirectory, isSameMount, mayWrite, realPathOf } from './local-paths.js';
 import {
   createStagingIn,
@@ -43,14 +44,14 @@ export function localRootOf(destination: string, env: Environment, isWritten: bo
   const hidden = hiddenIn(top);
   const own = inHome ?? join(hidden, 'jobs');
   const [nearest, ...higher] = directories.filter(hasUsableStaging);
-  if (nearest !== undefined) {
-    const wasUsed = isDirectory(own) && (inHome !== undefined || !isPlanted(hidden));
-    return {
-      root: nearest,
-      staging: stagingIn(nearest),
-      former: [...higher.map(stagingIn), ...(wasUsed ? [own] : [])],
-    };
-  }
+  const wasUsed = isDirectory(own) && (inHome !== undefined || !isPlanted(hidden));
+  // The table's keys may be in the private staging root of another HOME.
+  const withKeys = ownKeyPlacesOf(destination, top);
+  const privates = [...new Set([...withKeys, ...(wasUsed ? [own] : [])])];
+  if (nearest !== undefined)
+    return { root: nearest, staging: stagingIn(nearest), former: [...higher.map(stagingIn), ...privates] };
+  const [joined = own] = withKeys;
+  if (joined !== own) return { root: top, staging: joined, former: privates.slice(1) };
   if (inHome === undefined) createHidden(hidden, isWritten && isInTable(top, destination));
   return { root: top, staging: own, former: [] };
 }
@@ -65,7 +66,7 @@ export function readersRootOf(directory: string, env: Environment): LocalRoot {
   const top = directories.findLast(mayWrite) ?? root;
   const [staging = stagingIn(root), ...former] = [
     ...directories.filter(hasReadableStaging).map(stagingIn),
-    ...privateStagings(top, env),
+    ...privateStagings(directory, top, env),
   ];
   return { root, staging, former };
 }
@@ -76,16 +77,18 @@ export function readersRootOf(directory: string, env: Environment): LocalRoot {
  */
 export function chosenRootOf(destination: string, staging: string, env: Environment): LocalRoot {
   const root = highestWritable(destination);
-  const former = privateStagings(root, env).filter((path) => path !== staging && mayWrite(path));
+  const former = privateStagings(destination, root, env).filter((path) => path !== staging && mayWrite(path));
   return { root, staging, former };
 }
 
-function privateStagings(top: string, env: Environment): string[] {
+function privateStagings(destination: string, top: string, env: Environment): string[] {
   const hidden = hiddenIn(top);
-  return [
+  const found = [
+    ...ownKeyPlacesOf(destination, top),
     stagingInHome(top, env, { creates: false }),
     isDirectory(hidden) && !isPlanted(hidden) ? join(hidden, 'jobs') : undefined,
-  ].filter((path) => path !== undefined);
+  ];
+  return [...new Set(found)].filter((path) => path !== undefined);
 }
 
 function hiddenIn(directory: string): string {

@@ -62,11 +62,14 @@ export function teamDirectoryOf(destination: string, directories: readonly strin
 
 /** Whether a directory at or above a destination belongs to its table. The destination may be a partition. */
 export function isInTable(directory: string, destination: string): boolean {
-  const table = ancestry(destination).find((path) => !basename(path).includes('=')) ?? destination;
-  return directory.length >= table.length;
+  return directory.length >= tableOf(destination).length;
 }
 
-function isPublic(directory: string): boolean {
+export function tableOf(destination: string): string {
+  return ancestry(destination).find((path) => !basename(path).includes('=')) ?? destination;
+}
+
+export function isPublic(directory: string): boolean {
   return (statSync(directory).mode & (sticky | 0o002)) !== 0;
 }
 

@@ -1,7 +1,16 @@
 // Who may call a loopback port. The daemon and its callers run as real, temporary users.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -317,4 +326,24 @@ it('a system that cannot name the owner of a connection says so at the start, an
     /cannot tell which user calls 127.0.0.1.*auth.tokensFile.*auth.allLocalUsers/,
   );
   await (await start({ auth: { allLocalUsers: true } })).waitForLog('listening');
+});
+
+it('a keyed rerun as another user is refused, and does not lock the first user out', async () => {
+  const table = mkdtempSync(join(users.dir, 'table-'));
+  chmodSync(table, 0o777);
+  const publishAs = async (role: Role, name: string): Promise<unknown> => {
+    const home = `${table}-${role}`;
+    mkdirSync(home, { recursive: true, mode: 0o700 });
+    chownSync(home, uidOf(role), -1);
+    const args = ['publish', publicFile(name, 'row'), table, '--idempotency-key=monday'];
+    const command = await users.command(role, args, { HOME: home });
+    return [await command.exit(), command.stdout + command.stderr];
+  };
+  expect(await publishAs('member', 'first')).toEqual([0, expect.stringContaining('Published')]);
+  expect(await publishAs('stranger', 'second')).toEqual([
+    1,
+    expect.stringContaining('which this job cannot use'),
+  ]);
+  expect(await publishAs('member', 'third')).toEqual([0, expect.stringContaining('Already committed')]);
+  expect(readdirSync(table).sort()).toEqual(['_SUCCESS', 'first']);
 });
