@@ -24,7 +24,7 @@ export const runJob: typeof api.runJob = async (
   ...rest: Arguments<api.JobOptions, api.JobWork>
 ) => {
   const [options, work] = withOptions(rest);
-  const { uri, daemon } = await locate(destination, options);
+  const { uri, daemon } = await locate(destination, options, { readOnly: false });
   // Tasks go to other processes, so they must not carry the keys that can hold secrets.
   const { credentials, proxy, ...store } = options.store ?? {};
   const staging = await configured(() => chosenStaging(options.staging, process.env));
@@ -57,8 +57,7 @@ export const files: typeof api.files = async (directory: string, given?: api.Rea
   const unknown = Object.keys(options).find((name) => !['store', 'staging', 'daemon'].includes(name));
   if (unknown !== undefined)
     throw failure('INVALID_FIELD', `${unknown} is not an option of files(): use store, staging or daemon`);
-  const { uri, daemon } = await locate(directory, options);
-  refuseStoreSettings(daemon, options);
+  const { uri, daemon } = await locate(directory, options, { readOnly: true });
   const found = await configured(async () =>
     daemon === undefined
       ? (await import('./wiring/embedded-engine.js')).readInProcess(uri, options, process.env)
@@ -71,6 +70,7 @@ export const files: typeof api.files = async (directory: string, given?: api.Rea
 async function locate(
   destination: string,
   options: api.JobOptions,
+  access: { readonly readOnly: boolean },
 ): Promise<{ readonly uri: string; readonly daemon: api.Daemon | undefined }> {
   if (typeof destination !== 'string')
     throw failure(
@@ -83,6 +83,9 @@ async function locate(
   const uri = await configured(() =>
     spellDestination(parseDestination(destination, process.env, daemon === undefined), destination),
   );
+  refuseStoreSettings(daemon, options);
+  if (daemon !== undefined)
+    await (await import('./wiring/same-store.js')).requireSameStore(daemon, uri, process.env, access);
   return { uri, daemon };
 }
 

@@ -25,6 +25,17 @@ export function daemonOf(
   );
 }
 
+/** Refuses a daemon whose store is not the one that the environment names. */
+export async function checkDaemonStore(
+  daemon: Daemon | undefined,
+  directory: string,
+  env: CliIo['env'],
+  access: { readonly readOnly: boolean },
+): Promise<void> {
+  if (daemon !== undefined)
+    await (await import('../wiring/same-store.js')).requireSameStore(daemon, directory, env, access);
+}
+
 export function exitCodeOf(reason: string): ExitCode {
   switch (reason) {
     case 'DESTINATION_EXISTS':

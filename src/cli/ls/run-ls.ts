@@ -6,7 +6,7 @@ import type { RelativeFile } from '../../core/destination/file-list.js';
 import { printable } from '../../core/text/printable.js';
 import type { StoreUri } from '../../core/uri.js';
 import { readDirectly } from '../../staging/read-directly.js';
-import { daemonOf, exitCodeOf } from '../client-commands.js';
+import { checkDaemonStore, daemonOf, exitCodeOf } from '../client-commands.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { printNotice, type CliIo } from '../io.js';
@@ -28,6 +28,7 @@ export async function runLs(parsed: ParsedCommand, deps: CommandDeps): Promise<E
     const daemon = daemonOf(parsed, written, io.env);
     const location = parseDestination(written, io.env, daemon === undefined);
     const uri = spellDestination(location, written);
+    await checkDaemonStore(daemon, uri, io.env, { readOnly: true });
     const files = await (daemon === undefined
       ? read(location, parsed, deps)
       : (await import('../../client/daemon/read-through-daemon.js')).readThroughDaemon(

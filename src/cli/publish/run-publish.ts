@@ -11,7 +11,7 @@ import { printable } from '../../core/text/printable.js';
 import { quote } from '../../core/uri.js';
 import { noMetrics } from '../../ports/metrics.js';
 import { resolveStagings } from '../../staging/resolve-stagings.js';
-import { exitCodeOf } from '../client-commands.js';
+import { checkDaemonStore, exitCodeOf } from '../client-commands.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
 import { growHeapSlowly } from '../serve/heap.js';
@@ -53,6 +53,9 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
   const { destination } = request;
   const { files, bytes } = inventory;
   const amount = `${files} ${files === 1 ? 'file' : 'files'} (${showSize(bytes)}) to ${destination}`;
+  await checkDaemonStore(request.daemon, destination, io.env, {
+    readOnly: parsed.values['dry-run'] === true,
+  });
   await withConnection(request, parsed, deps, async (connection) => {
     if (parsed.values['dry-run'] === true) {
       const committedBy = await previewSetup(

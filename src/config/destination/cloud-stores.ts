@@ -47,9 +47,18 @@ function ossEndpointOf(env: Environment, ossHost: string): string | undefined {
   return served === undefined || named === undefined || served === named ? endpoint : undefined;
 }
 
-function awsEndpointOf(env: Environment): string | undefined {
+/** The variable that names the server of a scheme's buckets, if one is set. */
+export function endpointVariableOf(scheme: string, env: Environment): string | undefined {
   const isIgnored = firstOf(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS')?.toLowerCase() === 'true';
-  return isIgnored ? undefined : firstOf(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
+  const names = { s3: isIgnored ? [] : ['AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'], oss: ['OSS_ENDPOINT'] }[
+    scheme
+  ];
+  return names?.find((name) => firstOf(env, name) !== undefined);
+}
+
+function awsEndpointOf(env: Environment): string | undefined {
+  const name = endpointVariableOf('s3', env);
+  return name && firstOf(env, name);
 }
 
 function ossStoreOf(given: string | undefined): StoreKeys {
