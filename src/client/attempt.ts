@@ -3,7 +3,7 @@ import type { FileRef } from '../app/requests/file-ref.js';
 import { eachLimit } from '../app/support/map-limit.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
 import type { FileOptions, Receipt } from './api.js';
-import type { FileRequest, TaskRef, Upload } from './connection.js';
+import type { FileRequest, Limits, TaskRef, Upload } from './connection.js';
 import { failure } from './errors.js';
 import { FileContent, type FileOwner } from './file-content.js';
 import { OutputFile } from './output-file.js';
@@ -20,7 +20,7 @@ export class Attempt implements FileOwner {
   #uploads: FileRef[] = [];
   #inlineBytesLeft: number;
   #commitsWithLastFile = false;
-  #setup: Promise<void> | undefined;
+  #setup: Promise<Pick<Limits, 'maxInlineBytes'>> | undefined;
   #commit: Promise<Receipt> | undefined;
 
   constructor(
@@ -42,7 +42,7 @@ export class Attempt implements FileOwner {
     return this.#inlineBytesLeft < this.session.limits.maxInlineBytes;
   }
 
-  setUp(): Promise<void> {
+  setUp(): Promise<Pick<Limits, 'maxInlineBytes'>> {
     return (this.#setup ??= this.session.firstCall((connection) => connection.setupTask(this.#ref)));
   }
 

@@ -27,7 +27,8 @@ export interface Connection {
   /** Returns true if the job was published before, and therefore stays. */
   abortJob(job: JobRef, reason: string): Promise<boolean>;
   listFiles(job: JobRef, query: ListQuery): Promise<FilePage>;
-  setupTask(task: TaskRef): Promise<void>;
+  /** The task's limit may be lower than that of {@link limits}. */
+  setupTask(task: TaskRef): Promise<Pick<Limits, 'maxInlineBytes'>>;
   commitTask(task: TaskRef, files: readonly ClosedFileRef[]): Promise<Totals>;
   abortTask(task: TaskRef, files: readonly FileRef[]): Promise<void>;
   openFile(task: TaskRef, file: FileRequest): Promise<Upload>;

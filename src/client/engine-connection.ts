@@ -54,10 +54,7 @@ export function connectToEngine(
         return published;
       }),
     listFiles: (job, query) => call(job.destination, () => listFiles(ctx, { job, ...query }, principal)),
-    setupTask: (task) =>
-      call(task.job.destination, async () => {
-        await setupTask(ctx, task, principal);
-      }),
+    setupTask: (task) => call(task.job.destination, () => setupTask(ctx, task, principal)),
     commitTask: (task, files) =>
       call(task.job.destination, async () => {
         const commit = await TaskCommit.begin(ctx, { fileCount: files.length, ...task }, principal);

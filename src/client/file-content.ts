@@ -10,6 +10,7 @@ import type { Session } from './session.js';
 /** What a file needs from its task attempt. */
 export interface FileOwner {
   openUpload(request: FileRequest): Promise<Upload>;
+  setUp(): Promise<{ readonly maxInlineBytes: number }>;
   /** Returns false if the attempt has no capacity left for an inline file of this size. */
   reserveInline(bytes: number): boolean;
 }
@@ -91,7 +92,8 @@ export class FileContent {
   /** Resolves when the store has all parts. */
   async close(): Promise<ClosedFileRef> {
     if (this.#written !== (this.#size ?? this.#written)) throw this.#wrongSize();
-    if (this.#upload === undefined && (this.#isReserved || this.owner.reserveInline(this.#written))) {
+    const fits = this.#upload === undefined && (this.#isReserved || this.owner.reserveInline(this.#written));
+    if (fits && this.#written <= (await this.owner.setUp()).maxInlineBytes) {
       const { uri, contentType } = this.#request;
       return { inline: { uri, contentType, content: this.#buffer.subarray(0, this.#buffered) } };
     }

@@ -156,7 +156,7 @@ export const schema = section('', {
     inlineLimit: size(
       '0B',
       '1MiB',
-      'Files up to this size are sent inside CommitTask and written with one PUT at job commit. 0B turns this off.',
+      'Files up to this size are sent inside CommitTask and written with one PUT at job commit. 0B turns this off, and so does a staging root in a versioned S3 bucket.',
     ).prefault('16KiB'),
     urlTtl: duration('30s', '15m', 'How long a presigned part URL is valid.').prefault('15m'),
   }),

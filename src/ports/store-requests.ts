@@ -158,6 +158,8 @@ export interface PreparedRequest {
 
 export interface PutResult {
   readonly etag: string;
+  /** The response has a version ID. Cloudflare R2 sends one although it keeps no versions. */
+  readonly hasVersionId?: true;
 }
 
 export interface DeleteOptions {

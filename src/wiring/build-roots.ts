@@ -79,6 +79,7 @@ function rootOn(root: RootConfig, files: Side, state: Side): Root {
     dataPlane,
     listing,
     formerStagings,
+    stagingBucket: {},
   };
   if (stagingStore === undefined)
     return { ...common, store: files.store, staging: { bucket: staging.bucket, key: staging.key } };

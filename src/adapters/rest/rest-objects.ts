@@ -11,7 +11,7 @@ import {
   type PreparedPut,
   type PutResult,
 } from '../../ports/object-store.js';
-import type { HttpAnswer } from '../http/lean-transport.js';
+import { headerOf, type HttpAnswer } from '../http/lean-transport.js';
 import type { Dialect } from './dialect.js';
 import {
   agreesWith,
@@ -107,7 +107,8 @@ export class RestObjects {
     if (oneShot && why !== undefined) throw new StoreError('unsupported', `bucket ${object.bucket} ${why}`);
     // A directory of Ozone has no ETag.
     const etag = isDirectory === true ? '' : etagOf(answer, this.dialect);
-    if (etag !== undefined) return { etag };
+    const hasVersionId = (headerOf(answer, 'x-amz-version-id') ?? 'null') !== 'null';
+    if (etag !== undefined) return { etag, ...(hasVersionId && { hasVersionId }) };
     // Without a request ID either, the PUT may never have reached the store.
     const found = requestIdOf(answer) === undefined ? undefined : await this.get(object, call).catch(unknown);
     if (found === undefined || Buffer.compare(found.body, body) !== 0) throw lacking('etag');

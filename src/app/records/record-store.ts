@@ -5,6 +5,8 @@ import {
   StoreError,
   writeOnceOptions,
   type CallOptions,
+  type ObjectHead,
+  type ObjectRef,
   type ObjectStore,
   type PutOptions,
 } from '../../ports/object-store.js';
@@ -92,6 +94,7 @@ export class RecordStore {
     call?: CallOptions,
   ): Promise<Stored<T> | undefined> {
     const found = await this.store.get({ bucket: this.bucket, key }, call);
+    this.#noteVersioning(found);
     return found === undefined ? undefined : { value: decode(found.body, key), etag: found.etag };
   }
 
@@ -113,7 +116,8 @@ export class RecordStore {
       try {
         if (lacksConditionalPut && (await this.store.head(object, call)) !== undefined)
           throw new StoreError('precondition-failed', `${key} already exists`);
-        const { etag } = await this.store.put(object, body, options, call);
+        const { etag, hasVersionId } = await this.store.put(object, body, options, call);
+        if (hasVersionId) await this.#confirmVersioning(object, call);
         return { status: 'created', value, etag };
       } catch (error) {
         if (!isStoreError(error, 'precondition-failed', 'conflict') || tries === maxTries) throw error;
@@ -124,6 +128,7 @@ export class RecordStore {
       // Either the 409 came from a concurrent write that then failed, or `gc` has just deleted the record.
       // Try again.
       if (found === undefined) continue;
+      this.#noteVersioning(found);
       const same = Buffer.compare(found.body, body) === 0;
       return {
         status: same ? 'created' : 'exists',
@@ -131,6 +136,18 @@ export class RecordStore {
         etag: found.etag,
       };
     }
+  }
+
+  #noteVersioning(found: ObjectHead | undefined): void {
+    if (found?.isVersioned && this.root.stagingBucket) this.root.stagingBucket.isVersioned = true;
+  }
+
+  /** Only a read proves that the bucket is versioned. If that fails, the safe answer is that it is. */
+  async #confirmVersioning(object: ObjectRef, call?: CallOptions): Promise<void> {
+    const { stagingBucket } = this.root;
+    if (stagingBucket === undefined || stagingBucket.isVersioned !== undefined) return;
+    const head = await this.store.head(object, call).catch(() => undefined);
+    stagingBucket.isVersioned ||= head === undefined || head.isVersioned === true;
   }
 
   /** Overwrites a record if it still has that ETag. Returns false if it has changed or was deleted. */

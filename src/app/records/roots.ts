@@ -19,6 +19,8 @@ export interface Root {
    * to both.
    */
   readonly staging: { readonly scheme?: string; readonly bucket: string; readonly key: string };
+  /** What the records have shown of their bucket so far. A versioned one keeps them after their deletion. */
+  readonly stagingBucket?: { isVersioned?: boolean };
   /** Earlier staging roots on the output's store. Their jobs are still ended, but no new job uses them. */
   readonly formerStagings?: readonly Root['staging'][] | undefined;
   /** The principals that may use this root. `undefined` admits all callers, and an empty list none. */

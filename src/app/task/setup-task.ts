@@ -16,5 +16,9 @@ export async function setupTask(
   const job = await ctx.jobs.find(input.job, principal);
   const { capabilities } = job.root.store;
   const partChecksum = isDirect(job.root) ? partChecksumOf(capabilities) : undefined;
-  return { token: job.token, partChecksum, ...inlineLimitsOfJob(ctx, job, capabilities) };
+  const limits = inlineLimitsOfJob(ctx, job, capabilities);
+  // Old versions of job state would keep an inline file's rows after the file is erased. CommitTask does not
+  // enforce this, so that a running job survives if versioning is turned on.
+  const maxInlineBytes = job.root.stagingBucket?.isVersioned === true ? 0 : limits.maxInlineBytes;
+  return { token: job.token, partChecksum, ...limits, maxInlineBytes };
 }

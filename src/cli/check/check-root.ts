@@ -17,7 +17,7 @@ import { checkConditionOfFiles, consequences } from './missing-conditions.js';
 import { checkOldVersions } from './old-versions.js';
 import { findRequiredCondition } from './required-condition.js';
 import { conditionRaces } from './simultaneous-conditions.js';
-import { placeOfStaging, unfitStaging, type StagingNeed } from './staging-roots.js';
+import { placeOfStaging, readersOfStaging, unfitStaging, type StagingNeed } from './staging-roots.js';
 import { checkUpload } from './trial-upload.js';
 
 export interface CheckDeps {
@@ -153,6 +153,11 @@ class RootProbe {
         () => this.withStagingObject((object) => checkOldVersions(root, store, object)),
       ],
       ['place of staging', side === 'both', () => Promise.resolve(placeOfStaging(root))],
+      [
+        'readers of staging',
+        holdsState && root.staging.scheme === 's3',
+        () => Promise.resolve(readersOfStaging(root)),
+      ],
       ['clean-up', true, () => checkLeftovers(root, store)],
     ];
     return all.filter(([, applies]) => applies).map(([name, , run]) => [name, run]);

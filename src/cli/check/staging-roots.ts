@@ -2,7 +2,7 @@ import type { FactName } from '../../adapters/probe/facts.js';
 import type { StoreProbe } from '../../adapters/probe/store-probe.js';
 import type { RootConfig } from '../../config/config.js';
 import { stagingIdOf, stagingSideOf } from '../../config/staging.js';
-import { formatUri, isKeyWithin } from '../../core/uri.js';
+import { formatUri, isKeyWithin, joinKey } from '../../core/uri.js';
 import { ok, type Outcome } from './findings.js';
 
 /**
@@ -98,4 +98,17 @@ export function distinctStagings(roots: readonly RootConfig[]): RootConfig[] {
     if (!seen.has(key)) seen.set(key, root);
   }
   return [...seen.values()];
+}
+
+/** The daemon cannot tell who may read the bucket, so this only advises. */
+export function readersOfStaging({ staging }: RootConfig): Outcome {
+  const statement = {
+    Effect: 'Deny',
+    Action: ['s3:GetObject', 's3:GetObjectVersion'],
+    Resource: `arn:aws:s3:::${staging.bucket}/${joinKey(staging.key, '*')}`,
+  };
+  return ok(
+    'job state holds the rows of inline files. If some users may read only a part of the tables, set ' +
+      `upload.inlineLimit to 0B, or add this statement to their policy: ${JSON.stringify(statement)}`,
+  );
 }

@@ -52,7 +52,9 @@ export function connectToDaemon(daemon: Daemon, env: Environment, wording?: Word
     },
     listFiles: (job, query) => channels.call(jobService.ListFiles, [{ job: wireJob(job), ...query }]),
     async setupTask(task) {
-      algorithm = decodeAlgorithm((await channels.call(jobService.SetupTask, [wireTask(task)])).partChecksum);
+      const { partChecksum, maxInlineBytes } = await channels.call(jobService.SetupTask, [wireTask(task)]);
+      algorithm = decodeAlgorithm(partChecksum);
+      return { maxInlineBytes: Number(maxInlineBytes) };
     },
     async commitTask(task, files) {
       const timeoutMs = 60_000 + 10 * files.length;

@@ -222,6 +222,7 @@ describe('check', () => {
       'archive rule skipped',
       'old versions ok',
       'place of staging ok',
+      'readers of staging ok',
       'clean-up ok',
       'expiry of URLs ok',
       'jobs ok',
