@@ -75,7 +75,7 @@ _log = logging.getLogger("commitbridge")
 def job(
     destination: StrPath,
     *,
-    conflict_mode: Literal["append", "fail", "replace", "overwrite"] = "append",
+    conflict_mode: Literal["append", "fail", "replace", "overwrite"] | None = None,
     conflict_scope: Literal["destination", "partitions"] = "destination",
     idempotency_key: str | None = None,
     success_marker: bool | Literal["json"] = True,
@@ -100,6 +100,7 @@ def job(
         destination: a local directory, or an `s3://`, `gs://`, `abfs://` or `oss://` URI.
         conflict_mode: what the commit does with existing data. `append` keeps it, except for files
             with the same names. `fail` refuses to commit. `replace` or `overwrite` deletes it.
+            The default appends too, but lets PyArrow refuse a directory that has data.
         conflict_scope: whether `conflict_mode` applies to the whole destination, or only to the
             directories that the job writes files into.
         idempotency_key: names the work, such as `orders/2026-03-01`. Of all runs with this key and
@@ -132,6 +133,9 @@ def job(
         metadata: the user metadata of every file, without a prefix such as `x-amz-meta-`.
     """
     require_ordinary_thread("begin a job")
+    expects_data = conflict_mode is not None or idempotency_key is not None
+    if conflict_mode is None:
+        conflict_mode = "append"
     for value, known in ((conflict_mode, MODES), (conflict_scope, _SCOPES)):
         if value not in known:
             raise ValueError(f"invalid option {value!r}: use one of {', '.join(known)}")
@@ -192,6 +196,7 @@ def job(
             checks_looks=checks_looks,
             requires_check=requires_check,
             keep_new_files=keep_new_files,
+            expects_data=expects_data,
         )
     except BaseException:
         release()
@@ -229,6 +234,7 @@ class Job(OpensFiles):
         checks_looks: bool = True,
         requires_check: bool = False,
         keep_new_files: bool = False,
+        expects_data: bool = False,
     ) -> None:
         """`on_exit` is called when the job has ended. It may be called more than once."""
         self.destination = destination
@@ -245,6 +251,7 @@ class Job(OpensFiles):
         self._paths = Paths(destination, spellings)
         self._existing = RemovableFiles(self._client, destination, storage_options, options)
         self._existing.checks_reads = checks_looks
+        self._existing.expects_data = expects_data
         if check_reads and options.conflict_mode != CONFLICT_MODE_FAIL:
             self._existing.reads = Reads(self._client)
         self._keeps_new_files = keep_new_files
@@ -302,6 +309,7 @@ class Job(OpensFiles):
             self._spellings,
             self.already_committed,
             self._existing.checks_reads,
+            self._existing.expects_data,
         )
         if self._owner.is_current:
             with self._lock:

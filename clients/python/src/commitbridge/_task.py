@@ -31,6 +31,8 @@ class Task:
     """Whether the job is a repeated run, which discards the output of its tasks."""
     check_reads: bool = True
     """The job's setting."""
+    expects_data: bool = False
+    """Whether the job has an idempotency key or names its conflict mode."""
 
     def attempt(self) -> TaskAttempt:
         """Begins an attempt of the task. Its files are kept separate from other attempts' files."""
@@ -39,6 +41,7 @@ class Task:
         existing = ExistingFiles(client, self.destination)
         existing.is_repeated_run = self.already_committed
         existing.checks_reads = self.check_reads
+        existing.expects_data = self.expects_data
         return TaskAttempt(
             client, self.token, self.destination, self.name, paths=paths, existing=existing
         )

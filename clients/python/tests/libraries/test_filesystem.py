@@ -192,7 +192,7 @@ def test_pyarrow_rejects_or_replaces_existing_data_according_to_existing_data_be
 
 @pytest.mark.parametrize("path", ["", ".", "sub"])
 @pytest.mark.parametrize("flavor", [None, "hive", "filename"])
-def test_pyarrow_adds_a_new_partition_by_default_and_replaces_one_only_if_the_job_asks(
+def test_pyarrow_adds_a_new_partition_in_an_append_and_replaces_one_only_if_the_job_asks(
     tmp_path: Path, path: str, flavor: str | None
 ) -> None:
     def load(day: int, number: int, **options: Any) -> None:
@@ -211,17 +211,41 @@ def test_pyarrow_adds_a_new_partition_by_default_and_replaces_one_only_if_the_jo
 
     load(1, 10)
     load(1, 11, conflict_mode="replace", conflict_scope="partitions")
-    load(2, 20)
+    load(2, 20, conflict_mode="append")
     with pytest.raises(pa.ArrowInvalid, match="has a file of that name"):
-        load(2, 21)
+        load(2, 21, conflict_mode="append")
     assert numbers() == [11, 20]
     load(2, 22, conflict_mode="replace")
     assert numbers() == [22]
 
 
+@pytest.mark.parametrize("in_task", [False, True])
+def test_pyarrow_refuses_a_rerun_with_unique_names_unless_the_job_expects_data(
+    lake: Lake, destination: str, in_task: bool
+) -> None:
+    def load(**options: Any) -> None:
+        with commitbridge.job(destination, **options) as job:
+            names = {"format": "parquet", "basename_template": f"{job.token}-{{i}}.parquet"}
+            if in_task:
+                with commitbridge.Task.from_text(job.task(0).to_text()).attempt() as attempt:
+                    ds.write_dataset(ROWS, ".", filesystem=attempt.filesystem, **names)
+                job.add(attempt.receipt)
+            else:
+                ds.write_dataset(ROWS, ".", filesystem=job.filesystem, **names)
+
+    lake.write(destination, {"_SUCCESS": b""})
+    load()
+    with pytest.raises(pa.ArrowInvalid, match="not empty"):
+        load()
+    assert len(rows_of(lake, destination)) == len(ROWS)
+    load(conflict_mode="append")
+    load(idempotency_key="third")
+    assert len(rows_of(lake, destination)) == 3 * len(ROWS)
+
+
 def test_pyarrow_appends_files_that_are_named_after_the_job(lake: Lake, destination: str) -> None:
     for _ in range(2):
-        with commitbridge.job(destination) as job:
+        with commitbridge.job(destination, conflict_mode="append") as job:
             options = {"format": "parquet", "basename_template": f"{job.token}-{{i}}.parquet"}
             ds.write_dataset(ROWS, "", filesystem=job.filesystem, **options)
             with pytest.raises(pa.ArrowInvalid, match="not empty"):

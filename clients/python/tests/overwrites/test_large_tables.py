@@ -71,7 +71,7 @@ def test_delete_matching_lists_the_partitions_concurrently(
 def test_pyarrow_does_not_look_for_each_new_file(lake: Lake, destination: str) -> None:
     lake.write(destination, {"day=0/old": b""})
     listings = Listings(together=1)
-    with commitbridge.job(destination) as job:
+    with commitbridge.job(destination, conflict_mode="append") as job:
         lake.faults.answer = listings.answer
         write_days(job, range(10))
         assert listings.paths == []
@@ -82,7 +82,7 @@ def test_pyarrow_does_not_replace_a_file_that_appeared_since_its_last_write(
     lake: Lake, destination: str, monkeypatch: pytest.MonkeyPatch, max_files: int
 ) -> None:
     monkeypatch.setattr("commitbridge._table.recent_listing.MAX_FILES", max_files)
-    with commitbridge.job(destination) as job:
+    with commitbridge.job(destination, conflict_mode="append") as job:
         write_days(job, range(1))
         job.filesystem.rm("day=0", recursive=True)
         lake.write(destination, {"a": b"", "day=1/part-0.csv": b"old"})
@@ -95,7 +95,7 @@ def test_pyarrow_looks_for_each_file_if_the_table_cannot_be_listed(
     lake: Lake, destination: str
 ) -> None:
     lake.write(destination, {"day=1/part-0.csv": b"old"})
-    with commitbridge.job(destination) as job:
+    with commitbridge.job(destination, conflict_mode="append") as job:
         lake.faults.answer = lambda _, path: (400, "Invalid") if "max-keys=1000" in path else None
         with pytest.raises(pa.ArrowInvalid, match="has a file of that name"):
             write_days(job, range(1, 2))

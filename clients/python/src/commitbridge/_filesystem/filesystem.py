@@ -110,12 +110,14 @@ class OutputFileSystem(AbstractFileSystem):  # type: ignore[misc]  # fsspec has 
             name, in_background=is_replacing_partitions(self)
         ):
             return []
-        # PyArrow's default mode may append to a table. `open` refuses to replace a file instead.
-        is_append = is_checking_for_existing_data(self)
-        # DuckDB refuses to write to a directory that has the files of the published run. For a
-        # read, it calls `glob` instead.
-        is_append |= _is_from_duckdb(path) and view.is_repeated_run
-        children = view.own_children(name) if is_append else view.children(name)
+        if is_checking_for_existing_data(self):
+            children = view.obstacles(name)
+        elif _is_from_duckdb(path) and view.is_repeated_run:
+            # DuckDB refuses to write to a directory that has the files of the published run. For a
+            # read, it calls `glob` instead.
+            children = view.own_children(name)
+        else:
+            children = view.children(name)
         shown = {entry.path for entry in children}
         if view.own_file(name) is None:
             self._check_listing(path, [name], lambda each: os.path.dirname(each) == name, shown)

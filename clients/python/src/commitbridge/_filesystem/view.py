@@ -15,7 +15,7 @@ from commitbridge._file import OutputFile
 from commitbridge._filesystem.free_names import FreeNames
 from commitbridge._filesystem.hidden import HiddenFiles, IsMissed
 from commitbridge._table.existing import ExistingFiles
-from commitbridge._table.overwrite import is_data_path, is_overwritten
+from commitbridge._table.overwrite import is_data, is_data_path, is_overwritten
 from commitbridge.v1.job_service_pb2 import ListedFile
 
 Kind = Literal["file", "directory"] | None
@@ -204,6 +204,14 @@ class View:
         if self._notes_free_names:
             self.free_names.note_listing(directory, found)
         return [found[path] for path in sorted(found)]
+
+    def obstacles(self, directory: str) -> list[Entry]:
+        """What PyArrow's default mode must see. It refuses a directory that has any entry."""
+        if self._existing.expects_data or not self._existing.deletions.is_append:
+            return self.own_children(directory)
+        # A plain directory would have no `_SUCCESS` and no job state.
+        data = [each for each in self.children(directory) if is_data(os.path.basename(each.path))]
+        return data or self.own_children(directory)
 
     def own_children(self, directory: str) -> list[Entry]:
         with self._lock:

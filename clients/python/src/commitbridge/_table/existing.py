@@ -79,6 +79,8 @@ class ExistingFiles:
         self.records_reads = True
         """False if only a writer of this package reads, and no rows."""
         self.checks_reads = True
+        self.expects_data = False
+        """Whether the program has said what a write onto existing data, or a rerun, should do."""
         self.destination = destination
         self._client = client
         self._storage_options = storage_options or {}
