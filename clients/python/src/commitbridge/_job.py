@@ -6,6 +6,7 @@ import logging
 import os
 import uuid
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from types import TracebackType
 from typing import Any, Literal, NoReturn
 
@@ -22,7 +23,7 @@ from commitbridge._arguments.protection import protection_of
 from commitbridge._attempt import TaskAttempt
 from commitbridge._base.concurrency import new_lock, require_ordinary_thread
 from commitbridge._base.owner import Owner
-from commitbridge._base.unpublished import is_silent, report_exit, warn_if_dropped
+from commitbridge._base.unpublished import exit_status, is_silent, report_exit, report_if_dropped
 from commitbridge._connection.client import JobClient
 from commitbridge._daemon import Daemon
 from commitbridge._errors import CommitbridgeError
@@ -216,6 +217,11 @@ def _nothing() -> None:
     pass
 
 
+def _has_changes(tasks: set[str], own: TaskAttempt | None, deletions: Deletions) -> bool:
+    has_written = own is not None and own.has_written
+    return has_written or bool(tasks or deletions.files or deletions.directories)
+
+
 class Job(OpensFiles):
     """Created by `commitbridge.job`. A `with` block commits it, or aborts it on an exception."""
 
@@ -370,6 +376,7 @@ class Job(OpensFiles):
             )
             for receipt in receipts
         ]
+        exit_status.note_commit()
         try:
             published = self._ending.commit(
                 winners, self._reads_with(receipts), has_no_rows=self._has_no_rows
@@ -411,8 +418,13 @@ class Job(OpensFiles):
         return True
 
     def _expect_commit(self) -> None:
-        if self._cancel_warning is _nothing and not self.already_committed:
-            self._cancel_warning = warn_if_dropped(self, self._owner, self.token, self.destination)
+        self._cancel_warning()
+        if not self.already_committed:
+            # This must not refer to the job, which would then never be collected.
+            has_changes = partial(_has_changes, self._tasks, self._own, self._existing.deletions)
+            self._cancel_warning = report_if_dropped(
+                self, self._owner, self.token, self.destination, has_changes
+            )
         if self._is_sealed:  # Another thread has aborted the job meanwhile.
             self._cancel_warning()
 
@@ -482,9 +494,7 @@ class Job(OpensFiles):
 
     def _end(self, error: BaseException | None) -> None:
         if error is not None:
-            deletions = self._existing.deletions
-            has_files = self._tasks or (self._own is not None and self._own.has_written)
-            has_changes = has_files or deletions.files or deletions.directories
+            has_changes = _has_changes(self._tasks, self._own, self._existing.deletions)
             is_dropped = has_changes and not (self._is_sealed or self.already_committed)
             self._end_after(error)
             if is_dropped and is_silent(error):

@@ -15,21 +15,36 @@ import commitbridge
 
 
 @pytest.mark.parametrize(
-    ("program", "warnings"),
+    ("program", "warnings", "status"),
     [
-        ("job.open('a').close()", 1),
-        ("job.open('a').close(); del job", 1),
-        ("job.open('a').close(); job.abort()", 0),
-        ("with job: sys.exit(0)", 0),
+        ("job.open('a').close()", 1, 1),
+        ("job.open('a').close(); del job", 1, 1),
+        ("job.open('a').close(); commitbridge.job('s3://lake/other').commit()", 1, 0),
+        ("job.open('a').close(); job.abort()", 0, 0),
+        ("job.filesystem.exists('a')", 0, 0),
+        ("with job: sys.exit(0)", 0, 0),
     ],
 )
-def test_a_program_that_ends_without_a_commit_warns_once_if_it_has_files(
-    lake: Lake, destination: str, program: str, warnings: int
+def test_a_program_that_drops_files_warns_once_and_fails_unless_it_has_committed_a_job(
+    lake: Lake, destination: str, program: str, warnings: int, status: int
 ) -> None:
     code = f"import sys, commitbridge\njob = commitbridge.job({destination!r})\n{program}"
-    ended = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
-    assert ended.stderr.count(destination) == warnings
+    ended = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)
+    assert (ended.stderr.count(destination), ended.returncode) == (warnings, status)
     assert lake.read(destination) == {}
+
+
+@pytest.mark.usefixtures("lake")
+@pytest.mark.parametrize(("handler", "status"), [("None", 1), ("job.commit()", 0)])
+def test_earlier_exit_handlers_run_before_the_status_is_decided(
+    destination: str, handler: str, status: int
+) -> None:
+    code = (
+        f"import atexit; atexit.register(lambda: print('handled') or {handler})\n"
+        f"import commitbridge; job = commitbridge.job({destination!r}); job.open('a').close()"
+    )
+    ended = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)
+    assert (ended.stdout, ended.returncode) == ("handled\n", status)
 
 
 @pytest.mark.parametrize(

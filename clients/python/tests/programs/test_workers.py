@@ -157,7 +157,10 @@ def test_the_private_daemon_ends_with_a_killed_program_whose_child_lives_on(tmp_
 def test_the_error_about_a_lost_private_daemon_advises_no_shared_settings(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    program = "import sys, commitbridge; print(commitbridge.job(sys.argv[1]).task(0).to_text())"
+    program = (
+        "import sys, commitbridge; job = commitbridge.job(sys.argv[1]);"
+        " print(job.task(0).to_text()); job.abort()"
+    )
     task = commitbridge.Task.from_text(run(program, tmp_path).stdout)
     wait_until(lambda: not os.path.exists(task.daemon.endpoints.removeprefix("unix://")))
     monkeypatch.setattr("commitbridge._base.backoff.Backoff.wait", lambda *_, **__: False)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import os
 import weakref
 from collections.abc import Callable
 
@@ -33,17 +34,54 @@ def report_exit(what: str, destination: str, error: BaseException) -> None:
     _log.warning("%s", problem)
 
 
-def warn_if_dropped(
-    job: object, owner: Owner, token: str, destination: str
+def report_if_dropped(
+    job: object, owner: Owner, token: str, destination: str, has_changes: Callable[[], bool]
 ) -> Callable[[], object]:
-    """Warns when the job is collected or the process exits, unless the result is called first."""
+    """Reports when the job is collected or the process exits, unless the result is called first."""
 
-    def warn() -> None:
-        if owner.is_current:
+    def report() -> None:
+        if owner.is_current and has_changes():
             _log.warning(
                 "The files of job %s are not published to %s, because the program never committed"
                 " it. Use the job in a `with` block, or call commit()",
                 *(token, destination),
             )
+            exit_status.note_dropped_job()
 
-    return weakref.finalize(job, warn).detach
+    return weakref.finalize(job, report).detach
+
+
+class _ExitStatus:
+    """Makes a process fail that has dropped a job's changes, unless it has committed any job.
+
+    A scheduler reruns a failed process, which would repeat such a commit.
+    """
+
+    def __init__(self) -> None:
+        self._committing_pid: int | None = None
+        self._fail: Callable[[int | None], None] | None = None
+
+    def note_commit(self) -> None:
+        self._committing_pid = os.getpid()
+
+    def note_dropped_job(self) -> None:
+        import ctypes
+
+        # Python cannot change the status from an exit handler, and `os._exit` would lose the
+        # program's unflushed files. A handler of the C library runs after Python's shutdown.
+        library, pid, getpid = ctypes.CDLL(None), os.getpid(), os.getpid
+        register, arguments = library["__cxa_atexit"], (library["_exit"], ctypes.c_void_p(1), None)
+
+        def fail(committing_pid: int | None) -> None:
+            if getpid() == pid and committing_pid != pid:
+                register(*arguments)
+
+        self._fail = fail
+
+    def __del__(self) -> None:
+        """Runs after all exit handlers, any of which may still commit a job."""
+        if self._fail is not None:
+            self._fail(self._committing_pid)
+
+
+exit_status = _ExitStatus()
