@@ -112,10 +112,15 @@ def _lake(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lake]:
 
 
 @pytest.fixture
-def lake(_lake: Lake, monkeypatch: pytest.MonkeyPatch) -> Iterator[Lake]:
+def lake(
+    _lake: Lake, monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Lake]:
     monkeypatch.setenv("COMMITBRIDGE_ENDPOINTS", _lake.daemon.endpoint)
-    # A read of an existing file without storage_options must not go to AWS.
-    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{_lake.store.address}")
+    # A read of an existing file without storage_options must not go to AWS. AWS_ENDPOINT_URL would
+    # add the check of the daemon's store to every test.
+    config = tmp_path_factory.getbasetemp() / "aws-config"
+    config.write_text(f"[default]\nendpoint_url = http://{_lake.store.address}\n")
+    monkeypatch.setenv("AWS_CONFIG_FILE", str(config))
     yield _lake
     _lake.faults.answer = pass_on
 
@@ -130,6 +135,7 @@ def destination(request: pytest.FixtureRequest) -> str:
 def aws(lake: Lake, monkeypatch: pytest.MonkeyPatch) -> None:
     """Sets the usual AWS variables and no daemon, so that jobs start a private daemon."""
     monkeypatch.delenv("COMMITBRIDGE_ENDPOINTS")
+    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{lake.store.address}")
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", lake.store.access_key)
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", lake.store.secret_key)
     monkeypatch.setenv("AWS_REGION", lake.store.region)

@@ -146,6 +146,7 @@ def test_a_credential_helper_can_prompt_on_the_terminal(
     monkeypatch.chdir(tmp_path)
     monkeypatch.delenv("COMMITBRIDGE_ENDPOINTS")
     monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
+    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{lake.store.address}")
     run(ON_TERMINAL, destination)
     assert lake.read(destination) == {"_SUCCESS": b""}
 

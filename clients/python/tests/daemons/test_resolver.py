@@ -88,6 +88,7 @@ def test_a_kept_process_reads_the_aws_profile_again(
 ) -> None:
     monkeypatch.delenv("COMMITBRIDGE_ENDPOINTS")
     monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
+    monkeypatch.setenv("AWS_ENDPOINT_URL", f"http://{lake.store.address}")
     for profile in ("first", "second"):
         (tmp_path / "config").write_text(
             f"[profile {profile}]\nregion = {lake.store.region}\n"

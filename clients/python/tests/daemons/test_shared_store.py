@@ -32,11 +32,28 @@ def test_a_daemon_is_not_used_for_another_store_than_the_program_names(
 ) -> None:
     lake.write(destination, OLD)
     assert commitbridge.files(destination, storage_options=lake.storage_options)
-    with pytest.raises(CommitbridgeError, match="storage_options name another store"):
+    with pytest.raises(CommitbridgeError, match="the store of storage_options is not"):
         with commitbridge.job(destination, conflict_mode="overwrite", storage_options=other_store):
             pass
-    with pytest.raises(CommitbridgeError, match="storage_options name another store"):
+    with pytest.raises(CommitbridgeError, match="the store of storage_options is not"):
         commitbridge.files(destination, storage_options=other_store)
+    assert lake.read(destination) == OLD
+
+
+@pytest.mark.parametrize("variable", ["AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3"])
+def test_a_daemon_is_not_used_for_another_store_than_the_environment_names(
+    lake: Lake,
+    destination: str,
+    other_store: dict[str, Any],
+    monkeypatch: pytest.MonkeyPatch,
+    variable: str,
+) -> None:
+    lake.write(destination, OLD)
+    monkeypatch.setenv(variable, other_store["endpoint_url"])
+    monkeypatch.setenv("AWS_ACCESS_KEY_ID", other_store["key"])
+    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", other_store["secret"])
+    with pytest.raises(CommitbridgeError, match=f"the store of {variable} is not"):
+        commitbridge.job(destination, conflict_mode="overwrite").commit()
     assert lake.read(destination) == OLD
 
 

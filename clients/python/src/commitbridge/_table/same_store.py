@@ -1,8 +1,9 @@
-"""Checks that a shared daemon uses the store that a program's `storage_options` name."""
+"""Checks that a shared daemon uses the store that a program's options or variables name."""
 
 from __future__ import annotations
 
 import logging
+import os
 from collections.abc import Mapping
 from typing import Any
 
@@ -25,6 +26,11 @@ from commitbridge.v1.admin_service_pb2 import (
 
 READERS = {"s3": "s3fs", "gs": "gcsfs", "abfss": "adlfs", "oss": "ossfs"}
 """The package with which fsspec reads each scheme."""
+_ENDPOINTS = {
+    "s3": ("endpoint_url", ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")),
+    "oss": ("endpoint", ("OSS_ENDPOINT",)),
+}
+"""The option that names each scheme's server, and the variables that do so without it."""
 _proven: set[int] = set()
 """Hashes of a daemon, a bucket or directory, and options. The options may hold secrets."""
 _log = logging.getLogger("commitbridge")
@@ -47,6 +53,7 @@ def require_same_store(
 ) -> None:
     """The daemon writes a new object, and the program's own connection looks for it."""
     scheme, place = split_uri(uri) or ("file", uri)
+    storage_options, source = _with_endpoint(scheme, storage_options)
     access = access_options(storage_options)
     bucket = f"{scheme}://{place.partition('/')[0]}"
     names = {each: hash((daemon, each, repr(access))) for each in (uri, bucket)}
@@ -58,9 +65,8 @@ def require_same_store(
         if not any("endpoint" in name or name == "connection_string" for name in access):
             return
         raise CommitbridgeError(
-            f"cannot check that the daemon at {daemon.endpoints} uses the store that"
-            f" storage_options name: pip install {READERS[scheme]}, or remove storage_options to"
-            " use the daemon's store"
+            f"cannot check that the daemon at {daemon.endpoints} uses the store of {source}: pip"
+            f" install {READERS[scheme]}, or remove {source} to use the daemon's store"
         ) from error
 
     client = JobClient(daemon, "", uri)
@@ -76,17 +82,28 @@ def require_same_store(
 
     if answer.verdict == STORE_VERDICT_DIFFERENT:
         raise CommitbridgeError(
-            f"cannot use {uri}, because storage_options name another store than the daemon at"
-            f" {daemon.endpoints} uses: {answer.explanation}. Correct storage_options, or use"
-            " another daemon or none"
+            f"cannot use {uri}, because the store of {source} is not that of the daemon at"
+            f" {daemon.endpoints}: {answer.explanation}. Correct {source}, or use another daemon or"
+            " none"
         )
     if answer.verdict == STORE_VERDICT_SAME:
         _proven.add(names[bucket if answer.covers_bucket else uri])
     else:
         _log.warning(
-            "The daemon at %s may use another store for %s than storage_options name: %s",
-            *(daemon.endpoints, uri, answer.explanation),
+            "The daemon at %s may use another store for %s than that of %s: %s",
+            *(daemon.endpoints, uri, source, answer.explanation),
         )
+
+
+def _with_endpoint(scheme: str, options: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """Adds the server that the environment names. Also returns the setting that names the store."""
+    option, names = _ENDPOINTS.get(scheme, ("", ()))
+    is_ignored = os.environ.get("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "").lower() == "true"
+    has_own = any("endpoint" in name for name in access_options(options))
+    for name in () if has_own or (scheme == "s3" and is_ignored) else names:
+        if endpoint := os.environ.get(name, "").strip():
+            return {**options, option: endpoint}, name
+    return options, "storage_options"
 
 
 def _look_for(store: Any, path: str) -> Sighting:
