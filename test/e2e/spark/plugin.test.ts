@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { bundleJar } from '../../support/java/bundle-jar.js';
 import { startCommand } from '../../node/lakes.js';
 import { prefixPolicy, type AwsSettings } from '../../support/aws-rules/index.js';
-import { Observer, StoreReader } from '../../support/observer/index.js';
+import { errorBody, Observer, StoreReader } from '../../support/observer/index.js';
 import { freePort, listens, repoRoot, startS3Proxy, type S3Server } from '../../support/servers/index.js';
 import { defaultSpark, installHadoopCloudJar, SparkRun } from '../../support/spark/index.js';
 import { bindings } from '../spark-matrix/bindings.js';
@@ -66,6 +66,27 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
     expect(observer.counts({ kind: 'copy' })).toEqual({});
     expect(await listens(port)).toBe(true);
   });
+
+  it.each(['saveAsTextFile', 'saveAsNewAPIHadoopFile'] as const)(
+    '%s publishes all its files or none',
+    async (call) => {
+      const save = (name: string) =>
+        spark.step({ do: 'rdd', call, path: `s3a://${bucket}/team/${call}/${name}`, lines: 4, tasks: 2 });
+      expect((await save('whole')).error).toBeUndefined();
+      expect(observer.counts({ kind: 'copy' })).toEqual({});
+
+      observer.on({ key: new RegExp(`^team/${call}/refused/part-(r-)?00001`) }, () => ({
+        do: 'respond',
+        status: 403,
+        body: errorBody('AccessDenied', 'by a test'),
+      }));
+      expect((await save('refused')).error).toBeDefined();
+      const keys = (await reader.listObjects(`team/${call}/`)).map(({ key }) => key.replace('-r-', '-'));
+      expect(keys).toEqual(
+        ['_SUCCESS', 'part-00000', 'part-00001'].map((name) => `team/${call}/whole/${name}`),
+      );
+    },
+  );
 
   it('an append is refused only if S3A’s partitioned committer would replace a partition', async () => {
     const night = (day: number, options = {}, path = `s3a://${bucket}/team/days`) =>

@@ -6,6 +6,7 @@ import io.commitbridge.internal.daemon.HandedFiles;
 import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.Build;
 import io.commitbridge.internal.spark.setup.PluginSettings;
+import io.commitbridge.internal.spark.setup.RddCommitters;
 import io.commitbridge.internal.spark.setup.RddWrites;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import java.util.Collections;
@@ -51,6 +52,9 @@ public class BridgePlugin implements SparkPlugin {
       set(SparkSettings.PLUGIN, "true");
       settings.toBind().forEach(this::set);
       settings.toExtend(context.version()).forEach(this::set);
+      if (settings.isRefused()) {
+        RddCommitters.bind(conf, hadoop);
+      }
       RddWrites.watch(context);
       if (!hadoop.getTrimmed(ConfKeys.ENDPOINTS, "").isEmpty()) {
         return Collections.emptyMap();
