@@ -109,6 +109,21 @@ describe('a Spark application with BridgePlugin and rights on one prefix', () =>
     expect((await night(1, {}, `s3a://${bucket}/team/file`)).error).toContain('because it is a file');
   });
 
+  it('a write with a misspelled key is refused before it starts', async () => {
+    const path = `s3a://${bucket}/team/misspelled`;
+    const options = { 'commitbridge.idempotency-key': 'monday' };
+    const saved = await spark.step({
+      do: 'save',
+      query: 'SELECT 1',
+      format: 'csv',
+      path,
+      mode: 'append',
+      options,
+    });
+    expect(saved.error).toContain('Write commitbridge.job.idempotency-key');
+    expect(await reader.listObjects('team/misspelled')).toEqual([]);
+  });
+
   it('such an append is refused under the committer classes too', async () => {
     const append = {
       do: 'save',

@@ -1,8 +1,10 @@
 package io.commitbridge.internal.settings;
 
+import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -27,13 +29,37 @@ public final class UnknownKeys {
     }
   }
 
+  /** Refuses a write that would ignore one of its options, which could double or delete rows. */
+  public static void refuseNearMisses(Collection<String> options) throws CommitbridgeException {
+    for (String option : options) {
+      String key = option.toLowerCase(Locale.ROOT);
+      // Spark removes this prefix only from the settings of an application.
+      String bare = key.replaceFirst("^spark\\.hadoop\\.", "");
+      if (!bare.startsWith(PREFIX)) {
+        continue;
+      }
+      String name = bare.substring(PREFIX.length());
+      Set<String> known = known();
+      String meant = key.equals(bare) && isKnown(name, known) ? null : nearest(name, known);
+      if (meant != null) {
+        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The write did not"
+            + " start, because its option " + option + " would have no effect. Write " + PREFIX
+            + meant + ", or remove the option");
+      }
+    }
+  }
+
+  private static boolean isKnown(String name, Set<String> known) {
+    return known.contains(name) || name.startsWith("internal.")
+        || (PREFIX + name).startsWith(ConfKeys.OBJECT_METADATA);
+  }
+
   /** Each unknown key, with the known one that it was most likely meant to be. */
   private static List<String> of(Configuration conf) {
     Set<String> known = known();
     List<String> found = new ArrayList<>();
     for (String name : new TreeSet<>(conf.getPropsWithPrefix(PREFIX).keySet())) {
-      if (!known.contains(name) && !name.startsWith("internal.")
-          && !(PREFIX + name).startsWith(ConfKeys.OBJECT_METADATA)) {
+      if (!isKnown(name, known)) {
         String meant = nearest(name, known);
         found.add(PREFIX + name
             + (meant == null ? "" : " (did you mean " + PREFIX + meant + "?)"));
@@ -63,8 +89,11 @@ public final class UnknownKeys {
     String best = null;
     int bestDistance = Math.max(2, word.length() / 3) + 1;
     for (String candidate : candidates) {
-      int distance = editDistance(word.toLowerCase(Locale.ROOT), candidate);
-      if (distance < bestDistance) {
+      String lower = word.toLowerCase(Locale.ROOT);
+      // A missing section, such as "job.", counts as one mistake.
+      int distance = Math.min(editDistance(lower, candidate),
+          1 + editDistance(lower, candidate.substring(candidate.indexOf('.') + 1)));
+      if (distance < bestDistance && !candidate.startsWith("internal.")) {
         best = candidate;
         bestDistance = distance;
       }

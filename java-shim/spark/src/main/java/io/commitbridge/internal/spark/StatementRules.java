@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark;
 
 import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.internal.settings.UnknownKeys;
 import io.commitbridge.internal.spark.internals.SparkCommand;
 import io.commitbridge.internal.spark.internals.SparkMethod;
 import io.commitbridge.internal.spark.internals.SparkRule;
@@ -125,6 +126,10 @@ public final class StatementRules {
   private static LogicalPlan withOptions(LogicalPlan write, boolean isFileWrite)
       throws IOException {
     Map<String, String> options = StatementOptions.in(write);
+    UnknownKeys.refuseNearMisses(options.keySet());
+    if (isFileWrite) {
+      IgnoredOptions.checkFiles(write);
+    }
     if (options.isEmpty()) {
       return write;
     }

@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.options;
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.settings.IdempotencyKey;
+import io.commitbridge.internal.settings.UnknownKeys;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
@@ -21,6 +23,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.execution.datasources.CreateTable;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+import org.apache.spark.sql.execution.datasources.InsertIntoHadoopFsRelationCommand;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.slf4j.Logger;
@@ -45,19 +48,30 @@ public final class IgnoredOptions {
   private IgnoredOptions() {}
 
   /** Checks {@code saveAsTable} before Spark replaces its options with those of the table. */
-  public static void checkTable(SparkSession session, LogicalPlan plan) {
+  public static void checkTable(SparkSession session, LogicalPlan plan)
+      throws CommitbridgeException {
     CreateTable create = (CreateTable) plan;
     CatalogTable table = create.tableDesc();
     Map<String, String> options = oursIn(table.storage().properties());
     if (options.isEmpty() || create.query().isEmpty() || create.getTagValue(CHECKED).isDefined()) {
       return;
     }
+    UnknownKeys.refuseNearMisses(options.keySet());
     create.setTagValue(CHECKED, true);
     if (table.provider().exists("hive"::equalsIgnoreCase)) {
       warn(options, "Spark passes no options to the write of a Hive table");
     } else if (create.mode() == SaveMode.Append
         && Catalogs.state(session).catalog().tableExists(table.identifier())) {
       warn(options, "Spark discards the options of a write to an existing table");
+    }
+  }
+
+  /** Checks a write by path. The options of a write to a table are those stored with the table. */
+  public static void checkFiles(LogicalPlan plan) throws CommitbridgeException {
+    InsertIntoHadoopFsRelationCommand write = (InsertIntoHadoopFsRelationCommand) plan;
+    if (write.catalogTable().isEmpty()) {
+      UnknownKeys.refuseNearMisses(ByName.<Tuple2<String, ?>>list(write.options()).stream()
+          .map(Tuple2::_1).collect(Collectors.toList()));
     }
   }
 
@@ -75,6 +89,7 @@ public final class IgnoredOptions {
       return;
     }
     Map<String, String> options = optionsOf(plan);
+    UnknownKeys.refuseNearMisses(options.keySet());
     if (APPENDS.contains(name) && options.containsKey(ConfKeys.JOB_IDEMPOTENCY_KEY)) {
       throw IdempotencyKey.refusal("this table",
           ELSEWHERE + ". Use a file source table or a Hive table");
