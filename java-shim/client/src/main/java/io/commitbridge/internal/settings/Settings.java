@@ -54,6 +54,8 @@ public final class Settings {
   public final long uploadRetryTimeoutMs;
   public final int uploadConnectTimeoutMs;
   public final int uploadReadTimeoutMs;
+  /** Unlike {@link #dataPlanes}, these do not depend on the JVM, so they can enter the hash. */
+  private final List<DataPlane> allowedPlanes;
   private final Configuration conf;
 
   /**
@@ -89,7 +91,8 @@ public final class Settings {
     emptySuccessMarker = Values.flag(conf, ConfKeys.EMPTY_SUCCESS_MARKER, true);
     checksStore = Values.flag(conf, ConfKeys.CHECK_STORE, true);
     appliesProtection = Values.flag(conf, ConfKeys.APPLY_PROTECTION, true);
-    dataPlanes = dataPlanes(conf);
+    allowedPlanes = dataPlanes(conf);
+    dataPlanes = OldJava.usable(allowedPlanes);
     uploadParallelism =
         Values.count(conf, ConfKeys.UPLOAD_PARALLELISM, ConfKeys.UPLOAD_PARALLELISM_DEFAULT);
     isUploadParallelismSet = !conf.getTrimmed(ConfKeys.UPLOAD_PARALLELISM, "").isEmpty();
@@ -180,7 +183,7 @@ public final class Settings {
         Boolean.toString(isUploadParallelismSet),
         Integer.toString(smallFileParallelism), uploadMemoryBytes.toString(), uploadLocalDirs,
         Long.toString(uploadRetryTimeoutMs), Integer.toString(uploadConnectTimeoutMs),
-        Integer.toString(uploadReadTimeoutMs), dataPlanes.toString(),
+        Integer.toString(uploadReadTimeoutMs), allowedPlanes.toString(),
         new TreeMap<>(conf.getValByRegex("^fs\\..*\\.proxy\\.")).toString()));
   }
 
