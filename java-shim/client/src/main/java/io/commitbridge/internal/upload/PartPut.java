@@ -129,6 +129,14 @@ final class PartPut {
    */
   Answer send(SignedPart part, PartBuffer buffer, long timeoutMs, boolean asksFirst,
       ConnectorProxy proxy) throws IOException {
+    Answer answer = sendOnce(part, buffer, timeoutMs, asksFirst, proxy);
+    // Some proxies refuse the question itself.
+    return asksFirst && answer.status == HttpStatus.SC_EXPECTATION_FAILED
+        ? sendOnce(part, buffer, timeoutMs, false, proxy) : answer;
+  }
+
+  private Answer sendOnce(SignedPart part, PartBuffer buffer, long timeoutMs, boolean asksFirst,
+      ConnectorProxy proxy) throws IOException {
     HttpPut request = requestFor(part);
     HttpClientContext context = contextFor(proxy);
     context.setRequestConfig(RequestConfig.custom().setExpectContinueEnabled(asksFirst)

@@ -33,13 +33,13 @@ final class PartRoutes {
   }
 
   /** Tries the route that last worked, and then the other one if the first seems blocked. */
-  PartPut.Answer send(Put put) throws IOException {
+  PartPut.Answer send(String url, Put put) throws IOException {
     ConnectorProxy usual = PROXIED.isEmpty() ? null : PROXIED.get(key());
     PartPut.Answer first = put.through(usual);
     if (!first.mayBeBlocked() && !(usual != null && first.isStalled())) {
       return first;
     }
-    ConnectorProxy proxy = usual == null ? configuredProxy() : usual;
+    ConnectorProxy proxy = usual == null ? configuredProxy(url) : usual;
     if (proxy == null) {
       return first;
     }
@@ -59,9 +59,11 @@ final class PartRoutes {
     return second;
   }
 
-  private ConnectorProxy configuredProxy() {
+  private ConnectorProxy configuredProxy(String url) {
     try {
-      return ConnectorProxy.of(new Path(uri), settings.conf());
+      ConnectorProxy proxy = ConnectorProxy.of(new Path(uri), settings.conf());
+      return proxy == null && uri.startsWith("s3")
+          ? ConnectorProxy.ofEnvironment(url, System.getenv()) : proxy;
     } catch (IOException e) {
       // An executor may have no access to the keystore, and the next direct try may succeed.
       LOG.warn("Could not read the connector's proxy settings for {}: {}", uri, e.toString());

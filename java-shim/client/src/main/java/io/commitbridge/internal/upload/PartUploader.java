@@ -131,7 +131,7 @@ final class PartUploader {
     private PartPut.Answer send(SignedPart part, boolean asksFirst) throws IOException {
       long startMs = Retry.nowMs();
       PartPut.Answer answer = new PartRoutes(settings, session.uri())
-          .send(proxy -> put.send(part, buffer, timeoutMs, asksFirst, proxy));
+          .send(part.getUrl(), proxy -> put.send(part, buffer, timeoutMs, asksFirst, proxy));
       long quickMs = settings.uploadReadTimeoutMs / 2;
       window.note(answer, quickMs == 0 || Retry.nowMs() - startMs < quickMs);
       return answer;

@@ -64,6 +64,8 @@ final class StoreClients {
         })
         .evictIdleConnections(MAX_IDLE).disableAutomaticRetries().disableRedirectHandling()
         .disableContentCompression().disableAuthCaching().disableCookieManagement()
+        // Otherwise a connection with a client certificate would belong to its first request.
+        .disableConnectionState()
         // The default registry would load the list of public suffixes, which the jar leaves out.
         .setDefaultCookieSpecRegistry(name -> null).build();
   }
