@@ -28,13 +28,15 @@ public final class AccessWarnings {
 
   private AccessWarnings() {}
 
-  /** Logs each warning once in the life of a JVM. */
+  /** Logs each warning once per JVM. Throws if the plugin's daemon cannot write as EMRFS does. */
   public static void warn(Path destination, Configuration conf) throws IOException {
-    of(destination, conf, System.getenv()).stream().filter(WARNED::add).forEach(LOG::warn);
+    if (conf.getBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, false)) {
+      new Emrfs(destination, conf).refuseOwnIdentity();
+    }
+    of(destination, conf).stream().filter(WARNED::add).forEach(LOG::warn);
   }
 
-  static List<String> of(Path destination, Configuration conf, Map<String, String> environment)
-      throws IOException {
+  static List<String> of(Path destination, Configuration conf) throws IOException {
     String scheme = destination.toUri().getScheme();
     String bucket = destination.toUri().getAuthority();
     List<String> warnings = new ArrayList<>();
@@ -47,47 +49,28 @@ public final class AccessWarnings {
       warnings.add("Commitbridge does not know " + key + ", so it has no effect on the files in "
           + bucket + ". Check its spelling");
     }
-    if (scheme.startsWith("s3") && conf.getBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, false)) {
-      S3aBucket settings = new S3aBucket(bucket, conf);
-      String name = ignoredCredentials(settings, environment);
-      if (name != null && hasKeys(settings)) {
-        warnings.add("The application's daemon may write to " + bucket + " as another identity"
-            + " than S3A, because it uses " + settings.key("access.key") + " instead of "
-            + settings.key(name) + ". Remove the access key, or set stores.NAME.credentials in a"
-            + " file, and name that file in " + ConfKeys.DAEMON_CONFIG);
-      }
-    }
     return warnings;
   }
 
-  /**
-   * Whether the plugin must get its daemon's credentials from S3A's providers. Configured keys take
-   * precedence, because programs use them to give the daemon its own identity.
-   */
+  /** Whether S3A looks elsewhere for credentials than the plugin's daemon would by itself. */
   public static boolean needsProviders(S3aBucket settings, Map<String, String> environment)
       throws IOException {
-    return !hasKeys(settings) && ignoredCredentials(settings, environment) != null;
-  }
-
-  /** Returns the setting that makes S3A look elsewhere than the plugin's daemon does, or null. */
-  private static String ignoredCredentials(S3aBucket settings, Map<String, String> environment)
-      throws IOException {
     if (TokenEncryption.isPossible(settings)) {
-      return TokenEncryption.BINDING;
+      return true;
     }
-    String name = settings.providersName();
     boolean isExported = !environment.getOrDefault("AWS_ACCESS_KEY_ID", "").isEmpty();
     String ofDaemon = hasKeys(settings) ? OF_KEYS : isExported ? OF_ENVIRONMENT : OF_MACHINE;
+    String name = settings.providersName();
     // S3A uses the first provider that has credentials.
     for (String provider : StringUtils.getTrimmedStrings(settings.value(name))) {
       if (provider.matches(ofDaemon)) {
-        return null;
+        return false;
       }
       if (hasKeys(settings) || !provider.matches(OF_KEYS + "|" + OF_ENVIRONMENT)) {
-        return name;
+        return true;
       }
     }
-    return null;
+    return false;
   }
 
   private static boolean hasKeys(S3aBucket settings) throws IOException {

@@ -1,5 +1,7 @@
 package io.commitbridge.internal.engine;
 
+import io.commitbridge.CommitbridgeException;
+import io.commitbridge.ConfKeys;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +18,8 @@ import org.apache.hadoop.util.VersionUtil;
 public final class Emrfs {
   private static final String PREFIX = "fs.s3.";
   private static final String HADOOP_OF_EMR_7_10 = "3.4.1-amzn-2";
+  private static final String[] IDENTITY_KEYS = {"authorization.roleMapping",
+    "credentialsResolverClass", "customAWSCredentialsProvider", "awsAccessKeyId"};
 
   private final boolean isConnector;
   private final Map<String, String> settings = new HashMap<>();
@@ -51,6 +55,18 @@ public final class Emrfs {
   /** The keys that apply, without their prefix. There are none outside EMR. */
   public Map<String, String> settings() {
     return settings;
+  }
+
+  /** The plugin can pass on only the credentials of S3A's own settings. */
+  void refuseOwnIdentity() throws CommitbridgeException {
+    for (String name : IDENTITY_KEYS) {
+      if (!value(name).isEmpty()) {
+        throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The write to "
+            + bucket + " did not start, because the application's daemon cannot follow " + PREFIX
+            + name + ", and would write as another identity than Spark. Set"
+            + " stores.NAME.credentials in a file, and name it in " + ConfKeys.DAEMON_CONFIG);
+      }
+    }
   }
 
   /** Returns the bucket's settings, in which S3A's keys stand for those of EMRFS. */

@@ -2,6 +2,7 @@ package io.commitbridge.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.commitbridge.ConfKeys;
@@ -11,6 +12,8 @@ import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessWarningsTest {
   private static final String PROVIDER = "fs.s3a.bucket.b.aws.credentials.provider";
@@ -20,7 +23,7 @@ class AccessWarningsTest {
   private final Map<String, String> environment = new HashMap<>();
 
   private String warnings(String bucket) throws IOException {
-    return String.join("\n", AccessWarnings.of(new Path(bucket + "/t"), conf, environment));
+    return String.join("\n", AccessWarnings.of(new Path(bucket + "/t"), conf));
   }
 
   private boolean needsProviders() throws IOException {
@@ -34,25 +37,33 @@ class AccessWarningsTest {
     environment.put("AWS_ACCESS_KEY_ID", "exported");
     assertFalse(needsProviders());
     conf.set("fs.s3a.access.key", "configured");
-    assertEquals("", warnings("s3a://b"));
-  }
-
-  @Test
-  void namesCustomProviderThatThePluginCannotFollow() throws IOException {
-    conf.set(PROVIDER, S3A + "SimpleAWSCredentialsProvider, com.example.Vault");
-    assertEquals("", warnings("s3a://b"));
-    conf.setBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, true);
-    assertTrue(needsProviders());
-    assertEquals("", warnings("s3a://b"));
-    conf.set("fs.s3a.access.key", "configured");
-    assertEquals("", warnings("s3a://b"));
-    conf.set(PROVIDER, "com.example.Vault");
-    assertTrue(warnings("s3a://b").contains("uses fs.s3a.access.key instead of " + PROVIDER));
     assertFalse(needsProviders());
   }
 
   @Test
-  void namesOtherSettingsThatChangeTheIdentity() throws IOException {
+  void followsCustomProviderUnlessTheKeysComeFirst() throws IOException {
+    conf.set(PROVIDER, S3A + "SimpleAWSCredentialsProvider, com.example.Vault");
+    assertTrue(needsProviders());
+    conf.set("fs.s3a.access.key", "configured");
+    assertFalse(needsProviders());
+    conf.set(PROVIDER, "com.example.Vault");
+    assertTrue(needsProviders());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fs.s3.authorization.roleMapping", "fs.s3.credentialsResolverClass"})
+  void refusesThePluginsDaemonIfEmrfsHasItsOwnIdentity(String key) throws IOException {
+    Path table = new Path("s3://b/t");
+    conf.set("fs.s3.impl", "com.amazon.ws.emr.hadoop.fs.EmrFileSystem");
+    conf.set(key, "set");
+    AccessWarnings.warn(table, conf);
+    conf.setBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, true);
+    IOException refusal = assertThrows(IOException.class, () -> AccessWarnings.warn(table, conf));
+    assertTrue(refusal.getMessage().contains(key));
+  }
+
+  @Test
+  void followsOtherSettingsThatChangeTheIdentity() throws IOException {
     conf.setBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, true);
     conf.set(PROVIDER, S3A + "auth.IAMInstanceCredentialsProvider");
     assertFalse(needsProviders());
@@ -64,9 +75,10 @@ class AccessWarningsTest {
     conf.set("fs.s3a.assumed.role.credentials.provider", "com.example.Vault");
     assertTrue(needsProviders());
     conf.set("fs.s3a.access.key", "configured");
-    assertTrue(warnings("s3a://b").contains("fs.s3a.assumed.role.credentials.provider"));
+    assertTrue(needsProviders());
+    conf.unset(PROVIDER);
     conf.set("fs.s3a.delegation.token.binding", "com.example.Binding");
-    assertTrue(warnings("s3a://b").contains("fs.s3a.delegation.token.binding"));
+    assertTrue(needsProviders());
   }
 
   @Test
