@@ -54,9 +54,7 @@ it('the Helm chart installs with a role, an admitted pod and a valid configurati
   expect(await createPod(JSON.parse(await get('deployment/shared', '.spec.template.spec')))).toMatchObject(
     admitted,
   );
-  expect(
-    loadConfig({ file: fileWith(await get('configmap/shared', '.data.config\\.yaml')) }).config,
-  ).toMatchObject({
+  expect(await configOf('shared')).toMatchObject({
     roots: config.roots,
     auth: { tokensFile: '/etc/commitbridge/tokens/tokens' },
   });
@@ -67,7 +65,7 @@ const roots = [{ uri: 's3://lake/', store: 'main' }];
 const valuesOf = (values: object) => ['--values', fileWith(JSON.stringify({ config: { roots }, ...values }))];
 const specOf = async (object: string): Promise<unknown> => JSON.parse(await get(object, '.spec'));
 const configOf = async (name: string) =>
-  loadConfig({ file: fileWith(await get(`configmap/${name}`, '.data.config\\.yaml')) }).config;
+  loadConfig({ file: fileWith(atob(await get(`secret/${name}-config`, '.data.config\\.yaml'))) }).config;
 
 it('the Helm chart applies the values that `helm create` generates', async () => {
   const scaffold = join(disk.directoryWith({}), 'scaffold');
@@ -225,7 +223,7 @@ it('values may be null, and the name of a secret may be a number', async () => {
     tokensSecret: 2,
   };
   await succeed('helm', 'install', 'blank', chart, ...valuesOf(values));
-  expect(await get('deployment/blank', '.spec..secretName')).toBe('1 2');
+  expect(await get('deployment/blank', '.spec..secretName')).toBe('blank-config 1 2');
 });
 
 it('replicaCount: null leaves the count to an external autoscaler', async () => {

@@ -1,4 +1,4 @@
-# The daemon's configuration (docs/reference/configuration.md). It is stored in a ConfigMap, so keep credentials out of it.
+# The daemon's configuration (docs/reference/configuration.md). It is stored in the secret RELEASE-config.
 # The chart sets the paths of the secrets below.
 config:
   # For IPv6, set `listen: ['[::]:7420']`. The admin port then listens on IPv6 too.

@@ -4,6 +4,11 @@
 {{ .Values.fullnameOverride | default .Release.Name | quote }}
 {{- end }}
 
+{{/* The configuration may hold credentials. The suffix keeps it apart from a secret that the operator has named after the release. */}}
+{{- define "commitbridge.configSecret" -}}
+{{ printf "%s-config" (include "commitbridge.fullname" . | trimAll `"`) | quote }}
+{{- end }}
+
 {{- define "commitbridge.labels" -}}
 {{ dict "app.kubernetes.io/name" (.Values.nameOverride | default "commitbridge") "app.kubernetes.io/instance" .Release.Name | toJson }}
 {{- end }}

@@ -63,7 +63,7 @@ spec:
             - { name: tokens, mountPath: /etc/commitbridge/tokens, readOnly: true }
             {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - { name: config, configMap: { name: {{ include "commitbridge.fullname" . }} } }
+        - { name: config, secret: { secretName: {{ include "commitbridge.configSecret" . }} } }
         - { name: tls, secret: { secretName: {{ quote .Values.tlsSecret }} } }
         - { name: tokens, secret: { secretName: {{ quote .Values.tokensSecret }} } }
         {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}

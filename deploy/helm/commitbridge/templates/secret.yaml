@@ -2,10 +2,9 @@
 {{- fail "config.roots is empty: list the buckets or prefixes that jobs may write to" }}
 {{- end }}
 apiVersion: v1
-kind: ConfigMap
+kind: Secret
 metadata:
-  name: {{ include "commitbridge.fullname" . }}
+  name: {{ include "commitbridge.configSecret" . }}
   labels: {{ include "commitbridge.labels" . }}
 data:
-  config.yaml: |
-    {{- include "commitbridge.config" . | nindent 4 }}
+  config.yaml: {{ include "commitbridge.config" . | b64enc | quote }}
