@@ -19,8 +19,9 @@ export function loadCommandConfig(parsed: ParsedCommand, { io: { env } }: Comman
   const { configFile: file, configFlags: flags, root } = parsed;
   const endpoint = parsed.values['endpoint-url']?.toString();
   const staging = parsed.values['staging']?.toString();
-  const derive: ConfigSources['derive'] = (hasStores) => {
-    if (root !== undefined) return deriveKeys(root.location, env, { ...root, endpoint, staging });
+  const derive: ConfigSources['derive'] = (hasStores, credentials) => {
+    if (root !== undefined)
+      return deriveKeys(root.location, env, { ...root, endpoint, staging, credentials });
     if (file === undefined && !hasStores) throw new ConfigError([nothingConfigured]);
     return undefined;
   };

@@ -3,6 +3,7 @@ import { basename, resolve as absolute } from 'node:path';
 import { textOf } from '../core/text/text-file.js';
 import { type Config, ConfigError } from './config.js';
 import { refuseContradictions } from './contradictions.js';
+import type { StoreKeys } from './destination/cloud-stores.js';
 import type { DerivedKeys } from './destination/derive.js';
 import { type Effective, resolve } from './resolve.js';
 import { ranks, Settings } from './settings.js';
@@ -15,7 +16,7 @@ export interface ConfigSources {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly flags?: readonly ConfigFlag[];
   /** Called if no source has `roots`. Every other source overrides the keys that it returns. */
-  readonly derive?: (hasStores: boolean) => DerivedKeys | undefined;
+  readonly derive?: (hasStores: boolean, credentials: StoreKeys) => DerivedKeys | undefined;
 }
 
 export interface ConfigFlag {
@@ -48,7 +49,9 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   }
   putEnv(settings, sources.env ?? {}, problems);
   const derived =
-    settings.has('roots') || problems.length > 0 ? undefined : sources.derive?.(settings.has('stores'));
+    settings.has('roots') || problems.length > 0
+      ? undefined
+      : sources.derive?.(settings.has('stores'), settings.section('stores.main.credentials'));
   settings.put([], derived, ranks.derived, () => 'derived from the destination');
   const misplaced = settings.misplacedSecrets();
   if (misplaced.length > 0) throw new ConfigError([...problems, ...misplaced]);

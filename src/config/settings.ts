@@ -63,6 +63,12 @@ export class Settings {
     return [...this.#settings.values()].some(({ path }) => path[0] === name);
   }
 
+  /** The raw values directly below a dotted key. */
+  section(key: string): Record<string, unknown> {
+    const below = [...this.#settings.values()].filter(({ path }) => dotted(path.slice(0, -1)) === key);
+    return Object.fromEntries(below.map(({ path, raw }) => [String(path.at(-1)), raw]));
+  }
+
   storeNames(): string[] {
     const paths = [...this.#settings.values()].map(({ path }) => path);
     return paths.flatMap(([key, name]) => (key === 'stores' && name !== undefined ? [String(name)] : []));

@@ -16,7 +16,7 @@ export const weaknesses = {
     effect:
       'Requests do not expire. A daemon that stalls just before a DELETE or PUT sends it when it resumes, however late. ' +
       "Only the request's condition, if it has one, then protects a later job's file of the same name. " +
-      'This is the default for `gs://` without a configuration file, because Application Default Credentials often cannot sign.',
+      'This is the default for `gs://` without a configuration file, unless the credentials are a service account key or an HMAC key.',
   },
   noExpiry: {
     cause: 'expired URLs are accepted',

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { ossHostOf } from '../../core/bucket-name.js';
 import { ConfigError } from '../config.js';
@@ -15,17 +16,29 @@ export function cloudStoreOf(
   env: Environment,
   endpoint: string | undefined,
   ossHost = '',
+  credentials: StoreKeys = {},
 ): StoreKeys {
   switch (scheme) {
     case 's3':
       return { type: 's3', endpoint: endpoint ?? awsEndpointOf(env) };
     case 'gs':
-      // The credentials of a user cannot sign URLs, and those of a machine often may not.
-      return { type: 'gcs', endpoint, capabilities: { presign: false } };
+      return { type: 'gcs', endpoint, capabilities: { presign: hasSigningKey(credentials, env) } };
     case 'oss':
       return ossStoreOf(endpoint ?? ossEndpointOf(env, ossHost));
     default:
       return azureStoreOf(env, endpoint);
+  }
+}
+
+/** The credentials of a user cannot sign URLs, and those of a machine often may not. */
+function hasSigningKey({ accessKeyId, file }: StoreKeys, env: Environment): boolean {
+  if (accessKeyId !== undefined) return true;
+  const path = typeof file === 'string' ? file : firstOf(env, 'GOOGLE_APPLICATION_CREDENTIALS');
+  try {
+    return path !== undefined && /"type"\s*:\s*"service_account"/.test(readFileSync(path, 'utf8'));
+  } catch {
+    // The adapter reports a file that cannot be read.
+    return false;
   }
 }
 

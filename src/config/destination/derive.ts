@@ -21,6 +21,8 @@ interface DerivedRoot {
 
 export interface DeriveOptions {
   readonly endpoint?: string | undefined;
+  /** The keys of `stores.main.credentials` that the user has set. */
+  readonly credentials?: StoreKeys | undefined;
   /** The staging root that the user chose, written like a destination. */
   readonly staging?: string | undefined;
   /** A job is about to write a table at the location. */
@@ -51,7 +53,7 @@ export function deriveKeys(
   if (location.scheme !== 'file') {
     const uri = formatDestination(isExact ? location : { ...location, key: '' });
     return {
-      stores: { main: cloudStoreOf(location.scheme, env, endpoint, location.ossHost) },
+      stores: { main: cloudStoreOf(location.scheme, env, endpoint, location.ossHost, options.credentials) },
       roots: [
         {
           uri,

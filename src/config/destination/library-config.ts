@@ -26,7 +26,14 @@ export function libraryConfig(
   // These variables configure daemons and commands. A program's jobs must not depend on them.
   const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith(envPrefix)));
   const endpoint = typeof store['endpoint'] === 'string' ? store['endpoint'] : undefined;
-  const derived = deriveKeys(destination, env, { endpoint, staging, isWritten: !isReader, isReader });
+  const credentials = (store['credentials'] ?? {}) as StoreKeys;
+  const derived = deriveKeys(destination, env, {
+    endpoint,
+    credentials,
+    staging,
+    isWritten: !isReader,
+    isReader,
+  });
   const value = JSON.stringify({ ...store, endpoint: undefined });
   const flags = [{ path: 'stores.main', value, origin: 'option store' }];
   return {

@@ -1,9 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { deriveKeys } from '../../../src/config/destination/derive.js';
 import { parseDestination, spellDestination } from '../../../src/config/destination/destination.js';
+import { libraryConfig } from '../../../src/config/destination/library-config.js';
 import { loadConfig } from '../../../src/config/load.js';
 import { formatUri } from '../../../src/core/uri.js';
+import { runInProcess } from '../../support/daemon/command.js';
 
 type Variables = Record<string, string>;
 
@@ -116,4 +120,24 @@ describe('the configuration that is derived from a destination', () => {
   it.each(['./hdfs:/t', 'run-12:30/t'])('the destination %j is a local directory', (destination) => {
     expect(parseDestination(destination, {}).scheme).toBe('file');
   });
+});
+
+it.each([
+  ['service_account', true],
+  ['authorized_user', false],
+])('gs:// with Google credentials of the type %s signs requests: %s', async (type, presign) => {
+  const directory = mkdtempSync(join(tmpdir(), 'commitbridge-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'key.json');
+  writeFileSync(file, JSON.stringify({ type }, null, 2));
+  for (const variable of ['GOOGLE_APPLICATION_CREDENTIALS', 'COMMITBRIDGE_STORES_MAIN_CREDENTIALS_FILE']) {
+    const { stdout } = await runInProcess(['serve', 'gs://b', '--print-config'], { [variable]: file });
+    expect(stdout).toContain(`stores.main.capabilities.presign: ${presign}`);
+  }
+  const { config } = libraryConfig(
+    parseDestination('gs://b/t', {}),
+    { store: { credentials: { file } } },
+    {},
+  );
+  expect(config.stores.get('main')?.capabilities.presign).toBe(presign);
 });
