@@ -2,8 +2,12 @@ package commitbridge
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,6 +36,34 @@ type signer struct {
 
 func (s signer) SignParts(context.Context, *v1.SignPartsRequest, ...grpc.CallOption) (*v1.SignPartsResponse, error) {
 	return &v1.SignPartsResponse{SignedParts: []*v1.SignedPart{{PartNumber: 1, Url: s.url}}}, nil
+}
+
+func TestTheClientFollowsTheContractForAPart(t *testing.T) {
+	after = func(time.Duration) <-chan time.Time { return time.After(0) }
+	t.Cleanup(func() { after = time.After })
+	for line := range strings.Lines(string(must(os.ReadFile("../../test/clients/retry/parts.txt")))) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		var status, times int64
+		var code, result string
+		must(fmt.Sscan(line, &status, &code, &times, &result))
+		var tries atomic.Int64
+		server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+			response.Header().Set("ETag", "stored")
+			if tries.Add(1) <= times {
+				http.Error(response, "<Error><Code>"+code+"</Code></Error>", int(status))
+			}
+		}))
+		u := &upload{
+			client: &attemptClient{uploads: signer{url: server.URL}}, pending: &v1.PendingFile{ParallelParts: true},
+			ctx: t.Context(), turn: semaphore.NewWeighted(1), signed: map[int32]*v1.SignedPart{},
+		}
+		if _, err := u.store(1, nil); (err == nil) != (result == "stored") || tries.Load() < times {
+			t.Errorf("the error is %v after %d tries in the case %s", err, tries.Load(), line)
+		}
+		server.Close()
+	}
 }
 
 func TestTheSignaturesOfARejectedPartSpanMoreThanASecond(t *testing.T) {

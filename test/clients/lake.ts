@@ -81,6 +81,14 @@ const answers: Record<string, (key: string, query: URLSearchParams) => Promise<s
         return { do: 'respond', status: Number(query.get('status')), body: errorBody(code, 'by a test') };
       });
     },
+    /** Rejects an object's parts `times` times with `status` and `code`. */
+    fail: async (key, query) => {
+      let left = Number(query.get('times'));
+      const body = errorBody(query.get('code') ?? '', 'by a test');
+      observer.on({ kind: 'part', key }, () =>
+        left-- > 0 ? { do: 'respond', status: Number(query.get('status')), body } : undefined,
+      );
+    },
     /** Rejects the first `parts` parts of an object together, `times` times each. */
     throttle: async (key, query) => {
       for (let round = 0; round < Number(query.get('times')); round++)

@@ -105,6 +105,19 @@ async fn parts_that_the_store_refuses_at_first() {
 }
 
 #[tokio::test]
+async fn the_client_follows_the_contract_for_a_part() {
+    let cases = std::fs::read_to_string("../../test/clients/retry/parts.txt").unwrap();
+    for line in cases.lines().filter(|line| !line.starts_with('#')) {
+        let [status, code, times, result] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
+        let folder = line.replace(' ', "-");
+        ask(&format!("fail/{folder}/file?status={status}&code={code}&times={times}"));
+        let job = begin(&folder).await;
+        let is_written = write(&job, "file", &rows(0), FileOptions::default()).await.is_ok();
+        assert_eq!(is_written && job.commit().await.is_ok(), result == "stored", "{line}");
+    }
+}
+
+#[tokio::test]
 async fn sixteen_parts_of_a_large_file_are_in_flight() {
     ask("watch/in-flight/file?parts=16");
     assert_eq!(peak_of_upload("in-flight", 145 << 20).await, "parts: 16, MiB: 128");

@@ -14,7 +14,13 @@ export function chooseDaemon(
   destination: string,
   env: Environment,
 ): Daemon | undefined {
-  if (typeof given === 'object') return given;
+  if (given !== undefined && typeof given !== 'string') {
+    if (typeof (given as Partial<Daemon> | null)?.endpoints === 'string') return given;
+    throw failure(
+      'INVALID_FIELD',
+      'the option daemon must be a string of addresses that are separated by commas, or an object with such a string as its endpoints',
+    );
+  }
   const endpoints = given ?? (isPlainPath(destination) ? '' : (env['COMMITBRIDGE_ENDPOINTS']?.trim() ?? ''));
   if (given === undefined && endpoints === '') return undefined;
   return {

@@ -18,14 +18,14 @@ import { uploadService, wireTask } from './wire.js';
 
 const messageBytes = 256 * 1024;
 /** A 403 may mean that the signature has expired. After this many tries it means that access is denied. */
-const triesOfSignatures = 3;
+const triesOfSignatures = 6;
 
 /** An upload that a daemon has opened. Its parts go to signed URLs, or through the daemon. */
 export class DaemonUpload implements Upload {
   readonly partBytes: number;
   readonly isThroughDaemon: boolean;
   readonly takesLazyParts: boolean;
-  readonly #tries = new Map<number, number>();
+  readonly #refusals = new Map<number, number>();
   /** OpenFile signs the first part, which saves a call for most files. */
   #first: SignedPart__Output | undefined;
 
@@ -76,11 +76,14 @@ export class DaemonUpload implements Upload {
 
   async sendPart(partNumber: number, body: PartBody, signal: AbortSignal): Promise<string> {
     if (this.isThroughDaemon) return this.#sendThroughDaemon(partNumber, inMemory(body), signal);
-    const tries = (this.#tries.get(partNumber) ?? 0) + 1;
-    this.#tries.set(partNumber, tries);
+    const maySignAgain = (): boolean => {
+      const refusals = (this.#refusals.get(partNumber) ?? 0) + 1;
+      this.#refusals.set(partNumber, refusals);
+      return refusals < triesOfSignatures;
+    };
     const what = `part ${partNumber} of ${this.file.uri}`;
     const signed = await this.#sign(partNumber, body);
-    return putPart(this.http, what, signed, body, { signal, mayBeExpired: tries < triesOfSignatures });
+    return putPart(this.http, what, signed, body, { signal, maySignAgain });
   }
 
   /** Each try gets a new signature. */

@@ -6,15 +6,8 @@ import type { SignedPart__Output } from '../../rpc/generated/commitbridge/v1/Sig
 import { failure, messageOf } from '../errors.js';
 
 /** Another try can succeed after these errors of S3, although their status is 400. */
-const transientCodes = [
-  'BadDigest',
-  'InvalidDigest',
-  'XAmzContentChecksumMismatch',
-  'RequestTimeout',
-  'ExpiredToken',
-  'InvalidToken',
-  'TokenRefreshRequired',
-];
+const transientCodes = ['BadDigest', 'InvalidDigest', 'XAmzContentChecksumMismatch', 'RequestTimeout'];
+const expiredCodes = ['ExpiredToken', 'InvalidToken', 'TokenRefreshRequired'];
 
 /** All jobs of the process share its link. */
 const stalls = new StallWatch(new SystemClock(), 120_000);
@@ -23,14 +16,14 @@ const stalls = new StallWatch(new SystemClock(), 120_000);
  * Sends a part to its signed URL once, and returns its ETag. Errors never contain the URL, whose query grants
  * write access.
  *
- * @param mayBeExpired whether a 403 counts as transient, so that the part is signed and sent again.
+ * @param maySignAgain is asked after each refused signature. If it agrees, the failure counts as transient.
  */
 export async function putPart(
   http: LeanTransport,
   what: string,
   { url, headers }: SignedPart__Output,
   body: PartBody,
-  { signal, mayBeExpired }: { readonly signal: AbortSignal; readonly mayBeExpired: boolean },
+  { signal, maySignAgain }: { readonly signal: AbortSignal; readonly maySignAgain: () => boolean },
 ): Promise<string> {
   // The URL class would normalize the path, which the signature covers.
   const [, origin = '', path = ''] = /^(https?:\/\/[^/]+)(.*)$/s.exec(url) ?? [];
@@ -50,7 +43,7 @@ export async function putPart(
     status === 408 ||
     status === 429 ||
     transientCodes.includes(code) ||
-    (status === 403 && mayBeExpired);
+    ((status === 403 || expiredCodes.includes(code)) && maySignAgain());
   throw failure(
     isTransient ? 'STORE_UNAVAILABLE' : 'UPLOAD_FAILED',
     `${what} was not stored: ${origin} responded with ${status} ${code || 'and no ETag'}`,

@@ -11,6 +11,7 @@ from typing import get_args
 import pytest
 from conftest import Lake
 from faults import FaultyDaemon, Moment
+from servers import REPOSITORY
 
 import commitbridge
 
@@ -75,6 +76,24 @@ def test_a_part_is_retried_if_the_store_rejects_it_once(
             file.write(LARGE)
     assert set(tries.values()) == {2}
     assert lake.read(destination) == {"file": LARGE}
+
+
+PART_CASES = (REPOSITORY / "test/clients/retry/parts.txt").read_text().splitlines()
+
+
+@pytest.mark.parametrize("case", [line for line in PART_CASES if not line.startswith("#")])
+def test_the_client_follows_the_contract_for_a_part(
+    lake: Lake, destination: str, case: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("commitbridge._base.backoff.Backoff.wait", lambda *_, **__: True)
+    status, code, times, result = case.split()
+    answers = [(int(status), code)] * int(times)
+    lake.faults.answer = lambda _, path: (
+        answers.pop() if answers and re.search(r"/file\?.*partNumber=", path) else None
+    )
+    with suppress(commitbridge.UploadError), commitbridge.job(destination) as job:
+        job.filesystem.pipe("file", LARGE[:20_000])
+    assert ("failed" if job.published is None else "stored", answers) == (result, [])
 
 
 def refuse_second_parts(method: str, path: str) -> tuple[int, str] | None:

@@ -19,7 +19,7 @@ from commitbridge.v1.common_pb2 import PartChecksum, PendingFile, SignedPart, Up
 PATIENCE_SECONDS = 120.0
 """How long a part is retried after its first failure."""
 _SIGNED_AT_ONCE = 8
-_MAX_SIGNATURE_RETRIES = 3
+_MAX_SIGNATURE_RETRIES = 5
 _EXPIRY_MARGIN_SECONDS = 10.0
 _LARGEST_DIVIDED_BYTES = 1024 * 1024 * 1024
 """Larger planned parts (after 500 GiB) are not divided, to stay within S3's 10,000 parts."""

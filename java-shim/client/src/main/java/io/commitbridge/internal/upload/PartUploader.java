@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Sends a part from its buffer until the store has it, or until that makes no sense any more. */
 final class PartUploader {
   private static final Logger LOG = LoggerFactory.getLogger(PartUploader.class);
-  private static final int MAX_REFUSED = 3;
+  private static final int MAX_REFUSED = 5;
   private static final long MAX_TIMEOUT_FACTOR = 4;
 
   private final Settings settings;

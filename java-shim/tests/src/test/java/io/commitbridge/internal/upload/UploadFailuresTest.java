@@ -82,7 +82,7 @@ class UploadFailuresTest extends UploadFixture {
         e.getMessage());
     assertTrue(e.getMessage().contains("403"), e.getMessage());
     assertFalse(e.getMessage().contains("secret"), e.getMessage());
-    assertEquals(4, store.puts.size());
+    assertEquals(6, store.puts.size());
   }
 
   @Test
