@@ -1,5 +1,6 @@
 import { CommitterError } from '../../core/errors.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
+import { successMarkerName } from '../../core/records/success-marker.js';
 import { isOwnState } from '../../core/destination/work-in-progress.js';
 import { prefixOf } from '../../core/uri.js';
 import type { ListedObject } from '../../ports/object-store.js';
@@ -52,6 +53,8 @@ export async function listFiles(
     ...page.prefixes.map((key) => ({ key, etag: '', sizeBytes: 0, lastModifiedMs: 0 })),
   ];
   const destination = prefixOf(job.destination);
+  // The commit replaces the marker, so a program that reads or copies every listed file must not get it.
+  const oldMarker = job.record.options.successMarker && path === '' ? successMarkerName : undefined;
   const files = entries
     // A destination may contain a staging root, or the root of another principal.
     .filter(({ key }) => key !== destination && ctx.roots.mayUse({ ...uri, key }, principal))
@@ -62,6 +65,6 @@ export async function listFiles(
       lastModifiedMs,
       foreign: key === uri.key && file?.metadata[commitbridgeIdName] === undefined,
     }))
-    .filter((entry) => !isOwnState(entry.path));
+    .filter((entry) => !isOwnState(entry.path) && entry.path !== oldMarker);
   return { files, nextPageToken: page.next ?? '' };
 }

@@ -49,6 +49,9 @@ describe('the marker of a complete table', () => {
     const job = new TestJob((await startMemoryDaemon({ memory })).client, memory, table);
     await job.setup(options, more);
     await job.runTask(0, { 'day=1/a': 'a' });
+    expect((await job.client.listFiles({ job: job.ref })).files).not.toContainEqual(
+      expect.objectContaining({ path: '_SUCCESS' }),
+    );
     await job.abort();
     expect(job.marker()).toBe('old');
   });
