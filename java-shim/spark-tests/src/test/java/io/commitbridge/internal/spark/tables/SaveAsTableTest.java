@@ -172,6 +172,17 @@ public class SaveAsTableTest {
   }
 
   @Test
+  void replaceWhereIsRefusedBeforeAnythingChanges() {
+    writer("select id, id p from range(2)").partitionBy("p").saveAsTable(name);
+    DataFrameWriter<Row> write =
+        writer("select 7L id, 1L p").partitionBy("p").option("replaceWhere", "p = 1");
+    assertFails("ignores replaceWhere", () -> write.saveAsTable(name));
+    assertFails("ignores replaceWhere", () -> write.save(table.expand("$here/db/t")));
+    assertEquals("[[0,0], [1,1]]", rows());
+    assertTrue(hasMarker());
+  }
+
+  @Test
   void aRewriteKeepsTheMarkerIfATaskFails() {
     String path = table.expand("$here/db/t");
     writer("select 1L id").save(path);

@@ -69,9 +69,18 @@ public final class IgnoredOptions {
   /** Checks a write by path. The options of a write to a table are those stored with the table. */
   public static void checkFiles(LogicalPlan plan) throws CommitbridgeException {
     InsertIntoHadoopFsRelationCommand write = (InsertIntoHadoopFsRelationCommand) plan;
-    if (write.catalogTable().isEmpty()) {
-      UnknownKeys.refuseNearMisses(ByName.<Tuple2<String, ?>>list(write.options()).stream()
-          .map(Tuple2::_1).collect(Collectors.toList()));
+    if (write.catalogTable().isDefined()) {
+      return;
+    }
+    List<String> names = ByName.<Tuple2<String, ?>>list(write.options()).stream()
+        .map(Tuple2::_1).collect(Collectors.toList());
+    UnknownKeys.refuseNearMisses(names);
+    if (write.mode() == SaveMode.Overwrite
+        && names.stream().anyMatch("replaceWhere"::equalsIgnoreCase)) {
+      throw new CommitbridgeException(CommitbridgeException.CONFIGURATION, "The overwrite of "
+          + write.outputPath() + " did not start, because Spark ignores replaceWhere for plain"
+          + " files, and would also delete rows outside that condition. Remove the option. To"
+          + " replace only the partitions that get rows, set partitionOverwriteMode to dynamic");
     }
   }
 
