@@ -212,9 +212,12 @@ type GetServerInfoRequest struct {
 	// OPTIONAL. Asks whether files in `destination`, which is then REQUIRED, get
 	// this encryption and ACL from the daemon's own settings. The daemon may write
 	// two test objects to compare the names of a KMS key.
-	Protection    *Protection `protobuf:"bytes,2,opt,name=protection,proto3" json:"protection,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Protection *Protection `protobuf:"bytes,2,opt,name=protection,proto3" json:"protection,omitempty"`
+	// OPTIONAL. Directories that the client wants to delete while its job for
+	// `destination`, which is then REQUIRED, is running. They need not be in a root.
+	DeletedDirectories []string `protobuf:"bytes,3,rep,name=deleted_directories,json=deletedDirectories,proto3" json:"deleted_directories,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *GetServerInfoRequest) Reset() {
@@ -261,6 +264,13 @@ func (x *GetServerInfoRequest) GetProtection() *Protection {
 	return nil
 }
 
+func (x *GetServerInfoRequest) GetDeletedDirectories() []string {
+	if x != nil {
+		return x.DeletedDirectories
+	}
+	return nil
+}
+
 // The response of GetServerInfo.
 type GetServerInfoResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -280,8 +290,11 @@ type GetServerInfoResponse struct {
 	Capabilities map[string]bool `protobuf:"bytes,6,rep,name=capabilities,proto3" json:"capabilities,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The daemon's own settings give all that the request's `protection` asks for.
 	GivesProtection bool `protobuf:"varint,7,opt,name=gives_protection,json=givesProtection,proto3" json:"gives_protection,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Deleting the request's `deleted_directories` would delete the job's state or
+	// the parts of its uploads.
+	DeletionHarmsJob bool `protobuf:"varint,8,opt,name=deletion_harms_job,json=deletionHarmsJob,proto3" json:"deletion_harms_job,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *GetServerInfoResponse) Reset() {
@@ -359,6 +372,13 @@ func (x *GetServerInfoResponse) GetCapabilities() map[string]bool {
 func (x *GetServerInfoResponse) GetGivesProtection() bool {
 	if x != nil {
 		return x.GivesProtection
+	}
+	return false
+}
+
+func (x *GetServerInfoResponse) GetDeletionHarmsJob() bool {
+	if x != nil {
+		return x.DeletionHarmsJob
 	}
 	return false
 }
@@ -634,12 +654,13 @@ var File_commitbridge_v1_admin_service_proto protoreflect.FileDescriptor
 
 const file_commitbridge_v1_admin_service_proto_rawDesc = "" +
 	"\n" +
-	"#commitbridge/v1/admin_service.proto\x12\x0fcommitbridge.v1\x1a!commitbridge/v1/job_service.proto\"u\n" +
+	"#commitbridge/v1/admin_service.proto\x12\x0fcommitbridge.v1\x1a!commitbridge/v1/job_service.proto\"\xa6\x01\n" +
 	"\x14GetServerInfoRequest\x12 \n" +
 	"\vdestination\x18\x01 \x01(\tR\vdestination\x12;\n" +
 	"\n" +
 	"protection\x18\x02 \x01(\v2\x1b.commitbridge.v1.ProtectionR\n" +
-	"protection\"\xcd\x03\n" +
+	"protection\x12/\n" +
+	"\x13deleted_directories\x18\x03 \x03(\tR\x12deletedDirectories\"\xfb\x03\n" +
 	"\x15GetServerInfoResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x120\n" +
 	"\x14min_protocol_version\x18\x02 \x01(\x05R\x12minProtocolVersion\x120\n" +
@@ -648,7 +669,8 @@ const file_commitbridge_v1_admin_service_proto_rawDesc = "" +
 	"dataPlanes\x12/\n" +
 	"\x06limits\x18\x05 \x01(\v2\x17.commitbridge.v1.LimitsR\x06limits\x12\\\n" +
 	"\fcapabilities\x18\x06 \x03(\v28.commitbridge.v1.GetServerInfoResponse.CapabilitiesEntryR\fcapabilities\x12)\n" +
-	"\x10gives_protection\x18\a \x01(\bR\x0fgivesProtection\x1a?\n" +
+	"\x10gives_protection\x18\a \x01(\bR\x0fgivesProtection\x12,\n" +
+	"\x12deletion_harms_job\x18\b \x01(\bR\x10deletionHarmsJob\x1a?\n" +
 	"\x11CapabilitiesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\bR\x05value:\x028\x01\"\x81\x03\n" +

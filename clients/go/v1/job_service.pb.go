@@ -989,7 +989,7 @@ type SetupJobRequest struct {
 	// 1,024 bytes.
 	Description string `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
 	// OPTIONAL. The protocol version that the client uses. The current version is
-	// 4. A daemon rejects a version above its own, because it would silently drop
+	// 5. A daemon rejects a version above its own, because it would silently drop
 	// the fields that it does not know.
 	ProtocolVersion int32 `protobuf:"varint,5,opt,name=protocol_version,json=protocolVersion,proto3" json:"protocol_version,omitempty"`
 	// OPTIONAL, with TASK_RECORDS_CLIENT. If true, the daemon may write the
@@ -1038,8 +1038,13 @@ type SetupJobRequest struct {
 	// more, because such a destination usually comes from an unset variable for
 	// the table's name.
 	AllowWideOverwrite bool `protobuf:"varint,14,opt,name=allow_wide_overwrite,json=allowWideOverwrite,proto3" json:"allow_wide_overwrite,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// OPTIONAL. The framework's own committer would have deleted the old data by
+	// now, and the commit will name no reads. If the job replaces its whole
+	// destination, SetupJob then removes the old success marker, unless an option
+	// can keep the job from publishing. Otherwise the marker stays until the commit.
+	ReplacesBlindly bool `protobuf:"varint,15,opt,name=replaces_blindly,json=replacesBlindly,proto3" json:"replaces_blindly,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *SetupJobRequest) Reset() {
@@ -1159,6 +1164,13 @@ func (x *SetupJobRequest) GetSkippedTaskPrefix() string {
 func (x *SetupJobRequest) GetAllowWideOverwrite() bool {
 	if x != nil {
 		return x.AllowWideOverwrite
+	}
+	return false
+}
+
+func (x *SetupJobRequest) GetReplacesBlindly() bool {
+	if x != nil {
+		return x.ReplacesBlindly
 	}
 	return false
 }
@@ -2759,6 +2771,99 @@ func (*CommitJobWithReadsRequest_Batch) isCommitJobWithReadsRequest_Message() {}
 
 func (*CommitJobWithReadsRequest_Reads) isCommitJobWithReadsRequest_Message() {}
 
+// One message of CheckCommit.
+type CheckCommitRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// REQUIRED. The message that the commit would send.
+	Commit        *CommitJobWithReadsRequest `protobuf:"bytes,1,opt,name=commit,proto3" json:"commit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckCommitRequest) Reset() {
+	*x = CheckCommitRequest{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckCommitRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckCommitRequest) ProtoMessage() {}
+
+func (x *CheckCommitRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckCommitRequest.ProtoReflect.Descriptor instead.
+func (*CheckCommitRequest) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *CheckCommitRequest) GetCommit() *CommitJobWithReadsRequest {
+	if x != nil {
+		return x.Commit
+	}
+	return nil
+}
+
+// The response of CheckCommit.
+type CheckCommitResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The directories below the destination that would get data files, relative to
+	// the destination and without a slash at either end.
+	Directories   []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckCommitResponse) Reset() {
+	*x = CheckCommitResponse{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckCommitResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckCommitResponse) ProtoMessage() {}
+
+func (x *CheckCommitResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckCommitResponse.ProtoReflect.Descriptor instead.
+func (*CheckCommitResponse) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *CheckCommitResponse) GetDirectories() []string {
+	if x != nil {
+		return x.Directories
+	}
+	return nil
+}
+
 // The first message of CommitJobWithReads.
 type CommitJobWithReadsHeader struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2784,7 +2889,7 @@ type CommitJobWithReadsHeader struct {
 
 func (x *CommitJobWithReadsHeader) Reset() {
 	*x = CommitJobWithReadsHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2796,7 +2901,7 @@ func (x *CommitJobWithReadsHeader) String() string {
 func (*CommitJobWithReadsHeader) ProtoMessage() {}
 
 func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2809,7 +2914,7 @@ func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *CommitJobWithReadsHeader) GetCommit() *CommitJobHeader {
@@ -2855,7 +2960,7 @@ type ReadDirectories struct {
 
 func (x *ReadDirectories) Reset() {
 	*x = ReadDirectories{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2867,7 +2972,7 @@ func (x *ReadDirectories) String() string {
 func (*ReadDirectories) ProtoMessage() {}
 
 func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2880,7 +2985,7 @@ func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectories.ProtoReflect.Descriptor instead.
 func (*ReadDirectories) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ReadDirectories) GetDirectories() []*ReadDirectory {
@@ -2917,7 +3022,7 @@ type ReadDirectory struct {
 
 func (x *ReadDirectory) Reset() {
 	*x = ReadDirectory{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2929,7 +3034,7 @@ func (x *ReadDirectory) String() string {
 func (*ReadDirectory) ProtoMessage() {}
 
 func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2942,7 +3047,7 @@ func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectory.ProtoReflect.Descriptor instead.
 func (*ReadDirectory) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ReadDirectory) GetBase() string {
@@ -2990,7 +3095,7 @@ type ReadFile struct {
 
 func (x *ReadFile) Reset() {
 	*x = ReadFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3002,7 +3107,7 @@ func (x *ReadFile) String() string {
 func (*ReadFile) ProtoMessage() {}
 
 func (x *ReadFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3015,7 +3120,7 @@ func (x *ReadFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadFile.ProtoReflect.Descriptor instead.
 func (*ReadFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ReadFile) GetName() string {
@@ -3050,7 +3155,7 @@ type CommitJobWithReadsResponse struct {
 
 func (x *CommitJobWithReadsResponse) Reset() {
 	*x = CommitJobWithReadsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3062,7 +3167,7 @@ func (x *CommitJobWithReadsResponse) String() string {
 func (*CommitJobWithReadsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3075,7 +3180,7 @@ func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *CommitJobWithReadsResponse) GetCommit() *CommitJobResponse {
@@ -3096,7 +3201,7 @@ type GetCommitStatusRequest struct {
 
 func (x *GetCommitStatusRequest) Reset() {
 	*x = GetCommitStatusRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3108,7 +3213,7 @@ func (x *GetCommitStatusRequest) String() string {
 func (*GetCommitStatusRequest) ProtoMessage() {}
 
 func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3121,7 +3226,7 @@ func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *GetCommitStatusRequest) GetJob() *JobRef {
@@ -3149,7 +3254,7 @@ type GetCommitStatusResponse struct {
 
 func (x *GetCommitStatusResponse) Reset() {
 	*x = GetCommitStatusResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3161,7 +3266,7 @@ func (x *GetCommitStatusResponse) String() string {
 func (*GetCommitStatusResponse) ProtoMessage() {}
 
 func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3174,7 +3279,7 @@ func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
@@ -3217,7 +3322,7 @@ type CommitProgress struct {
 
 func (x *CommitProgress) Reset() {
 	*x = CommitProgress{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3229,7 +3334,7 @@ func (x *CommitProgress) String() string {
 func (*CommitProgress) ProtoMessage() {}
 
 func (x *CommitProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3242,7 +3347,7 @@ func (x *CommitProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitProgress.ProtoReflect.Descriptor instead.
 func (*CommitProgress) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *CommitProgress) GetStep() CommitStep {
@@ -3297,7 +3402,7 @@ type AbortJobRequest struct {
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3309,7 +3414,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3322,7 +3427,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -3374,7 +3479,7 @@ type AbortJobResponse struct {
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3386,7 +3491,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3399,7 +3504,7 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
@@ -3427,7 +3532,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3439,7 +3544,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3452,7 +3557,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -3473,7 +3578,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3485,7 +3590,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3498,7 +3603,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -3521,7 +3626,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3533,7 +3638,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3546,7 +3651,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -3577,7 +3682,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3589,7 +3694,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3602,7 +3707,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -3635,7 +3740,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3647,7 +3752,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3660,7 +3765,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -3693,7 +3798,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3705,7 +3810,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3718,7 +3823,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 // The request of ListFiles.
@@ -3743,7 +3848,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3755,7 +3860,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3768,7 +3873,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -3820,7 +3925,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3832,7 +3937,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3845,7 +3950,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -3884,7 +3989,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3896,7 +4001,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3909,7 +4014,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -3970,7 +4075,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3982,7 +4087,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3995,7 +4100,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -4035,7 +4140,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4047,7 +4152,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4060,7 +4165,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
 }
 
 // The request of DescribeDeletions.
@@ -4074,7 +4179,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4086,7 +4191,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4099,7 +4204,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -4126,7 +4231,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4138,7 +4243,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4151,7 +4256,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -4195,7 +4300,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4207,7 +4312,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4220,7 +4325,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -4248,7 +4353,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4260,7 +4365,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4273,7 +4378,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -4291,14 +4396,26 @@ type ListCommittedFilesRequest struct {
 	Directories []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
 	// OPTIONAL. If true, a directory outside the daemon's roots is reported in
 	// `unserved_directories`. By default the call fails with OUTSIDE_ROOTS.
-	SkipUnserved  bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	SkipUnserved bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
+	// OPTIONAL. For a caller that has another way to read. The call waits for no
+	// job, and gives the store only a few seconds for each page of a listing.
+	FailFast bool `protobuf:"varint,3,opt,name=fail_fast,json=failFast,proto3" json:"fail_fast,omitempty"`
+	// OPTIONAL. The caller has listed the directories itself, and began at most
+	// this long ago. If no job has changed them since, the response has
+	// `unchanged` and no files.
+	ListingAgeMillis int64 `protobuf:"varint,4,opt,name=listing_age_millis,json=listingAgeMillis,proto3" json:"listing_age_millis,omitempty"`
+	// OPTIONAL. The response has `unfinished_jobs` and no files. This is for a
+	// caller that must use its own listing.
+	OnlyUnfinishedJobs bool `protobuf:"varint,5,opt,name=only_unfinished_jobs,json=onlyUnfinishedJobs,proto3" json:"only_unfinished_jobs,omitempty"`
+	// OPTIONAL. Those entries of `directories` whose subdirectories are left out.
+	ShallowDirectories []string `protobuf:"bytes,6,rep,name=shallow_directories,json=shallowDirectories,proto3" json:"shallow_directories,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4310,7 +4427,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4323,7 +4440,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -4340,6 +4457,34 @@ func (x *ListCommittedFilesRequest) GetSkipUnserved() bool {
 	return false
 }
 
+func (x *ListCommittedFilesRequest) GetFailFast() bool {
+	if x != nil {
+		return x.FailFast
+	}
+	return false
+}
+
+func (x *ListCommittedFilesRequest) GetListingAgeMillis() int64 {
+	if x != nil {
+		return x.ListingAgeMillis
+	}
+	return 0
+}
+
+func (x *ListCommittedFilesRequest) GetOnlyUnfinishedJobs() bool {
+	if x != nil {
+		return x.OnlyUnfinishedJobs
+	}
+	return false
+}
+
+func (x *ListCommittedFilesRequest) GetShallowDirectories() []string {
+	if x != nil {
+		return x.ShallowDirectories
+	}
+	return nil
+}
+
 // One message of the response of ListCommittedFiles.
 type ListCommittedFilesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4352,14 +4497,21 @@ type ListCommittedFilesResponse struct {
 	UnservedDirectories []int32 `protobuf:"varint,2,rep,packed,name=unserved_directories,json=unservedDirectories,proto3" json:"unserved_directories,omitempty"`
 	// Names the unfinished jobs that the list omits, and that may still be
 	// published. Only set in the first message.
-	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The caller's own listing has only whole jobs. See `listing_age_millis`.
+	Unchanged bool `protobuf:"varint,4,opt,name=unchanged,proto3" json:"unchanged,omitempty"`
+	// See `only_unfinished_jobs`.
+	UnfinishedJobs []*UnfinishedJob `protobuf:"bytes,5,rep,name=unfinished_jobs,json=unfinishedJobs,proto3" json:"unfinished_jobs,omitempty"`
+	// Where the jobs of the directories keep their state. Only set in the first
+	// message.
+	StagingRoots  []*StagingRoot `protobuf:"bytes,6,rep,name=staging_roots,json=stagingRoots,proto3" json:"staging_roots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4371,7 +4523,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4384,7 +4536,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -4408,6 +4560,165 @@ func (x *ListCommittedFilesResponse) GetWarnings() []string {
 	return nil
 }
 
+func (x *ListCommittedFilesResponse) GetUnchanged() bool {
+	if x != nil {
+		return x.Unchanged
+	}
+	return false
+}
+
+func (x *ListCommittedFilesResponse) GetUnfinishedJobs() []*UnfinishedJob {
+	if x != nil {
+		return x.UnfinishedJobs
+	}
+	return nil
+}
+
+func (x *ListCommittedFilesResponse) GetStagingRoots() []*StagingRoot {
+	if x != nil {
+		return x.StagingRoots
+	}
+	return nil
+}
+
+// A job that changes the directories of ListCommittedFiles, and has not ended.
+type UnfinishedJob struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The job's token.
+	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	// When its commit last showed a sign of life, by the store's clock. A running
+	// commit does that at least every 10 seconds.
+	RenewTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=renew_time,json=renewTime,proto3" json:"renew_time,omitempty"`
+	// A plain listing of the directories shows a part of the job's changes.
+	PartlyVisible bool `protobuf:"varint,3,opt,name=partly_visible,json=partlyVisible,proto3" json:"partly_visible,omitempty"`
+	// The job deletes or overwrites files in the directories.
+	DeletesFiles bool `protobuf:"varint,4,opt,name=deletes_files,json=deletesFiles,proto3" json:"deletes_files,omitempty"`
+	// The command that ends the job if it has died, in backquotes.
+	RepairCommand string `protobuf:"bytes,5,opt,name=repair_command,json=repairCommand,proto3" json:"repair_command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnfinishedJob) Reset() {
+	*x = UnfinishedJob{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnfinishedJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnfinishedJob) ProtoMessage() {}
+
+func (x *UnfinishedJob) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnfinishedJob.ProtoReflect.Descriptor instead.
+func (*UnfinishedJob) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
+}
+
+func (x *UnfinishedJob) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *UnfinishedJob) GetRenewTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RenewTime
+	}
+	return nil
+}
+
+func (x *UnfinishedJob) GetPartlyVisible() bool {
+	if x != nil {
+		return x.PartlyVisible
+	}
+	return false
+}
+
+func (x *UnfinishedJob) GetDeletesFiles() bool {
+	if x != nil {
+		return x.DeletesFiles
+	}
+	return false
+}
+
+func (x *UnfinishedJob) GetRepairCommand() string {
+	if x != nil {
+		return x.RepairCommand
+	}
+	return ""
+}
+
+// The staging root of one of the daemon's roots.
+type StagingRoot struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The URI of the root.
+	Root string `protobuf:"bytes,1,opt,name=root,proto3" json:"root,omitempty"`
+	// The URI of its staging root.
+	Uri           string `protobuf:"bytes,2,opt,name=uri,proto3" json:"uri,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StagingRoot) Reset() {
+	*x = StagingRoot{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StagingRoot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StagingRoot) ProtoMessage() {}
+
+func (x *StagingRoot) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StagingRoot.ProtoReflect.Descriptor instead.
+func (*StagingRoot) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *StagingRoot) GetRoot() string {
+	if x != nil {
+		return x.Root
+	}
+	return ""
+}
+
+func (x *StagingRoot) GetUri() string {
+	if x != nil {
+		return x.Uri
+	}
+	return ""
+}
+
 // A data file in the response of ListCommittedFiles.
 type CommittedFile struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4426,7 +4737,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4438,7 +4749,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4451,7 +4762,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -4494,7 +4805,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4506,7 +4817,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4519,7 +4830,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -4538,7 +4849,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4861,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4874,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{62}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -4625,7 +4936,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tdirectory\x18\x01 \x01(\tR\tdirectory\x12\x1d\n" +
 	"\n" +
 	"age_millis\x18\x02 \x01(\x03R\tageMillis\x12(\n" +
-	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\xf4\x04\n" +
+	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\x9f\x05\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
@@ -4641,7 +4952,8 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	" \x01(\bR\x15refuseOverlappingRuns\x124\n" +
 	"\x16destination_was_absent\x18\v \x01(\bR\x14destinationWasAbsent\x12.\n" +
 	"\x13skipped_task_prefix\x18\f \x01(\tR\x11skippedTaskPrefix\x120\n" +
-	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwriteJ\x04\b\r\x10\x0e\"\xde\x01\n" +
+	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwrite\x12)\n" +
+	"\x10replaces_blindly\x18\x0f \x01(\bR\x0freplacesBlindlyJ\x04\b\r\x10\x0e\"\xde\x01\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12+\n" +
@@ -4744,7 +5056,11 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x06header\x18\x01 \x01(\v2).commitbridge.v1.CommitJobWithReadsHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batch\x128\n" +
 	"\x05reads\x18\x03 \x01(\v2 .commitbridge.v1.ReadDirectoriesH\x00R\x05readsB\t\n" +
-	"\amessage\"\xb8\x01\n" +
+	"\amessage\"X\n" +
+	"\x12CheckCommitRequest\x12B\n" +
+	"\x06commit\x18\x01 \x01(\v2*.commitbridge.v1.CommitJobWithReadsRequestR\x06commit\"7\n" +
+	"\x13CheckCommitResponse\x12 \n" +
+	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\xb8\x01\n" +
 	"\x18CommitJobWithReadsHeader\x128\n" +
 	"\x06commit\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderR\x06commit\x12\x1d\n" +
 	"\n" +
@@ -4848,14 +5164,31 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\vknown_tasks\x18\x02 \x03(\tR\n" +
 	"knownTasks\"0\n" +
 	"\x18FindOmittedTasksResponse\x12\x14\n" +
-	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"b\n" +
+	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"\x90\x02\n" +
 	"\x19ListCommittedFilesRequest\x12 \n" +
 	"\vdirectories\x18\x01 \x03(\tR\vdirectories\x12#\n" +
-	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\xa1\x01\n" +
+	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\x12\x1b\n" +
+	"\tfail_fast\x18\x03 \x01(\bR\bfailFast\x12,\n" +
+	"\x12listing_age_millis\x18\x04 \x01(\x03R\x10listingAgeMillis\x120\n" +
+	"\x14only_unfinished_jobs\x18\x05 \x01(\bR\x12onlyUnfinishedJobs\x12/\n" +
+	"\x13shallow_directories\x18\x06 \x03(\tR\x12shallowDirectories\"\xcb\x02\n" +
 	"\x1aListCommittedFilesResponse\x124\n" +
 	"\x05files\x18\x01 \x03(\v2\x1e.commitbridge.v1.CommittedFileR\x05files\x121\n" +
 	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x9d\x01\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x1c\n" +
+	"\tunchanged\x18\x04 \x01(\bR\tunchanged\x12G\n" +
+	"\x0funfinished_jobs\x18\x05 \x03(\v2\x1e.commitbridge.v1.UnfinishedJobR\x0eunfinishedJobs\x12A\n" +
+	"\rstaging_roots\x18\x06 \x03(\v2\x1c.commitbridge.v1.StagingRootR\fstagingRoots\"\xd3\x01\n" +
+	"\rUnfinishedJob\x12\x14\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\x129\n" +
+	"\n" +
+	"renew_time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\trenewTime\x12%\n" +
+	"\x0epartly_visible\x18\x03 \x01(\bR\rpartlyVisible\x12#\n" +
+	"\rdeletes_files\x18\x04 \x01(\bR\fdeletesFiles\x12%\n" +
+	"\x0erepair_command\x18\x05 \x01(\tR\rrepairCommand\"3\n" +
+	"\vStagingRoot\x12\x12\n" +
+	"\x04root\x18\x01 \x01(\tR\x04root\x12\x10\n" +
+	"\x03uri\x18\x02 \x01(\tR\x03uri\"\x9d\x01\n" +
 	"\rCommittedFile\x12\x1c\n" +
 	"\tdirectory\x18\x01 \x01(\x05R\tdirectory\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1d\n" +
@@ -4900,7 +5233,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x16COMMIT_STEP_PUBLISHING\x10\x04\x12\x18\n" +
 	"\x14COMMIT_STEP_DELETING\x10\x05\x12\x19\n" +
 	"\x15COMMIT_STEP_FINISHING\x10\x06\x12\x1c\n" +
-	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xe8\x0e\n" +
+	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xc4\x0f\n" +
 	"\n" +
 	"JobService\x12O\n" +
 	"\bSetupJob\x12 .commitbridge.v1.SetupJobRequest\x1a!.commitbridge.v1.SetupJobResponse\x12R\n" +
@@ -4911,7 +5244,8 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tAbortTask\x12!.commitbridge.v1.AbortTaskRequest\x1a\".commitbridge.v1.AbortTaskResponse\x12R\n" +
 	"\tCommitJob\x12!.commitbridge.v1.CommitJobRequest\x1a\".commitbridge.v1.CommitJobResponse\x12\x81\x01\n" +
 	"\x18CommitJobWithPendingsets\x120.commitbridge.v1.CommitJobWithPendingsetsRequest\x1a1.commitbridge.v1.CommitJobWithPendingsetsResponse(\x01\x12o\n" +
-	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12d\n" +
+	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12Z\n" +
+	"\vCheckCommit\x12#.commitbridge.v1.CheckCommitRequest\x1a$.commitbridge.v1.CheckCommitResponse(\x01\x12d\n" +
 	"\x0fGetCommitStatus\x12'.commitbridge.v1.GetCommitStatusRequest\x1a(.commitbridge.v1.GetCommitStatusResponse\x12O\n" +
 	"\bAbortJob\x12 .commitbridge.v1.AbortJobRequest\x1a!.commitbridge.v1.AbortJobResponse\x12v\n" +
 	"\x15IsCommitJobRepeatable\x12-.commitbridge.v1.IsCommitJobRepeatableRequest\x1a..commitbridge.v1.IsCommitJobRepeatableResponse\x12p\n" +
@@ -4938,7 +5272,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -4975,42 +5309,46 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*Pendingsets)(nil),                      // 32: commitbridge.v1.Pendingsets
 	(*CommitJobWithPendingsetsResponse)(nil), // 33: commitbridge.v1.CommitJobWithPendingsetsResponse
 	(*CommitJobWithReadsRequest)(nil),        // 34: commitbridge.v1.CommitJobWithReadsRequest
-	(*CommitJobWithReadsHeader)(nil),         // 35: commitbridge.v1.CommitJobWithReadsHeader
-	(*ReadDirectories)(nil),                  // 36: commitbridge.v1.ReadDirectories
-	(*ReadDirectory)(nil),                    // 37: commitbridge.v1.ReadDirectory
-	(*ReadFile)(nil),                         // 38: commitbridge.v1.ReadFile
-	(*CommitJobWithReadsResponse)(nil),       // 39: commitbridge.v1.CommitJobWithReadsResponse
-	(*GetCommitStatusRequest)(nil),           // 40: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 41: commitbridge.v1.GetCommitStatusResponse
-	(*CommitProgress)(nil),                   // 42: commitbridge.v1.CommitProgress
-	(*AbortJobRequest)(nil),                  // 43: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 44: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 45: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 46: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 47: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 48: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 49: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 50: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 51: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 52: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 53: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 54: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 55: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 56: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 57: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 58: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 59: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 60: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 61: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 62: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 63: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 64: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 65: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 66: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 67: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 68: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 69: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 70: google.protobuf.Timestamp
+	(*CheckCommitRequest)(nil),               // 35: commitbridge.v1.CheckCommitRequest
+	(*CheckCommitResponse)(nil),              // 36: commitbridge.v1.CheckCommitResponse
+	(*CommitJobWithReadsHeader)(nil),         // 37: commitbridge.v1.CommitJobWithReadsHeader
+	(*ReadDirectories)(nil),                  // 38: commitbridge.v1.ReadDirectories
+	(*ReadDirectory)(nil),                    // 39: commitbridge.v1.ReadDirectory
+	(*ReadFile)(nil),                         // 40: commitbridge.v1.ReadFile
+	(*CommitJobWithReadsResponse)(nil),       // 41: commitbridge.v1.CommitJobWithReadsResponse
+	(*GetCommitStatusRequest)(nil),           // 42: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 43: commitbridge.v1.GetCommitStatusResponse
+	(*CommitProgress)(nil),                   // 44: commitbridge.v1.CommitProgress
+	(*AbortJobRequest)(nil),                  // 45: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 46: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 47: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 48: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 49: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 50: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 51: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 52: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 53: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 54: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 55: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 56: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 57: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 58: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 59: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 60: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 61: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 62: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 63: commitbridge.v1.ListCommittedFilesResponse
+	(*UnfinishedJob)(nil),                    // 64: commitbridge.v1.UnfinishedJob
+	(*StagingRoot)(nil),                      // 65: commitbridge.v1.StagingRoot
+	(*CommittedFile)(nil),                    // 66: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 67: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 68: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 69: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 70: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 71: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 72: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 73: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 74: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -5020,108 +5358,114 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	7,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
 	9,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	9,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	65, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	6,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	10, // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	11, // 10: commitbridge.v1.SetupJobRequest.own_deletions:type_name -> commitbridge.v1.OwnDeletion
-	65, // 11: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 12: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	67, // 13: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	65, // 14: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 15: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	69, // 11: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 12: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	71, // 13: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	69, // 14: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 15: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	19, // 16: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
 	20, // 17: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	65, // 18: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	66, // 19: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	68, // 20: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	65, // 21: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 22: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	69, // 23: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	65, // 24: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 18: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	70, // 19: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	72, // 20: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	69, // 21: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 22: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	73, // 23: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	69, // 24: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
 	25, // 25: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
 	10, // 26: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	66, // 27: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	70, // 27: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	28, // 28: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
 	29, // 29: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
 	27, // 30: commitbridge.v1.CommitJobResponse.report:type_name -> commitbridge.v1.CommitReport
 	31, // 31: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
 	32, // 32: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	65, // 33: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	69, // 33: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
 	10, // 34: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	66, // 35: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	70, // 35: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	28, // 36: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
 	27, // 37: commitbridge.v1.CommitJobWithPendingsetsResponse.report:type_name -> commitbridge.v1.CommitReport
-	35, // 38: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
+	37, // 38: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
 	32, // 39: commitbridge.v1.CommitJobWithReadsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	36, // 40: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
-	31, // 41: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
-	37, // 42: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
-	3,  // 43: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
-	38, // 44: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
-	26, // 45: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
-	65, // 46: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	42, // 47: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
-	5,  // 48: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
-	65, // 49: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	4,  // 50: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	65, // 51: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	65, // 52: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	65, // 53: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 54: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	65, // 55: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	53, // 56: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	70, // 57: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	65, // 58: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	65, // 59: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 60: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 61: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	65, // 62: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	62, // 63: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	70, // 64: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	65, // 65: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 66: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	14, // 67: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	16, // 68: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	18, // 69: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	22, // 70: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	24, // 71: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	30, // 72: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	34, // 73: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
-	40, // 74: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	43, // 75: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	45, // 76: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	47, // 77: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	49, // 78: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	51, // 79: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	54, // 80: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	56, // 81: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	58, // 82: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	60, // 83: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	63, // 84: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	13, // 85: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	15, // 86: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	17, // 87: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	21, // 88: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	23, // 89: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	26, // 90: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	33, // 91: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	39, // 92: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
-	41, // 93: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	44, // 94: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	46, // 95: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	48, // 96: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	50, // 97: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	52, // 98: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	55, // 99: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	57, // 100: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	59, // 101: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	61, // 102: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	64, // 103: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	85, // [85:104] is the sub-list for method output_type
-	66, // [66:85] is the sub-list for method input_type
-	66, // [66:66] is the sub-list for extension type_name
-	66, // [66:66] is the sub-list for extension extendee
-	0,  // [0:66] is the sub-list for field type_name
+	38, // 40: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
+	34, // 41: commitbridge.v1.CheckCommitRequest.commit:type_name -> commitbridge.v1.CommitJobWithReadsRequest
+	31, // 42: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
+	39, // 43: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
+	3,  // 44: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
+	40, // 45: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
+	26, // 46: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
+	69, // 47: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	44, // 48: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
+	5,  // 49: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
+	69, // 50: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	4,  // 51: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	69, // 52: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 53: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 54: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 55: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	69, // 56: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	55, // 57: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	74, // 58: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	69, // 59: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 60: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 61: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 62: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	69, // 63: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	66, // 64: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	64, // 65: commitbridge.v1.ListCommittedFilesResponse.unfinished_jobs:type_name -> commitbridge.v1.UnfinishedJob
+	65, // 66: commitbridge.v1.ListCommittedFilesResponse.staging_roots:type_name -> commitbridge.v1.StagingRoot
+	74, // 67: commitbridge.v1.UnfinishedJob.renew_time:type_name -> google.protobuf.Timestamp
+	74, // 68: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	69, // 69: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 70: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	14, // 71: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	16, // 72: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	18, // 73: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	22, // 74: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	24, // 75: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	30, // 76: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	34, // 77: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
+	35, // 78: commitbridge.v1.JobService.CheckCommit:input_type -> commitbridge.v1.CheckCommitRequest
+	42, // 79: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	45, // 80: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	47, // 81: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	49, // 82: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	51, // 83: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	53, // 84: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	56, // 85: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	58, // 86: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	60, // 87: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	62, // 88: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	67, // 89: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	13, // 90: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	15, // 91: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	17, // 92: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	21, // 93: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	23, // 94: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	26, // 95: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	33, // 96: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	41, // 97: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
+	36, // 98: commitbridge.v1.JobService.CheckCommit:output_type -> commitbridge.v1.CheckCommitResponse
+	43, // 99: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	46, // 100: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	48, // 101: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	50, // 102: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	52, // 103: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	54, // 104: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	57, // 105: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	59, // 106: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	61, // 107: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	63, // 108: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	68, // 109: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	90, // [90:110] is the sub-list for method output_type
+	70, // [70:90] is the sub-list for method input_type
+	70, // [70:70] is the sub-list for extension type_name
+	70, // [70:70] is the sub-list for extension extendee
+	0,  // [0:70] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -5145,15 +5489,15 @@ func file_commitbridge_v1_job_service_proto_init() {
 		(*CommitJobWithReadsRequest_Batch)(nil),
 		(*CommitJobWithReadsRequest_Reads)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[37].OneofWrappers = []any{}
-	file_commitbridge_v1_job_service_proto_msgTypes[38].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[39].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[40].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   59,
+			NumMessages:   63,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -29,6 +29,7 @@ const (
 	JobService_CommitJob_FullMethodName                = "/commitbridge.v1.JobService/CommitJob"
 	JobService_CommitJobWithPendingsets_FullMethodName = "/commitbridge.v1.JobService/CommitJobWithPendingsets"
 	JobService_CommitJobWithReads_FullMethodName       = "/commitbridge.v1.JobService/CommitJobWithReads"
+	JobService_CheckCommit_FullMethodName              = "/commitbridge.v1.JobService/CheckCommit"
 	JobService_GetCommitStatus_FullMethodName          = "/commitbridge.v1.JobService/GetCommitStatus"
 	JobService_AbortJob_FullMethodName                 = "/commitbridge.v1.JobService/AbortJob"
 	JobService_IsCommitJobRepeatable_FullMethodName    = "/commitbridge.v1.JobService/IsCommitJobRepeatable"
@@ -72,10 +73,8 @@ type JobServiceClient interface {
 	// calls with different setup IDs, one succeeds. After the job has ended, the
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
-	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there. With CONFLICT_MODE_FAIL, `publish_manifest` or
-	// `idempotency_key`, or in an append with `single_file`, the marker stays until
-	// the job publishes.
+	// Visibility: none, except that `replaces_blindly` can remove the destination's
+	// success marker.
 	//
 	// Errors:
 	//
@@ -276,6 +275,19 @@ type JobServiceClient interface {
 	// After the last error, or HTTP status 413, a client MUST NOT commit without the
 	// comparison unless its user has turned the check off.
 	CommitJobWithReads(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[CommitJobWithReadsRequest, CommitJobWithReadsResponse], error)
+	// Tells whether CommitJobWithReads with the same messages would be refused now.
+	// A driver calls it before a step that it cannot undo, such as dropping the
+	// table that the job replaces. The call ends the dead jobs in the destination.
+	// It does not enter the commit queue, and the job stays undecided. If it has
+	// `names_attempts` and names none, it checks every committed task.
+	//
+	// Idempotency: safe to repeat.
+	//
+	// Visibility: none of this job's files.
+	//
+	// Errors: those that CommitJobWithReads returns before its decision. The job is
+	// not aborted.
+	CheckCommit(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[CheckCommitRequest, CheckCommitResponse], error)
 	// Tells how far a running commit is, and what it is waiting for. Only a daemon
 	// that runs the commit knows, so a client sends this call over the same
 	// connection. Behind a load balancer, some responses are empty.
@@ -401,9 +413,9 @@ type JobServiceClient interface {
 	//
 	//	NOT_FOUND JOB_NOT_FOUND: the job was not set up.
 	FindOmittedTasks(ctx context.Context, in *FindOmittedTasksRequest, opts ...grpc.CallOption) (*FindOmittedTasksResponse, error)
-	// Lists the data files below some directories as they were at one instant
-	// during the call. Each job is included completely or not at all. A job whose
-	// CommitJob succeeded before the call is included. Files from other programs
+	// Lists the data files below some directories. Each job is included completely
+	// or not at all. A job is included if its CommitJob succeeded before the call,
+	// or before an included job began to commit. Files from other programs
 	// and other staging roots are listed as they are found. A later
 	// overwrite can delete the files before the client reads them.
 	//
@@ -539,6 +551,19 @@ func (c *jobServiceClient) CommitJobWithReads(ctx context.Context, opts ...grpc.
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type JobService_CommitJobWithReadsClient = grpc.ClientStreamingClient[CommitJobWithReadsRequest, CommitJobWithReadsResponse]
 
+func (c *jobServiceClient) CheckCommit(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[CheckCommitRequest, CheckCommitResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &JobService_ServiceDesc.Streams[3], JobService_CheckCommit_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[CheckCommitRequest, CheckCommitResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type JobService_CheckCommitClient = grpc.ClientStreamingClient[CheckCommitRequest, CheckCommitResponse]
+
 func (c *jobServiceClient) GetCommitStatus(ctx context.Context, in *GetCommitStatusRequest, opts ...grpc.CallOption) (*GetCommitStatusResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(GetCommitStatusResponse)
@@ -631,7 +656,7 @@ func (c *jobServiceClient) FindOmittedTasks(ctx context.Context, in *FindOmitted
 
 func (c *jobServiceClient) ListCommittedFiles(ctx context.Context, in *ListCommittedFilesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListCommittedFilesResponse], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &JobService_ServiceDesc.Streams[3], JobService_ListCommittedFiles_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &JobService_ServiceDesc.Streams[4], JobService_ListCommittedFiles_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -688,10 +713,8 @@ type JobServiceServer interface {
 	// calls with different setup IDs, one succeeds. After the job has ended, the
 	// call fails with FAILED_PRECONDITION, because a token can be used only once.
 	//
-	// Visibility: removes an old success marker from the destination, and changes
-	// nothing else there. With CONFLICT_MODE_FAIL, `publish_manifest` or
-	// `idempotency_key`, or in an append with `single_file`, the marker stays until
-	// the job publishes.
+	// Visibility: none, except that `replaces_blindly` can remove the destination's
+	// success marker.
 	//
 	// Errors:
 	//
@@ -892,6 +915,19 @@ type JobServiceServer interface {
 	// After the last error, or HTTP status 413, a client MUST NOT commit without the
 	// comparison unless its user has turned the check off.
 	CommitJobWithReads(grpc.ClientStreamingServer[CommitJobWithReadsRequest, CommitJobWithReadsResponse]) error
+	// Tells whether CommitJobWithReads with the same messages would be refused now.
+	// A driver calls it before a step that it cannot undo, such as dropping the
+	// table that the job replaces. The call ends the dead jobs in the destination.
+	// It does not enter the commit queue, and the job stays undecided. If it has
+	// `names_attempts` and names none, it checks every committed task.
+	//
+	// Idempotency: safe to repeat.
+	//
+	// Visibility: none of this job's files.
+	//
+	// Errors: those that CommitJobWithReads returns before its decision. The job is
+	// not aborted.
+	CheckCommit(grpc.ClientStreamingServer[CheckCommitRequest, CheckCommitResponse]) error
 	// Tells how far a running commit is, and what it is waiting for. Only a daemon
 	// that runs the commit knows, so a client sends this call over the same
 	// connection. Behind a load balancer, some responses are empty.
@@ -1017,9 +1053,9 @@ type JobServiceServer interface {
 	//
 	//	NOT_FOUND JOB_NOT_FOUND: the job was not set up.
 	FindOmittedTasks(context.Context, *FindOmittedTasksRequest) (*FindOmittedTasksResponse, error)
-	// Lists the data files below some directories as they were at one instant
-	// during the call. Each job is included completely or not at all. A job whose
-	// CommitJob succeeded before the call is included. Files from other programs
+	// Lists the data files below some directories. Each job is included completely
+	// or not at all. A job is included if its CommitJob succeeded before the call,
+	// or before an included job began to commit. Files from other programs
 	// and other staging roots are listed as they are found. A later
 	// overwrite can delete the files before the client reads them.
 	//
@@ -1089,6 +1125,9 @@ func (UnimplementedJobServiceServer) CommitJobWithPendingsets(grpc.ClientStreami
 }
 func (UnimplementedJobServiceServer) CommitJobWithReads(grpc.ClientStreamingServer[CommitJobWithReadsRequest, CommitJobWithReadsResponse]) error {
 	return status.Error(codes.Unimplemented, "method CommitJobWithReads not implemented")
+}
+func (UnimplementedJobServiceServer) CheckCommit(grpc.ClientStreamingServer[CheckCommitRequest, CheckCommitResponse]) error {
+	return status.Error(codes.Unimplemented, "method CheckCommit not implemented")
 }
 func (UnimplementedJobServiceServer) GetCommitStatus(context.Context, *GetCommitStatusRequest) (*GetCommitStatusResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetCommitStatus not implemented")
@@ -1254,6 +1293,13 @@ func _JobService_CommitJobWithReads_Handler(srv interface{}, stream grpc.ServerS
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type JobService_CommitJobWithReadsServer = grpc.ClientStreamingServer[CommitJobWithReadsRequest, CommitJobWithReadsResponse]
+
+func _JobService_CheckCommit_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(JobServiceServer).CheckCommit(&grpc.GenericServerStream[CheckCommitRequest, CheckCommitResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type JobService_CheckCommitServer = grpc.ClientStreamingServer[CheckCommitRequest, CheckCommitResponse]
 
 func _JobService_GetCommitStatus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetCommitStatusRequest)
@@ -1528,6 +1574,11 @@ var JobService_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "CommitJobWithReads",
 			Handler:       _JobService_CommitJobWithReads_Handler,
+			ClientStreams: true,
+		},
+		{
+			StreamName:    "CheckCommit",
+			Handler:       _JobService_CheckCommit_Handler,
 			ClientStreams: true,
 		},
 		{

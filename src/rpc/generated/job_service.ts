@@ -69,7 +69,9 @@ import type { SetupJobResponse as _commitbridge_v1_SetupJobResponse, SetupJobRes
 import type { SetupTaskRequest as _commitbridge_v1_SetupTaskRequest, SetupTaskRequest__Output as _commitbridge_v1_SetupTaskRequest__Output } from './commitbridge/v1/SetupTaskRequest.js';
 import type { SetupTaskResponse as _commitbridge_v1_SetupTaskResponse, SetupTaskResponse__Output as _commitbridge_v1_SetupTaskResponse__Output } from './commitbridge/v1/SetupTaskResponse.js';
 import type { SignedPart as _commitbridge_v1_SignedPart, SignedPart__Output as _commitbridge_v1_SignedPart__Output } from './commitbridge/v1/SignedPart.js';
+import type { StagingRoot as _commitbridge_v1_StagingRoot, StagingRoot__Output as _commitbridge_v1_StagingRoot__Output } from './commitbridge/v1/StagingRoot.js';
 import type { TaskAttemptRef as _commitbridge_v1_TaskAttemptRef, TaskAttemptRef__Output as _commitbridge_v1_TaskAttemptRef__Output } from './commitbridge/v1/TaskAttemptRef.js';
+import type { UnfinishedJob as _commitbridge_v1_UnfinishedJob, UnfinishedJob__Output as _commitbridge_v1_UnfinishedJob__Output } from './commitbridge/v1/UnfinishedJob.js';
 import type { UploadedPart as _commitbridge_v1_UploadedPart, UploadedPart__Output as _commitbridge_v1_UploadedPart__Output } from './commitbridge/v1/UploadedPart.js';
 import type { Timestamp as _google_protobuf_Timestamp, Timestamp__Output as _google_protobuf_Timestamp__Output } from './google/protobuf/Timestamp.js';
 
@@ -154,8 +156,10 @@ export interface ProtoGrpcType {
       SetupTaskRequest: MessageTypeDefinition<_commitbridge_v1_SetupTaskRequest, _commitbridge_v1_SetupTaskRequest__Output>
       SetupTaskResponse: MessageTypeDefinition<_commitbridge_v1_SetupTaskResponse, _commitbridge_v1_SetupTaskResponse__Output>
       SignedPart: MessageTypeDefinition<_commitbridge_v1_SignedPart, _commitbridge_v1_SignedPart__Output>
+      StagingRoot: MessageTypeDefinition<_commitbridge_v1_StagingRoot, _commitbridge_v1_StagingRoot__Output>
       TaskAttemptRef: MessageTypeDefinition<_commitbridge_v1_TaskAttemptRef, _commitbridge_v1_TaskAttemptRef__Output>
       TaskRecords: EnumTypeDefinition
+      UnfinishedJob: MessageTypeDefinition<_commitbridge_v1_UnfinishedJob, _commitbridge_v1_UnfinishedJob__Output>
       UploadedPart: MessageTypeDefinition<_commitbridge_v1_UploadedPart, _commitbridge_v1_UploadedPart__Output>
     }
   }

@@ -81,7 +81,9 @@ import type { SetupTaskResponse as _commitbridge_v1_SetupTaskResponse, SetupTask
 import type { SignPartsRequest as _commitbridge_v1_SignPartsRequest, SignPartsRequest__Output as _commitbridge_v1_SignPartsRequest__Output } from './commitbridge/v1/SignPartsRequest.js';
 import type { SignPartsResponse as _commitbridge_v1_SignPartsResponse, SignPartsResponse__Output as _commitbridge_v1_SignPartsResponse__Output } from './commitbridge/v1/SignPartsResponse.js';
 import type { SignedPart as _commitbridge_v1_SignedPart, SignedPart__Output as _commitbridge_v1_SignedPart__Output } from './commitbridge/v1/SignedPart.js';
+import type { StagingRoot as _commitbridge_v1_StagingRoot, StagingRoot__Output as _commitbridge_v1_StagingRoot__Output } from './commitbridge/v1/StagingRoot.js';
 import type { TaskAttemptRef as _commitbridge_v1_TaskAttemptRef, TaskAttemptRef__Output as _commitbridge_v1_TaskAttemptRef__Output } from './commitbridge/v1/TaskAttemptRef.js';
+import type { UnfinishedJob as _commitbridge_v1_UnfinishedJob, UnfinishedJob__Output as _commitbridge_v1_UnfinishedJob__Output } from './commitbridge/v1/UnfinishedJob.js';
 import type { UploadPartHeader as _commitbridge_v1_UploadPartHeader, UploadPartHeader__Output as _commitbridge_v1_UploadPartHeader__Output } from './commitbridge/v1/UploadPartHeader.js';
 import type { UploadPartRequest as _commitbridge_v1_UploadPartRequest, UploadPartRequest__Output as _commitbridge_v1_UploadPartRequest__Output } from './commitbridge/v1/UploadPartRequest.js';
 import type { UploadPartResponse as _commitbridge_v1_UploadPartResponse, UploadPartResponse__Output as _commitbridge_v1_UploadPartResponse__Output } from './commitbridge/v1/UploadPartResponse.js';
@@ -184,9 +186,11 @@ export interface ProtoGrpcType {
       SignPartsRequest: MessageTypeDefinition<_commitbridge_v1_SignPartsRequest, _commitbridge_v1_SignPartsRequest__Output>
       SignPartsResponse: MessageTypeDefinition<_commitbridge_v1_SignPartsResponse, _commitbridge_v1_SignPartsResponse__Output>
       SignedPart: MessageTypeDefinition<_commitbridge_v1_SignedPart, _commitbridge_v1_SignedPart__Output>
+      StagingRoot: MessageTypeDefinition<_commitbridge_v1_StagingRoot, _commitbridge_v1_StagingRoot__Output>
       StoreVerdict: EnumTypeDefinition
       TaskAttemptRef: MessageTypeDefinition<_commitbridge_v1_TaskAttemptRef, _commitbridge_v1_TaskAttemptRef__Output>
       TaskRecords: EnumTypeDefinition
+      UnfinishedJob: MessageTypeDefinition<_commitbridge_v1_UnfinishedJob, _commitbridge_v1_UnfinishedJob__Output>
       UploadPartHeader: MessageTypeDefinition<_commitbridge_v1_UploadPartHeader, _commitbridge_v1_UploadPartHeader__Output>
       UploadPartRequest: MessageTypeDefinition<_commitbridge_v1_UploadPartRequest, _commitbridge_v1_UploadPartRequest__Output>
       UploadPartResponse: MessageTypeDefinition<_commitbridge_v1_UploadPartResponse, _commitbridge_v1_UploadPartResponse__Output>

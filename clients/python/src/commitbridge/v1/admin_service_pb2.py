@@ -15,7 +15,7 @@ _sym_db = _symbol_database.Default()
 from commitbridge.v1 import job_service_pb2 as commitbridge_dot_v1_dot_job__service__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#commitbridge/v1/admin_service.proto\x12\x0f\x63ommitbridge.v1\x1a!commitbridge/v1/job_service.proto\"\\\n\x14GetServerInfoRequest\x12\x13\n\x0b\x64\x65stination\x18\x01 \x01(\t\x12/\n\nprotection\x18\x02 \x01(\x0b\x32\x1b.commitbridge.v1.Protection\"\xdd\x02\n\x15GetServerInfoResponse\x12\x0f\n\x07version\x18\x01 \x01(\t\x12\x1c\n\x14min_protocol_version\x18\x02 \x01(\x05\x12\x1c\n\x14max_protocol_version\x18\x03 \x01(\x05\x12/\n\x0b\x64\x61ta_planes\x18\x04 \x03(\x0e\x32\x1a.commitbridge.v1.DataPlane\x12\'\n\x06limits\x18\x05 \x01(\x0b\x32\x17.commitbridge.v1.Limits\x12N\n\x0c\x63\x61pabilities\x18\x06 \x03(\x0b\x32\x38.commitbridge.v1.GetServerInfoResponse.CapabilitiesEntry\x12\x18\n\x10gives_protection\x18\x07 \x01(\x08\x1a\x33\n\x11\x43\x61pabilitiesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\x08:\x02\x38\x01\"\xf2\x01\n\x06Limits\x12\x19\n\x11max_message_bytes\x18\x01 \x01(\x03\x12\x17\n\x0fmax_batch_bytes\x18\x02 \x01(\x03\x12\x15\n\rmax_key_bytes\x18\x03 \x01(\x03\x12\x11\n\tmax_parts\x18\x04 \x01(\x05\x12\x16\n\x0emin_part_bytes\x18\x05 \x01(\x03\x12\x18\n\x10max_object_bytes\x18\x06 \x01(\x03\x12\x18\n\x10max_signed_parts\x18\x07 \x01(\x05\x12\x18\n\x10max_inline_bytes\x18\x08 \x01(\x03\x12$\n\x1cmax_inline_bytes_per_attempt\x18\t \x01(\x03\"{\n\x11\x43heckStoreRequest\x12\x11\n\tdirectory\x18\x01 \x01(\t\x12\x11\n\tread_only\x18\x02 \x01(\x08\x12\x13\n\x0bwitness_key\x18\x03 \x01(\t\x12+\n\x08sighting\x18\x04 \x01(\x0e\x32\x19.commitbridge.v1.Sighting\"\x85\x01\n\x12\x43heckStoreResponse\x12\x13\n\x0bwitness_key\x18\x01 \x01(\t\x12.\n\x07verdict\x18\x02 \x01(\x0e\x32\x1d.commitbridge.v1.StoreVerdict\x12\x13\n\x0b\x65xplanation\x18\x03 \x01(\t\x12\x15\n\rcovers_bucket\x18\x04 \x01(\x08*\x82\x01\n\tDataPlane\x12\x1a\n\x16\x44\x41TA_PLANE_UNSPECIFIED\x10\x00\x12\x15\n\x11\x44\x41TA_PLANE_DIRECT\x10\x01\x12\x15\n\x11\x44\x41TA_PLANE_STREAM\x10\x02\x12\x14\n\x10\x44\x41TA_PLANE_LOCAL\x10\x03\x12\x15\n\x11\x44\x41TA_PLANE_INLINE\x10\x04*d\n\x08Sighting\x12\x18\n\x14SIGHTING_UNSPECIFIED\x10\x00\x12\x14\n\x10SIGHTING_PRESENT\x10\x01\x12\x13\n\x0fSIGHTING_ABSENT\x10\x02\x12\x13\n\x0fSIGHTING_FAILED\x10\x03*\x9a\x01\n\x0cStoreVerdict\x12\x1d\n\x19STORE_VERDICT_UNSPECIFIED\x10\x00\x12\x16\n\x12STORE_VERDICT_SAME\x10\x01\x12\x1b\n\x17STORE_VERDICT_DIFFERENT\x10\x02\x12\x19\n\x15STORE_VERDICT_UNKNOWN\x10\x03\x12\x1b\n\x17STORE_VERDICT_UNDECIDED\x10\x04\x32\xc5\x01\n\x0c\x41\x64minService\x12^\n\rGetServerInfo\x12%.commitbridge.v1.GetServerInfoRequest\x1a&.commitbridge.v1.GetServerInfoResponse\x12U\n\nCheckStore\x12\".commitbridge.v1.CheckStoreRequest\x1a#.commitbridge.v1.CheckStoreResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#commitbridge/v1/admin_service.proto\x12\x0f\x63ommitbridge.v1\x1a!commitbridge/v1/job_service.proto\"y\n\x14GetServerInfoRequest\x12\x13\n\x0b\x64\x65stination\x18\x01 \x01(\t\x12/\n\nprotection\x18\x02 \x01(\x0b\x32\x1b.commitbridge.v1.Protection\x12\x1b\n\x13\x64\x65leted_directories\x18\x03 \x03(\t\"\xf9\x02\n\x15GetServerInfoResponse\x12\x0f\n\x07version\x18\x01 \x01(\t\x12\x1c\n\x14min_protocol_version\x18\x02 \x01(\x05\x12\x1c\n\x14max_protocol_version\x18\x03 \x01(\x05\x12/\n\x0b\x64\x61ta_planes\x18\x04 \x03(\x0e\x32\x1a.commitbridge.v1.DataPlane\x12\'\n\x06limits\x18\x05 \x01(\x0b\x32\x17.commitbridge.v1.Limits\x12N\n\x0c\x63\x61pabilities\x18\x06 \x03(\x0b\x32\x38.commitbridge.v1.GetServerInfoResponse.CapabilitiesEntry\x12\x18\n\x10gives_protection\x18\x07 \x01(\x08\x12\x1a\n\x12\x64\x65letion_harms_job\x18\x08 \x01(\x08\x1a\x33\n\x11\x43\x61pabilitiesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\x08:\x02\x38\x01\"\xf2\x01\n\x06Limits\x12\x19\n\x11max_message_bytes\x18\x01 \x01(\x03\x12\x17\n\x0fmax_batch_bytes\x18\x02 \x01(\x03\x12\x15\n\rmax_key_bytes\x18\x03 \x01(\x03\x12\x11\n\tmax_parts\x18\x04 \x01(\x05\x12\x16\n\x0emin_part_bytes\x18\x05 \x01(\x03\x12\x18\n\x10max_object_bytes\x18\x06 \x01(\x03\x12\x18\n\x10max_signed_parts\x18\x07 \x01(\x05\x12\x18\n\x10max_inline_bytes\x18\x08 \x01(\x03\x12$\n\x1cmax_inline_bytes_per_attempt\x18\t \x01(\x03\"{\n\x11\x43heckStoreRequest\x12\x11\n\tdirectory\x18\x01 \x01(\t\x12\x11\n\tread_only\x18\x02 \x01(\x08\x12\x13\n\x0bwitness_key\x18\x03 \x01(\t\x12+\n\x08sighting\x18\x04 \x01(\x0e\x32\x19.commitbridge.v1.Sighting\"\x85\x01\n\x12\x43heckStoreResponse\x12\x13\n\x0bwitness_key\x18\x01 \x01(\t\x12.\n\x07verdict\x18\x02 \x01(\x0e\x32\x1d.commitbridge.v1.StoreVerdict\x12\x13\n\x0b\x65xplanation\x18\x03 \x01(\t\x12\x15\n\rcovers_bucket\x18\x04 \x01(\x08*\x82\x01\n\tDataPlane\x12\x1a\n\x16\x44\x41TA_PLANE_UNSPECIFIED\x10\x00\x12\x15\n\x11\x44\x41TA_PLANE_DIRECT\x10\x01\x12\x15\n\x11\x44\x41TA_PLANE_STREAM\x10\x02\x12\x14\n\x10\x44\x41TA_PLANE_LOCAL\x10\x03\x12\x15\n\x11\x44\x41TA_PLANE_INLINE\x10\x04*d\n\x08Sighting\x12\x18\n\x14SIGHTING_UNSPECIFIED\x10\x00\x12\x14\n\x10SIGHTING_PRESENT\x10\x01\x12\x13\n\x0fSIGHTING_ABSENT\x10\x02\x12\x13\n\x0fSIGHTING_FAILED\x10\x03*\x9a\x01\n\x0cStoreVerdict\x12\x1d\n\x19STORE_VERDICT_UNSPECIFIED\x10\x00\x12\x16\n\x12STORE_VERDICT_SAME\x10\x01\x12\x1b\n\x17STORE_VERDICT_DIFFERENT\x10\x02\x12\x19\n\x15STORE_VERDICT_UNKNOWN\x10\x03\x12\x1b\n\x17STORE_VERDICT_UNDECIDED\x10\x04\x32\xc5\x01\n\x0c\x41\x64minService\x12^\n\rGetServerInfo\x12%.commitbridge.v1.GetServerInfoRequest\x1a&.commitbridge.v1.GetServerInfoResponse\x12U\n\nCheckStore\x12\".commitbridge.v1.CheckStoreRequest\x1a#.commitbridge.v1.CheckStoreResponseBL\n\x18io.commitbridge.proto.v1P\x01Z.commitbridge.io/commitbridge/v1;commitbridgev1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -25,24 +25,24 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._serialized_options = b'\n\030io.commitbridge.proto.v1P\001Z.commitbridge.io/commitbridge/v1;commitbridgev1'
   _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._options = None
   _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._serialized_options = b'8\001'
-  _globals['_DATAPLANE']._serialized_start=1044
-  _globals['_DATAPLANE']._serialized_end=1174
-  _globals['_SIGHTING']._serialized_start=1176
-  _globals['_SIGHTING']._serialized_end=1276
-  _globals['_STOREVERDICT']._serialized_start=1279
-  _globals['_STOREVERDICT']._serialized_end=1433
+  _globals['_DATAPLANE']._serialized_start=1101
+  _globals['_DATAPLANE']._serialized_end=1231
+  _globals['_SIGHTING']._serialized_start=1233
+  _globals['_SIGHTING']._serialized_end=1333
+  _globals['_STOREVERDICT']._serialized_start=1336
+  _globals['_STOREVERDICT']._serialized_end=1490
   _globals['_GETSERVERINFOREQUEST']._serialized_start=91
-  _globals['_GETSERVERINFOREQUEST']._serialized_end=183
-  _globals['_GETSERVERINFORESPONSE']._serialized_start=186
-  _globals['_GETSERVERINFORESPONSE']._serialized_end=535
-  _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._serialized_start=484
-  _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._serialized_end=535
-  _globals['_LIMITS']._serialized_start=538
-  _globals['_LIMITS']._serialized_end=780
-  _globals['_CHECKSTOREREQUEST']._serialized_start=782
-  _globals['_CHECKSTOREREQUEST']._serialized_end=905
-  _globals['_CHECKSTORERESPONSE']._serialized_start=908
-  _globals['_CHECKSTORERESPONSE']._serialized_end=1041
-  _globals['_ADMINSERVICE']._serialized_start=1436
-  _globals['_ADMINSERVICE']._serialized_end=1633
+  _globals['_GETSERVERINFOREQUEST']._serialized_end=212
+  _globals['_GETSERVERINFORESPONSE']._serialized_start=215
+  _globals['_GETSERVERINFORESPONSE']._serialized_end=592
+  _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._serialized_start=541
+  _globals['_GETSERVERINFORESPONSE_CAPABILITIESENTRY']._serialized_end=592
+  _globals['_LIMITS']._serialized_start=595
+  _globals['_LIMITS']._serialized_end=837
+  _globals['_CHECKSTOREREQUEST']._serialized_start=839
+  _globals['_CHECKSTOREREQUEST']._serialized_end=962
+  _globals['_CHECKSTORERESPONSE']._serialized_start=965
+  _globals['_CHECKSTORERESPONSE']._serialized_end=1098
+  _globals['_ADMINSERVICE']._serialized_start=1493
+  _globals['_ADMINSERVICE']._serialized_end=1690
 # @@protoc_insertion_point(module_scope)

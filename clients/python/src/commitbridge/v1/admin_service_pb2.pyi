@@ -45,15 +45,17 @@ STORE_VERDICT_UNKNOWN: StoreVerdict
 STORE_VERDICT_UNDECIDED: StoreVerdict
 
 class GetServerInfoRequest(_message.Message):
-    __slots__ = ("destination", "protection")
+    __slots__ = ("destination", "protection", "deleted_directories")
     DESTINATION_FIELD_NUMBER: _ClassVar[int]
     PROTECTION_FIELD_NUMBER: _ClassVar[int]
+    DELETED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     destination: str
     protection: _job_service_pb2.Protection
-    def __init__(self, destination: _Optional[str] = ..., protection: _Optional[_Union[_job_service_pb2.Protection, _Mapping]] = ...) -> None: ...
+    deleted_directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, destination: _Optional[str] = ..., protection: _Optional[_Union[_job_service_pb2.Protection, _Mapping]] = ..., deleted_directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class GetServerInfoResponse(_message.Message):
-    __slots__ = ("version", "min_protocol_version", "max_protocol_version", "data_planes", "limits", "capabilities", "gives_protection")
+    __slots__ = ("version", "min_protocol_version", "max_protocol_version", "data_planes", "limits", "capabilities", "gives_protection", "deletion_harms_job")
     class CapabilitiesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -68,6 +70,7 @@ class GetServerInfoResponse(_message.Message):
     LIMITS_FIELD_NUMBER: _ClassVar[int]
     CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
     GIVES_PROTECTION_FIELD_NUMBER: _ClassVar[int]
+    DELETION_HARMS_JOB_FIELD_NUMBER: _ClassVar[int]
     version: str
     min_protocol_version: int
     max_protocol_version: int
@@ -75,7 +78,8 @@ class GetServerInfoResponse(_message.Message):
     limits: Limits
     capabilities: _containers.ScalarMap[str, bool]
     gives_protection: bool
-    def __init__(self, version: _Optional[str] = ..., min_protocol_version: _Optional[int] = ..., max_protocol_version: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[DataPlane, str]]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ..., capabilities: _Optional[_Mapping[str, bool]] = ..., gives_protection: bool = ...) -> None: ...
+    deletion_harms_job: bool
+    def __init__(self, version: _Optional[str] = ..., min_protocol_version: _Optional[int] = ..., max_protocol_version: _Optional[int] = ..., data_planes: _Optional[_Iterable[_Union[DataPlane, str]]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ..., capabilities: _Optional[_Mapping[str, bool]] = ..., gives_protection: bool = ..., deletion_harms_job: bool = ...) -> None: ...
 
 class Limits(_message.Message):
     __slots__ = ("max_message_bytes", "max_batch_bytes", "max_key_bytes", "max_parts", "min_part_bytes", "max_object_bytes", "max_signed_parts", "max_inline_bytes", "max_inline_bytes_per_attempt")

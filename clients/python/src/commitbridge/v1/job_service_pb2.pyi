@@ -171,7 +171,7 @@ class OwnDeletion(_message.Message):
     def __init__(self, directory: _Optional[str] = ..., age_millis: _Optional[int] = ..., by_other_session: bool = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite", "replaces_blindly")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
@@ -185,6 +185,7 @@ class SetupJobRequest(_message.Message):
     DESTINATION_WAS_ABSENT_FIELD_NUMBER: _ClassVar[int]
     SKIPPED_TASK_PREFIX_FIELD_NUMBER: _ClassVar[int]
     ALLOW_WIDE_OVERWRITE_FIELD_NUMBER: _ClassVar[int]
+    REPLACES_BLINDLY_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
     options: JobOptions
@@ -198,7 +199,8 @@ class SetupJobRequest(_message.Message):
     destination_was_absent: bool
     skipped_task_prefix: str
     allow_wide_overwrite: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ...) -> None: ...
+    replaces_blindly: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ..., replaces_blindly: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
     __slots__ = ("token", "warnings", "already_committed", "committed_by", "recovered_skipped_tasks")
@@ -430,6 +432,18 @@ class CommitJobWithReadsRequest(_message.Message):
     reads: ReadDirectories
     def __init__(self, header: _Optional[_Union[CommitJobWithReadsHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ..., reads: _Optional[_Union[ReadDirectories, _Mapping]] = ...) -> None: ...
 
+class CheckCommitRequest(_message.Message):
+    __slots__ = ("commit",)
+    COMMIT_FIELD_NUMBER: _ClassVar[int]
+    commit: CommitJobWithReadsRequest
+    def __init__(self, commit: _Optional[_Union[CommitJobWithReadsRequest, _Mapping]] = ...) -> None: ...
+
+class CheckCommitResponse(_message.Message):
+    __slots__ = ("directories",)
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, directories: _Optional[_Iterable[str]] = ...) -> None: ...
+
 class CommitJobWithReadsHeader(_message.Message):
     __slots__ = ("commit", "read_count", "keep_new_files", "list_paths")
     COMMIT_FIELD_NUMBER: _ClassVar[int]
@@ -655,22 +669,58 @@ class FindOmittedTasksResponse(_message.Message):
     def __init__(self, tasks: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ListCommittedFilesRequest(_message.Message):
-    __slots__ = ("directories", "skip_unserved")
+    __slots__ = ("directories", "skip_unserved", "fail_fast", "listing_age_millis", "only_unfinished_jobs", "shallow_directories")
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     SKIP_UNSERVED_FIELD_NUMBER: _ClassVar[int]
+    FAIL_FAST_FIELD_NUMBER: _ClassVar[int]
+    LISTING_AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    ONLY_UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
+    SHALLOW_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     directories: _containers.RepeatedScalarFieldContainer[str]
     skip_unserved: bool
-    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ...) -> None: ...
+    fail_fast: bool
+    listing_age_millis: int
+    only_unfinished_jobs: bool
+    shallow_directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ..., fail_fast: bool = ..., listing_age_millis: _Optional[int] = ..., only_unfinished_jobs: bool = ..., shallow_directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ListCommittedFilesResponse(_message.Message):
-    __slots__ = ("files", "unserved_directories", "warnings")
+    __slots__ = ("files", "unserved_directories", "warnings", "unchanged", "unfinished_jobs", "staging_roots")
     FILES_FIELD_NUMBER: _ClassVar[int]
     UNSERVED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    UNCHANGED_FIELD_NUMBER: _ClassVar[int]
+    UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
+    STAGING_ROOTS_FIELD_NUMBER: _ClassVar[int]
     files: _containers.RepeatedCompositeFieldContainer[CommittedFile]
     unserved_directories: _containers.RepeatedScalarFieldContainer[int]
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    unchanged: bool
+    unfinished_jobs: _containers.RepeatedCompositeFieldContainer[UnfinishedJob]
+    staging_roots: _containers.RepeatedCompositeFieldContainer[StagingRoot]
+    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ..., unchanged: bool = ..., unfinished_jobs: _Optional[_Iterable[_Union[UnfinishedJob, _Mapping]]] = ..., staging_roots: _Optional[_Iterable[_Union[StagingRoot, _Mapping]]] = ...) -> None: ...
+
+class UnfinishedJob(_message.Message):
+    __slots__ = ("token", "renew_time", "partly_visible", "deletes_files", "repair_command")
+    TOKEN_FIELD_NUMBER: _ClassVar[int]
+    RENEW_TIME_FIELD_NUMBER: _ClassVar[int]
+    PARTLY_VISIBLE_FIELD_NUMBER: _ClassVar[int]
+    DELETES_FILES_FIELD_NUMBER: _ClassVar[int]
+    REPAIR_COMMAND_FIELD_NUMBER: _ClassVar[int]
+    token: str
+    renew_time: _timestamp_pb2.Timestamp
+    partly_visible: bool
+    deletes_files: bool
+    repair_command: str
+    def __init__(self, token: _Optional[str] = ..., renew_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., partly_visible: bool = ..., deletes_files: bool = ..., repair_command: _Optional[str] = ...) -> None: ...
+
+class StagingRoot(_message.Message):
+    __slots__ = ("root", "uri")
+    ROOT_FIELD_NUMBER: _ClassVar[int]
+    URI_FIELD_NUMBER: _ClassVar[int]
+    root: str
+    uri: str
+    def __init__(self, root: _Optional[str] = ..., uri: _Optional[str] = ...) -> None: ...
 
 class CommittedFile(_message.Message):
     __slots__ = ("directory", "path", "size_bytes", "modify_time")
