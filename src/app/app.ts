@@ -1,5 +1,6 @@
 import { sweepGroups, sweepLedger } from './cleanup/late-writes.js';
 import type { JobContext, OnSetUp } from './job/context.js';
+import { EndedJobs } from './reads/ended-jobs.js';
 import type { ReadsContext } from './reads/context.js';
 import { Predecessors } from './repair/repair-first.js';
 import { Background } from './support/background.js';
@@ -94,6 +95,7 @@ export class CommitterApp {
       ownTables: options.isPrivate === true ? new OwnTables() : undefined,
       nextExpiryMs: new Map(),
       witnesses: new Map(),
+      endedJobs: new EndedJobs(clock),
     };
     this.admin = new JobAdmin(this.context);
   }

@@ -61,11 +61,20 @@ export function* committedFiles({
   files,
   unservedDirectories,
   warnings,
+  unchanged,
+  unfinishedJobs,
+  stagingRoots,
 }: CommittedFiles): Generator<ListCommittedFilesResponse> {
   let message: ListCommittedFilesResponse & { files: CommittedFile[] } = {
     files: [],
     unservedDirectories,
     warnings,
+    unchanged,
+    unfinishedJobs: unfinishedJobs.map(({ renewedMs, ...job }) => ({
+      ...job,
+      renewTime: timestamp(renewedMs),
+    })),
+    stagingRoots,
   };
   for (const { directory, path, sizeBytes, lastModifiedMs } of files) {
     if (message.files.length === filesPerMessage) {

@@ -9,13 +9,15 @@ import { patiently } from '../context.js';
 import type { Turn } from '../turn/call-turn.js';
 import { idOf, type QueuedJob } from '../../core/queue/listing.js';
 import { listChanges } from '../records/change-records.js';
+import { attemptOf } from '../records/job-attempt.js';
 import { stagedName, stagingName, type Root } from '../records/roots.js';
-import { allDone } from '../support/map-limit.js';
+import { allDone, mapLimit } from '../support/map-limit.js';
 import type { Commit } from './commit.js';
 import type { PublicationContext } from './context.js';
 
 /** How often the commits of one process check for expired records. */
 const expiryIntervalMs = 5 * 60_000;
+const outcomesAtOnce = 64;
 
 /**
  * Tells readers which files the job changes (docs/design/reads.md#change-records). Call this before the first
@@ -60,8 +62,8 @@ async function findExpired(ctx: PublicationContext, turn: Turn): Promise<string[
 }
 
 /**
- * Returns the keys of the old records whose jobs have ended. A job with a record stays in the queue until
- * then.
+ * Returns the keys of the records whose jobs ended long ago. A job with a record stays in the queue until
+ * it has ended.
  *
  * @param queued must come from a listing that began after `notAfterMs` on the store's clock.
  */
@@ -71,7 +73,10 @@ export async function expiredChanges(
   notAfterMs: number,
 ): Promise<string[]> {
   const open = new Set(queued.map(idOf));
-  return (await listChanges(root))
-    .filter((change) => change.writtenMs <= notAfterMs && !open.has(idOf(change)))
-    .map(({ key }) => key);
+  const old = (await listChanges(root)).filter(
+    (change) => change.writtenMs <= notAfterMs && !open.has(idOf(change)),
+  );
+  // A reader that checks its own listing afterwards must still find a long commit that has just ended.
+  const endsMs = await mapLimit(old, outcomesAtOnce, (change) => attemptOf(root, change).outcomeMs());
+  return old.filter((_, index) => (endsMs[index] ?? 0) <= notAfterMs).map(({ key }) => key);
 }

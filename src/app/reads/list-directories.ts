@@ -1,25 +1,33 @@
 import {
   groupDirectories,
   GroupListing,
+  HiddenRun,
   keyPrefixOf,
   TreeListing,
 } from '../../core/destination/directory-groups.js';
-import type { StoreUri } from '../../core/uri.js';
+import type { ListedDirectories } from '../../core/destination/listed-directories.js';
+import { formatUri, type StoreUri } from '../../core/uri.js';
 import { isStoreError, type ListedObject } from '../../ports/object-store.js';
 import type { Root } from '../records/roots.js';
-import { listAll, listPrefixes } from '../support/list-all.js';
+import { listAll, listPages } from '../support/list-all.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import type { ReadsContext } from './context.js';
 
 /** Each listing in flight holds a page in memory. */
 const subdirectoriesAtOnce = 32;
 
-/** Visits each object below the directories once. The partitions of a table share one flat listing. */
+/**
+ * Visits the objects below the directories, except for most of a large hidden directory. The partitions of a
+ * table share one flat listing.
+ */
 export async function listDirectories(
   { readRoots, options }: Pick<ReadsContext, 'readRoots' | 'options'>,
-  directories: readonly StoreUri[],
+  directories: ListedDirectories,
   visit: (file: StoreUri, object: ListedObject) => void,
-): Promise<void> {
+): Promise<{ readonly mayRepeat: boolean }> {
+  let mayRepeat = false;
+  const hiddenAbove = (near: StoreUri, key: string): string | undefined =>
+    directories.hiddenAbove(formatUri({ ...near, key }));
   const list = (near: StoreUri, prefix: string): AsyncIterable<ListedObject> =>
     listAll(readRoots.storeOf(near), near.bucket, prefix, { etagsOptional: true });
 
@@ -28,11 +36,17 @@ export async function listDirectories(
     const [first] = group;
     if (first === undefined || group.length === 1) return group;
     const listing = new GroupListing(group);
+    const hidden = new HiddenRun();
     try {
       for await (const object of list(first, listing.prefix)) {
         const action = listing.next(object.key);
         if (action === 'stop') return listing.unseen;
-        if (action === 'keep') visit({ ...first, key: object.key }, object);
+        if (action === 'skip') continue;
+        if (hidden.isLong(hiddenAbove(first, object.key)) && listing.directory !== undefined) {
+          mayRepeat = true;
+          return [listing.directory, ...listing.unseen];
+        }
+        visit({ ...first, key: object.key }, object);
       }
       return [];
     } catch (error) {
@@ -45,24 +59,44 @@ export async function listDirectories(
 
   async function listTree(near: StoreUri, prefix: string): Promise<void> {
     const listing = new TreeListing(prefix);
+    const hidden = new HiddenRun();
     for await (const object of list(near, prefix)) {
       // A disk has no latency to hide.
       if (near.scheme !== 'file' && listing.next(object.key) === 'stop')
         return listRest(near, prefix, listing.seen);
+      if (hidden.isLong(hiddenAbove(near, object.key))) {
+        mayRepeat = true;
+        listing.seen.delete(listing.entryOf(object.key));
+        return listRest(near, prefix, listing.seen);
+      }
       visit({ ...near, key: object.key }, object);
     }
   }
 
   async function listRest(near: StoreUri, prefix: string, seen: ReadonlySet<string>): Promise<void> {
-    const store = readRoots.storeOf(near);
-    for await (const object of listAll(store, near.bucket, prefix, { delimiter: '/', etagsOptional: true }))
-      if (!seen.has(object.key)) visit({ ...near, key: object.key }, object);
-    const unseen = (await listPrefixes(store, near.bucket, prefix)).filter((each) => !seen.has(each));
+    const unseen: string[] = [];
+    const how = { delimiter: '/', etagsOptional: true } as const;
+    for await (const { objects, prefixes } of listPages(readRoots.storeOf(near), near.bucket, prefix, how)) {
+      for (const object of objects) if (!seen.has(object.key)) visit({ ...near, key: object.key }, object);
+      for (const each of prefixes)
+        if (!seen.has(each) && hiddenAbove(near, each) === undefined) unseen.push(each);
+    }
     await eachLimit(unseen, subdirectoriesAtOnce, (subdirectory) => listTree(near, subdirectory));
   }
 
   const byRoot = new Map<Root | undefined, StoreUri[]>();
-  for (const directory of directories) {
+  await eachLimit([...directories.shallow], options.recordConcurrency, async (directory) => {
+    const how = { delimiter: '/', etagsOptional: true } as const;
+    for await (const object of listAll(
+      readRoots.storeOf(directory),
+      directory.bucket,
+      keyPrefixOf(directory),
+      how,
+    ))
+      visit({ ...directory, key: object.key }, object);
+  });
+  for (const directory of directories.outermost) {
+    if (directories.shallow.has(directory)) continue;
     const root = readRoots.rootOf(directory);
     if (byRoot.get(root)?.push(directory) === undefined) byRoot.set(root, [directory]);
   }
@@ -71,4 +105,5 @@ export async function listDirectories(
   await eachLimit(rest.flat(), options.recordConcurrency, (directory) =>
     listTree(directory, keyPrefixOf(directory)),
   );
+  return { mayRepeat };
 }

@@ -46,6 +46,8 @@ export class GroupListing {
   readonly prefix: string;
   readonly #unseen: Map<string, StoreUri>;
   #current: string | undefined;
+  /** The directory of the last key that was kept. */
+  directory: StoreUri | undefined;
   readonly #kept = { keys: 0, directories: 0 };
   /** How many more keys of other directories are worth passing. */
   #allowance: number;
@@ -66,7 +68,9 @@ export class GroupListing {
     }
     if (isWorthSplitting(kept.keys, kept.directories)) return 'stop';
     for (let end = key.indexOf('/') + 1; end > 0; end = key.indexOf('/', end) + 1) {
+      const directory = this.#unseen.get(key.slice(0, end));
       if (!this.#unseen.delete(key.slice(0, end))) continue;
+      this.directory = directory;
       this.#current = key.slice(0, end);
       kept.keys++;
       kept.directories++;
@@ -91,7 +95,7 @@ export class TreeListing {
 
   next(key: string): 'keep' | 'stop' {
     if (this.#staysFlat) return 'keep';
-    const entry = key.slice(0, key.indexOf('/', this.prefix.length) + 1 || undefined);
+    const entry = this.entryOf(key);
     if (!this.seen.has(entry)) {
       if (isWorthSplitting(this.#keys, this.seen.size)) return 'stop';
       this.#staysFlat = this.#keys >= smallListing;
@@ -99,5 +103,22 @@ export class TreeListing {
     }
     this.#keys++;
     return 'keep';
+  }
+
+  entryOf(key: string): string {
+    return key.slice(0, key.indexOf('/', this.prefix.length) + 1 || undefined);
+  }
+}
+
+/** Notices that a flat listing has run into a large hidden directory, such as a stream's checkpoints. */
+export class HiddenRun {
+  #directory: string | undefined;
+  #keys = 0;
+
+  /** Takes the hidden directory above the next key. Half a page suffices, so that no second page is read. */
+  isLong(directory: string | undefined): boolean {
+    this.#keys = directory === this.#directory ? this.#keys + 1 : 1;
+    this.#directory = directory;
+    return directory !== undefined && this.#keys >= 500;
   }
 }

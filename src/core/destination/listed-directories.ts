@@ -14,26 +14,48 @@ export interface Position {
 export class ListedDirectories {
   /** The indexes of each directory, by its URI with a final slash. */
   readonly #indexes = new Map<string, number[]>();
+  readonly #prefixesAbove = new Set<string>();
   readonly #areas = new Set<string>();
   readonly #areasAbove = new Set<string>();
   /** Listing these covers all directories, each file once. */
   readonly outermost: readonly StoreUri[];
+  /** Those of them whose subdirectories are not wanted. */
+  readonly shallow = new Set<StoreUri>();
 
-  constructor(directories: ReadonlyMap<number, StoreUri>) {
+  constructor(
+    directories: ReadonlyMap<number, StoreUri>,
+    private readonly isShallow: (index: number) => boolean = () => false,
+  ) {
     for (const [index, uri] of directories) {
       if (this.#indexes.get(prefixOf(uri))?.push(index) === undefined)
         this.#indexes.set(prefixOf(uri), [index]);
+      const text = formatUri(uri);
+      for (let end = text.indexOf('/') + 1; end > 0; end = text.indexOf('/', end) + 1)
+        this.#prefixesAbove.add(text.slice(0, end));
       this.#areas.add(withoutBucket(areaOf(uri)));
     }
     for (const area of this.#areas) for (const start of startsOf(area)) this.#areasAbove.add(start);
-    this.outermost = [...directories]
-      .filter(([index, uri]) => this.#containing(prefixOf(uri))[0]?.directory === index)
-      .map(([, uri]) => uri);
+    const outermost = [...directories].filter(([index, uri]) => {
+      const around = this.#containing(prefixOf(uri));
+      return (around.find(({ directory }) => !isShallow(directory)) ?? around[0])?.directory === index;
+    });
+    for (const [index, uri] of outermost) if (isShallow(index)) this.shallow.add(uri);
+    this.outermost = outermost.map(([, uri]) => uri);
   }
 
   /** The positions of a file in those directories for which it is a data file. */
   positionsOf(uri: string): Position[] {
     return this.#containing(uri).filter(({ path }) => path !== '' && isDataFile('', path));
+  }
+
+  /** Returns the outermost directory above a file that can hold no data file of these directories. */
+  hiddenAbove(uri: string): string | undefined {
+    if (!/\/[._][^/]*\//.test(uri)) return undefined;
+    for (let end = uri.indexOf('/') + 1; end > 0; end = uri.indexOf('/', end) + 1) {
+      const prefix = uri.slice(0, end);
+      if (!this.#prefixesAbove.has(prefix) && this.positionsOf(`${prefix}file`).length === 0) return prefix;
+    }
+    return undefined;
   }
 
   /** False if a job with this area cannot change any of the directories, under any name of their bucket. */
@@ -47,7 +69,8 @@ export class ListedDirectories {
     const found: Position[] = [];
     for (let end = uri.indexOf('/') + 1; end > 0; end = uri.indexOf('/', end) + 1) {
       for (const directory of this.#indexes.get(uri.slice(0, end)) ?? [])
-        found.push({ directory, path: uri.slice(end) });
+        if (!this.isShallow(directory) || !uri.includes('/', end))
+          found.push({ directory, path: uri.slice(end) });
     }
     return found;
   }

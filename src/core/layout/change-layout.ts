@@ -4,7 +4,7 @@ import { intentFor } from '../queue/rules.js';
 import { changesDirectory } from './staging-layout.js';
 import { joinKey, type StoreUri } from '../uri.js';
 
-/** A change record is kept for at least this long, and until its job has ended. */
+/** A change record is kept until its job has been over for this long. */
 export const changeLifeMs = 15 * 60_000;
 /** A listing that takes longer could miss the record of a job that began after it. */
 export const maxListingMs = 10 * 60_000;

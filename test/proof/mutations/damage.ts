@@ -11,7 +11,7 @@ export function caughtBy(scenario: string, ...rows: readonly Row[]): Mutation[] 
 }
 
 const damage = 'app/damage/damage.ts';
-const listing = 'app/reads/list-committed-files.ts';
+const listing = 'app/reads/listing.ts';
 const ending = 'app/repair/end-abandoned.ts';
 
 /** The rules for damaged tables, for final answers and for copies of job state. */
@@ -97,9 +97,9 @@ export const damageMutations: readonly Mutation[] = [
   ]),
   ...caughtBy('dead job, its table is deleted', [
     'a listing trusts the record of a job that was published earlier',
-    'app/reads/corrections.ts',
-    'this.publishedEarlier.has(job)',
-    'false',
+    'app/reads/listing.ts',
+    'this.directories, earlier)',
+    'this.directories, new Set())',
   ]),
   ...caughtBy(
     'dead job, in a backup',

@@ -1,6 +1,6 @@
 import { edit, type Mutation } from './mutation.js';
 
-const listing = 'app/reads/list-committed-files.ts';
+const listing = 'app/reads/listing.ts';
 const jobs = 'app/reads/concurrent-jobs.ts';
 const corrections = 'app/reads/corrections.ts';
 const recording = 'app/publication/record-changes.ts';
@@ -39,8 +39,8 @@ export const readMutations: readonly Mutation[] = [
     'a young record expires',
     'gc during a stall of 9 minutes',
     recording,
-    'change.writtenMs <= notAfterMs && ',
-    '',
+    '  const open = new Set(',
+    '  notAfterMs = Infinity;\n  const open = new Set(',
   ),
   mutation(
     'the record of an open job expires',
@@ -74,8 +74,8 @@ export const readMutations: readonly Mutation[] = [
     'published jobs are sought once',
     `${twoCommits} append`,
     listing,
-    'jobs.findPublished()',
-    'jobs.findPublished().then(() => false)',
+    'hasFound = found.includes(true)',
+    'hasFound = false',
   ),
   mutation(
     'a published job counts as ended',
@@ -93,32 +93,39 @@ export const readMutations: readonly Mutation[] = [
     "state?.startsWith('roll')",
   ),
   mutation(
-    'a file may change twice',
+    'a file that the next job removes stays',
     `${twoCommits} replace`,
     corrections,
-    'if (this.#changed.has(uri)) throw new Disturbed(job);',
+    'if (publishedRemover(file[0], job) === undefined) ',
     '',
   ),
-  mutation('the files of a published job are not added', crashes, corrections, 'yield* added;', 'continue;'),
+  mutation(
+    'an unpublished overwrite of a name is corrected',
+    'an overwrite of the same names',
+    corrections,
+    '?.removers.add(remover.job)',
+    '',
+  ),
+  mutation('the files of a published job are not added', crashes, corrections, 'of files) if', 'of []) if'),
   mutation(
     'the deletions of a published job do not count',
     crashes,
     corrections,
-    'else stillPresent.push',
-    'stillPresent.push',
+    'remover = publishedRemover(uri, adder)',
+    'remover = undefined',
   ),
   mutation(
     'the deletions of an unpublished job count',
     crashes,
     corrections,
-    'else stillPresent.push(removed);',
+    ' && published.has(remover)',
     '',
   ),
   mutation(
     'the files of an unpublished job stay',
     crashes,
     corrections,
-    'stillPresent.push(removed)',
-    'stillPresent.push(this.#changed)',
+    '!foreign.has(uri))',
+    'published.has(adder))',
   ),
 ];

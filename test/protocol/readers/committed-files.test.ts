@@ -1,68 +1,26 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MemoryObjectStore } from '../../../src/adapters/memory/memory-object-store.js';
+import { describe, expect, it } from 'vitest';
 import { collectGarbage } from '../../../src/app/gc/collect-garbage.js';
 import { areaOf, changeKey, changeLifeMs } from '../../../src/core/layout/change-layout.js';
 import { parseToken } from '../../../src/core/ids.js';
-import { SystemClock } from '../../../src/adapters/system/clock.js';
-import type { StoreCall } from '../../support/memory-daemon/faulty-store.js';
-import {
-  bucket,
-  closeAllDaemons,
-  staging,
-  startMemoryDaemon,
-  TestJob,
-  type MemoryDaemon,
-} from '../../support/memory-daemon/index.js';
-import { smallParts } from '../../support/memory-daemon/memory-daemon.js';
+import { bucket, staging, startMemoryDaemon, TestJob } from '../../support/memory-daemon/index.js';
 import { append, replace, SharedTable } from '../../support/memory-daemon/shared-table.js';
 import { gate } from '../gates.js';
+import {
+  advance,
+  commit,
+  isOfRecord,
+  keysBelow,
+  listed,
+  memory,
+  put,
+  reader,
+  records,
+  table,
+  uri,
+  useReader,
+} from './reader.js';
 
-const uri = `s3a://${bucket}/t`;
-let memory: MemoryObjectStore;
-let reader: MemoryDaemon;
-let table: SharedTable;
-/** How far the clocks of the store and of the reader were put forward. */
-let aheadMs: number;
-
-class ReaderClock extends SystemClock {
-  override monotonicMs(): number {
-    return super.monotonicMs() + aheadMs;
-  }
-
-  override async sleep(ms: number): Promise<void> {
-    aheadMs += ms;
-  }
-}
-
-beforeEach(async () => {
-  aheadMs = 0;
-  const clock = { nowMs: () => Date.now() + aheadMs };
-  memory = new MemoryObjectStore({ buckets: [bucket], capabilities: smallParts, clock });
-  reader = await startMemoryDaemon({ memory, clock: new ReaderClock() });
-  table = new SharedTable(memory, uri);
-});
-afterEach(closeAllDaemons);
-
-async function put(...keys: string[]): Promise<void> {
-  await Promise.all(keys.map((key) => memory.put({ bucket, key }, Buffer.from('old'), {})));
-}
-
-async function listed(directory = uri, client = reader.client): Promise<string[]> {
-  const messages = await client.listCommittedFiles({ directories: [directory] });
-  return messages.flatMap(({ files }) => files.map(({ path }) => path)).sort();
-}
-
-async function commit(...job: Parameters<SharedTable['job']>): Promise<MemoryDaemon> {
-  const ready = await table.job(...job);
-  await ready.job.commit();
-  await ready.daemon.idle();
-  return ready.daemon;
-}
-
-const keysBelow = (prefix: string): string[] =>
-  Array.from(memory.entries(bucket), ([key]) => key).filter((key) => key.startsWith(prefix));
-const records = (): string[] => keysBelow(`${staging}/.changes/`);
-const isOfRecord = ({ key }: StoreCall): boolean => key.startsWith(`${staging}/.changes/`);
+useReader();
 
 describe('ListCommittedFiles', () => {
   it('names each data file once per directory, and the directories that it does not serve', async () => {
@@ -288,6 +246,23 @@ describe('a listing of many directories', () => {
     expect(reader.faults.calls.filter(({ key }) => /^t\/p=\d+\/$/.test(key))).toHaveLength(4);
   });
 
+  it.each([
+    ['the table', 't/_checkpoints', ['t'], 4],
+    ['a partition', 't/p=1/z/.state', ['t'], 9],
+    ['one of several partitions', 't/p=1/z/.state', ['t/p=0', 't/p=1', 't/p=2'], 7],
+  ])('does not page through a large hidden directory in %s', async (_name, hidden, directories, requests) => {
+    const files = ['t/p=1/a', 't/p=2/a'];
+    await put(...files, ...numbered(10_000, (index) => `${hidden}/${index}`));
+    const request = { directories: directories.map((directory) => `s3a://${bucket}/${directory}`) };
+    const found = (await reader.client.listCommittedFiles(request))
+      .flatMap((message) => message.files)
+      .map(({ directory, path }) => `${directories[directory]}/${path}`);
+    expect(found.sort()).toEqual(files);
+    expect(reader.faults.calls.filter(({ key }) => key.startsWith('t/')).length).toBeLessThanOrEqual(
+      requests,
+    );
+  });
+
   it('lists each partition if their parent is denied, but fails if a later page is', async () => {
     await put('t/p=1/a', ...numbered(1_001, (index) => `t/p=0/${index}`));
     const denyPage = (page: number): void => {
@@ -339,7 +314,7 @@ describe('the requests that a listing adds to a flat listing', () => {
 describe('change records', () => {
   it('cost a commit one PUT, and one LIST if it also deletes the expired ones', async () => {
     await commit(['a'], append);
-    aheadMs += changeLifeMs;
+    advance(changeLifeMs);
     const on = await commit(['b'], append, { token: 'second' });
     expect(records()).toEqual([expect.stringContaining('/second.0.')]);
     expect(on.faults.calls.filter(isOfRecord).map(({ op }) => op)).toEqual(['put', 'list']);
@@ -356,7 +331,7 @@ describe('change records', () => {
     await (await table.job(['b', 'c'], append, { token: 'open' })).dieHalfway();
     await put(`${staging}/.changes/in-use/notes`);
     await gc();
-    aheadMs += changeLifeMs;
+    advance(changeLifeMs);
     await gc(true);
     expect(records()).toHaveLength(3);
     await gc();
