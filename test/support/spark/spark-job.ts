@@ -161,6 +161,8 @@ export interface ProgramStep {
   do: 'program';
   statements: {
     sql?: string;
+    /** Also runs a query, which Spark would otherwise only analyze. */
+    collects?: boolean;
     save?: Omit<SaveStep, 'do'>;
     put?: { path: string; text: string };
     holds?: string[];

@@ -32,7 +32,9 @@ public final class ProgramStep {
       try (JarLog log = new JarLog(outcome.putArray("log")::add);
           Inspector.Watch watch = new Inspector.Watch(
               spark, statement.path("denies").asText(), outcome.putArray("inspected")::add)) {
-        if (statement.has("sql")) {
+        if (statement.path("collects").asBoolean()) {
+          spark.sql(statement.get("sql").asText()).collectAsList();
+        } else if (statement.has("sql")) {
           spark.sql(statement.get("sql").asText());
         } else if (statement.has("put")) {
           put(spark, statement.get("put"));
