@@ -171,8 +171,9 @@ export function arrangedReads(stage: () => Stage): void {
     ];
 
     expect(await warnings({}, 'uncovered')).toEqual([]);
-    expect(await warnings({}, 'uncovered/*/*.csv')).toEqual(because('it names files'));
-    expect(await warnings({}, 'uncovered/p=*')).toEqual(because('a glob'));
+    expect(await warnings({}, 'uncovered/*/*.csv')).toEqual([]);
+    expect(await warnings({}, 'uncovered/p=*')).toEqual([]);
+    expect(await warnings({}, 'uncovered/p=0/old.csv')).toEqual(because('it names files'));
     expect(await warnings({ 'commitbridge.endpoints': elsewhere.endpoint }, 'uncovered')).toEqual(
       because("it is outside the daemon's roots"),
     );

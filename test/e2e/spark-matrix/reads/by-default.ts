@@ -3,7 +3,7 @@ import { runJob } from '../../../../src/index.js';
 import type { Daemon } from '../../../support/daemon/daemon.js';
 import type { StepConf } from '../../../support/spark/index.js';
 import { Gate } from '../../spark/gate.js';
-import { plainReads } from '../bindings.js';
+import { consistentReads, plainReads } from '../bindings.js';
 import { bucket, daemonFor, uri, type Stage } from '../stage.js';
 
 const view = (path: string): string =>
@@ -16,16 +16,19 @@ export function defaultReads(stage: () => Stage): void {
     return (await stage().run({ do: 'sql', conf, statements })).texts;
   }
 
-  /** Plans some statements in one session, and returns their errors and the jar's warnings. */
-  async function complaints(conf: StepConf, ...sql: string[]): Promise<string[]> {
+  /** Runs some statements in one session, and returns the jar's warnings and their errors. */
+  async function outcomes(conf: StepConf, ...sql: string[]): Promise<string[]> {
     const { statements = [] } = await stage().run({
       do: 'program',
-      statements: sql.map((each) => ({ sql: each.replace(/^select/, 'explain select'), observe: false })),
+      statements: sql.map((each) => ({ sql: each, collects: true, observe: false })),
       database: '',
       directories: [],
       conf,
     });
-    return statements.flatMap(({ error, log }) => error ?? log.filter((line) => line.startsWith('WARN')));
+    return statements.flatMap(({ error, log }) => [
+      ...log.filter((line) => line.startsWith('WARN')),
+      ...(error === undefined ? [] : [error]),
+    ]);
   }
 
   function write(
@@ -66,30 +69,52 @@ export function defaultReads(stage: () => Stage): void {
     await written;
   }
 
-  it('by default, a read after a crash sees whole jobs, unless no daemon can tell them apart', async () => {
+  it('by default, a read after a crash sees whole jobs or fails, with and without a daemon', async () => {
     await create('died', 'died/table');
+    await write('died/quiet', { 'a.csv': '5' });
+    await stage().sql(
+      `create table died_serde (id int) partitioned by (p int) stored as textfile location '${uri('died/table')}'`,
+      'alter table died_serde add partition (p = 0) partition (p = 1)',
+    );
     const daemon = await daemonFor(stage().access, 'died', { recovery: { enabled: false } });
-    await crash('died/table', daemon);
     const conf = { 'commitbridge.endpoints': daemon.endpoint };
     const [byName, byPath] = ['select * from died', [view('died/table'), 'select * from v']];
+    const quiet = [view('died/quiet'), 'select * from v'];
+    // This read tells the application where the staging root is.
+    expect(await rows(conf, ...quiet)).toEqual(['[5]']);
+    await crash('died/table', daemon);
 
-    expect(await complaints(conf, byName, ...byPath, byName)).toEqual([
+    const refusal: unknown = expect.stringMatching(
+      /holds a part of job.*jobs repair.*consistent-reads to false/,
+    );
+    expect(await outcomes(conf, byName, ...byPath, 'select * from v where p = 1', ...quiet)).toEqual([
       expect.stringContaining('Queries may see part of a job until the daemon answers again'),
+      refusal,
+      refusal,
     ]);
-    expect(await rows(conf, byName)).toHaveLength(3);
+    expect(await rows({ ...conf, ...plainReads }, ...byPath)).toHaveLength(3);
 
     await daemon.restart();
-    await expect.poll(() => rows(conf, byName)).toEqual(oldRows);
+    const succeeds = async (): Promise<string[]> => outcomes(conf, byName);
+    await expect.poll(succeeds).toEqual([]);
+    expect(await rows(conf, byName)).toEqual(oldRows);
     expect(await rows(conf, ...byPath)).toEqual(oldRows);
-    expect(await rows(conf, view('died/table/p=*'), 'select id from v')).toEqual(['[1]', '[2]']);
+    for (const glob of ['p=*', '*/*.csv', '{p=0/*,p=1}'])
+      expect(await rows(conf, view(`died/table/${glob}`), 'select id from v')).toEqual(['[1]', '[2]']);
+    expect(await rows(conf, view('died/table/p=0/*'), 'select id from v')).toEqual(['[1]']);
     expect(await rows(conf, 'select max(id), (select max(id) from died where p = 0) from died')).toEqual([
       '[2,1]',
     ]);
-    expect(await rows({ ...conf, ...plainReads }, ...byPath)).toHaveLength(3);
-    expect(await rows({ ...conf, 'spark.sql.files.ignoreMissingFiles': 'true' }, byName)).toHaveLength(3);
+    expect(await rows({ ...conf, 'spark.sql.files.ignoreMissingFiles': 'true' }, byName)).toEqual(oldRows);
 
     const withOption = view('died/table').replace(/\)$/, ", 'fs.s3a.readahead.range' '1K')");
-    expect(await rows(conf, withOption, 'select * from v')).toHaveLength(3);
+    const uncorrected = [
+      ...['', ' where p = 1'].map((filter) => `select * from died_serde${filter}`),
+      withOption,
+      'select * from v',
+      `select * from text.\`${uri('died/table/*/*.csv')}\``,
+    ];
+    expect(await outcomes(conf, ...uncorrected)).toEqual([refusal, refusal, refusal]);
 
     const denied = stage().observer.on({ kind: 'list', key: /^\.state-of-died\// }, () => ({
       do: 'respond',
@@ -98,7 +123,52 @@ export function defaultReads(stage: () => Stage): void {
     }));
     onTestFinished(() => denied.remove());
     expect(await rows(conf, `${byName} where p = 0`)).toHaveLength(2);
-    expect(await complaints(conf, byName, byName, ...byPath)).toEqual([]);
+    expect(await outcomes(conf, byName, byName, ...byPath)).toEqual([
+      expect.stringContaining('neither the daemon nor Spark can read its job state'),
+    ]);
+  });
+
+  it('a glob has the directories that appear after Spark has expanded it', async () => {
+    const daemon = await daemonFor(stage().access, 'growing');
+    await write('growing', { 'p=0/old.csv': '1' }, daemon);
+    const listing = new Gate(stage().observer, { kind: 'list', key: /^\.state-of-growing\/\.changes\// });
+    onTestFinished(() => listing.open());
+    // Only a strict read waits for the store however long the gate is closed.
+    const conf = { ...consistentReads, 'commitbridge.endpoints': daemon.endpoint };
+    const read = rows(conf, view('growing/p=*/*.csv'), 'select id from v');
+    await Promise.race([listing.reached, read]);
+    await stage().put('growing/p=0/new.csv', '2\n');
+    await stage().put('growing/p=1/new.csv', '3\n');
+    listing.open();
+    expect(await read).toEqual(['[1]', '[2]', '[3]']);
+  });
+
+  it('by default, a read by path of a table without commits adds one round, and has stock’s files', async () => {
+    const files = ['a.csv', '_metadata_old/b.csv', 'q._COPYING_/c.csv', '_hidden/d.csv'];
+    await Promise.all(files.map((file, id) => stage().put(`foreign/${file}`, `${id}\n`)));
+    const read = [view('foreign').replace(/\)$/, ', recursiveFileLookup true)'), 'select * from v'];
+    const counted = async (conf: StepConf): Promise<unknown[]> => {
+      const since = stage().observer.lastSeq;
+      const found = await rows(conf, ...read);
+      return [found, stage().observer.select({ kind: 'list', key: /^foreign\// }, since).length];
+    };
+    expect(await counted({})).toEqual(await counted(plainReads));
+    await write('foreign', { 'e.csv': '4' });
+    expect(await rows({}, ...read)).toEqual(await rows(plainReads, ...read));
+  });
+
+  it('a silent store or a wrong setting costs one session one warning, and a quiet table has its rows', async () => {
+    await stage().put('silent/table/a.csv', '1\n');
+    const daemon = await daemonFor(stage().access, 'silent');
+    const conf = { 'commitbridge.endpoints': daemon.endpoint };
+    const read = [view('silent/table'), 'select assert_true(count(*) = 1) from v'];
+    // Each session has its own warning, so neither has taken over the other's outage.
+    expect(await outcomes({ ...conf, 'commitbridge.tls.enabled': 'true' }, ...read, ...read)).toEqual([
+      expect.stringContaining('No Commitbridge daemon answers'),
+    ]);
+    const silence = new Gate(stage().observer, { kind: 'list', key: /^\.state-of-silent\// });
+    onTestFinished(() => silence.open());
+    expect(await outcomes(conf, ...read, ...read)).toEqual([expect.stringContaining('STORE_UNAVAILABLE')]);
   });
 
   it('by default, damage in one partition fails only the queries that scan it', async () => {
@@ -149,7 +219,7 @@ export function defaultReads(stage: () => Stage): void {
     expect(await rows({}, `explain ${all}`, `explain ${all} where p = 1`, all)).toEqual(oldRows);
     expect(stage().observer.select({ kind: 'list', key: /^quiet\/p=/ }, since)).toHaveLength(1);
     const uncovered = [view('quiet/*/*.csv'), 'select * from v', view('quiet/p=*'), 'select * from v'];
-    expect(await complaints({}, all, ...uncovered)).toEqual([]);
+    expect(await outcomes({}, all, ...uncovered)).toEqual([]);
   });
 
   it('by default, a view whose file is gone fails as in stock Spark', async () => {

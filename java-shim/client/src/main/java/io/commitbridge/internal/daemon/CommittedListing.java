@@ -1,5 +1,6 @@
 package io.commitbridge.internal.daemon;
 
+import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.proto.v1.CommittedFile;
 import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.commitbridge.proto.v1.ListCommittedFilesResponse;
@@ -18,10 +19,11 @@ import org.apache.hadoop.fs.Path;
 /** Collects one try of ListCommittedFiles. The files of a try that fails are never returned. */
 final class CommittedListing
     implements ClientResponseObserver<ListCommittedFilesRequest, ListCommittedFilesResponse> {
-  final CompletableFuture<Map<Path, List<FileStatus>>> result = new CompletableFuture<>();
+  final CompletableFuture<CommittedFiles> result = new CompletableFuture<>();
   private final List<Path> directories;
   private final Map<Path, List<FileStatus>> files = new HashMap<>();
   private ClientCallStreamObserver<?> started;
+  private ListCommittedFilesResponse header;
 
   CommittedListing(List<Path> directories) {
     this.directories = directories;
@@ -46,11 +48,10 @@ final class CommittedListing
 
   @Override
   public void onNext(ListCommittedFilesResponse message) {
+    header = header == null ? message : header;
     message.getUnservedDirectoriesList().forEach(index -> files.remove(directories.get(index)));
     for (CommittedFile file : message.getFilesList()) {
-      // Spark skips the file that "hadoop fs -put" is still writing. No Path can name a key with
-      // an empty segment.
-      if (file.getPath().endsWith("._COPYING_") || ("/" + file.getPath()).contains("//")) {
+      if (!DataFiles.isData(file.getPath())) {
         continue;
       }
       Path directory = directories.get(file.getDirectory());
@@ -74,6 +75,7 @@ final class CommittedListing
   public void onCompleted() {
     // Spark reads files of equal size in the order of the listing, which object stores sort.
     files.values().forEach(list -> list.sort(null));
-    result.complete(files);
+    result.complete(new CommittedFiles(
+        files, header == null ? ListCommittedFilesResponse.getDefaultInstance() : header));
   }
 }

@@ -33,6 +33,7 @@ import io.commitbridge.proto.v1.IsRecoverySupportedRequest;
 import io.commitbridge.proto.v1.IsRecoverySupportedResponse;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.JobServiceGrpc;
+import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.commitbridge.proto.v1.NeedsTaskCommitRequest;
 import io.commitbridge.proto.v1.OpenFileRequest;
 import io.commitbridge.proto.v1.OpenFileResponse;
@@ -68,6 +69,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
@@ -365,10 +367,16 @@ public final class DaemonClient {
 
   /** Returns the files below each of the directories that the daemon serves. */
   public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories) throws IOException {
+    return listCommittedFiles(directories, request -> request).files;
+  }
+
+  /** @param options sets the further fields of each try's request */
+  public CommittedFiles listCommittedFiles(List<Path> directories,
+      UnaryOperator<ListCommittedFilesRequest.Builder> options) throws IOException {
     long windowMs = settings.rpcRetryTimeoutMs;
     Limits limits = new Limits(LISTING_MS, windowMs, LISTING_MS + windowMs);
     ListingCall call =
-        new ListingCall(directories, isImpatient ? IMPATIENT_PING_MS : settings.rpcTimeoutMs);
+        new ListingCall(directories, options, isImpatient ? IMPATIENT_PING_MS : settings.rpcTimeoutMs);
     return call("ListCommittedFiles", limits, Progress.unthrottled(call), call);
   }
 

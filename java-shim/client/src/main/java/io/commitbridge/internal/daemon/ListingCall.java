@@ -6,11 +6,10 @@ import io.commitbridge.proto.v1.JobServiceGrpc;
 import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.grpc.Channel;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.apache.hadoop.fs.FileStatus;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.Progressable;
 
@@ -18,26 +17,30 @@ import org.apache.hadoop.util.Progressable;
  * Starts each try of ListCommittedFiles, and ends it if its daemon hangs. A large listing is silent
  * for minutes, so a deadline cannot tell. Only the thread that waits for the call uses this object.
  */
-final class ListingCall implements Rpc.Call<Map<Path, List<FileStatus>>>, Progressable {
+final class ListingCall implements Rpc.Call<CommittedFiles>, Progressable {
   private final List<Path> directories;
+  private final UnaryOperator<ListCommittedFilesRequest.Builder> options;
   private final long pingMs;
   private Channel channel;
   private CommittedListing listing;
   private Future<?> ping;
 
   /** The daemon has {@code pingMs} to answer each check that it is alive. */
-  ListingCall(List<Path> directories, long pingMs) {
+  ListingCall(List<Path> directories, UnaryOperator<ListCommittedFilesRequest.Builder> options,
+      long pingMs) {
+    this.options = options;
     this.directories = directories;
     this.pingMs = pingMs;
   }
 
   @Override
-  public Future<Map<Path, List<FileStatus>>> start(Channel next, long deadlineMs) {
+  public Future<CommittedFiles> start(Channel next, long deadlineMs) {
     channel = next;
     listing = new CommittedListing(directories);
     ping = null;
     JobServiceGrpc.newStub(channel).withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS)
-        .listCommittedFiles(ListCommittedFilesRequest.newBuilder().setSkipUnserved(true)
+        .listCommittedFiles(options.apply(ListCommittedFilesRequest.newBuilder())
+            .setSkipUnserved(true)
             .addAllDirectories(Iterables.transform(directories, Path::toString)).build(), listing);
     return listing.result;
   }

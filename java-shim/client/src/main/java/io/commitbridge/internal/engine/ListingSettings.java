@@ -1,6 +1,7 @@
 package io.commitbridge.internal.engine;
 
 import java.util.Locale;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 
@@ -13,7 +14,12 @@ public final class ListingSettings {
     if (!String.valueOf(path.toUri().getScheme()).startsWith("s3")) {
       return false;
     }
+    Map<String, String> emrfs = new Emrfs(path, conf).settings();
+    String ofBucket = "bucket." + path.toUri().getAuthority() + ".cse.enabled";
     return conf.getBoolean("fs.s3.cse.enabled", false)
+        || conf.getBoolean("fs.s3." + ofBucket, false)
+        || Boolean.parseBoolean(
+            emrfs.getOrDefault(ofBucket, emrfs.getOrDefault("cse.enabled", "")).trim())
         || get(path, conf, "encryption.algorithm").startsWith("CSE")
         || get(path, conf, "server-side-encryption-algorithm").startsWith("CSE")
         || !get(path, conf, "glacier.read.restored.objects").matches("|READ_ALL");

@@ -1,6 +1,7 @@
 package io.commitbridge.internal.engine;
 
 import java.net.URI;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -16,7 +17,6 @@ public final class Place implements Comparable<Place> {
   public static final Place ANYWHERE = new Place("");
   private static final Pattern OSS_ENDPOINT =
       Pattern.compile("(?i)\\.[a-z0-9.-]+\\.aliyuncs\\.com$");
-  private static final Pattern HIDDEN = Pattern.compile("(^|/)(\\.|_[^/=]*/)");
 
   /** Ends with a slash, so that it starts the text of each place below this one, and no other. */
   private final String text;
@@ -85,7 +85,7 @@ public final class Place implements Comparable<Place> {
 
   /** Whether a listing of a directory above this place skips it, because of a hidden name. */
   public boolean isHiddenIn(Place directory) {
-    return HIDDEN.matcher(text.substring(directory.text.length())).find();
+    return Arrays.stream(below(directory).split("/")).anyMatch(DataFiles::isHidden);
   }
 
   /** Returns the path from a directory that holds this place. It is empty if both are equal. */

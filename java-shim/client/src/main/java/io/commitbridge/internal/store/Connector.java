@@ -36,7 +36,7 @@ final class Connector {
   private final boolean isCached;
   private final Configuration conf;
 
-  private interface Use<T> {
+  interface Use<T> {
     T of(FileSystem fs) throws IOException;
   }
 
@@ -99,7 +99,7 @@ final class Connector {
   }
 
   /** Uses another thread, because a connector without a route to its store retries for minutes. */
-  private <T> T use(Use<T> use)
+  <T> T use(Use<T> use)
       throws InterruptedIOException, ExecutionException, TimeoutException {
     PrivilegedExceptionAction<T> action = () -> {
       FileSystem fs = FileSystem.get(uri, ofJob);

@@ -2,6 +2,7 @@ package io.commitbridge.internal.store;
 
 import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.daemon.CommittedFiles;
 import io.commitbridge.internal.daemon.DaemonClient;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Emrfs;
@@ -10,8 +11,10 @@ import io.commitbridge.internal.engine.S3aBucket;
 import io.commitbridge.internal.engine.TokenEncryption;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.proto.v1.CheckStoreResponse;
+import io.commitbridge.proto.v1.ListCommittedFilesRequest;
 import io.commitbridge.proto.v1.Protection;
 import io.commitbridge.proto.v1.StoreVerdict;
+import io.commitbridge.proto.v1.UnfinishedJob;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +24,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
@@ -77,16 +83,20 @@ public final class Stores {
 
   /** Lists the directories that the daemon serves from the store that the application reads. */
   public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories) throws IOException {
-    return listCommittedFiles(directories, (directory, files) -> false);
+    return listCommittedFiles(directories, request -> request, (directory, files) -> false).files;
   }
 
   /** The same, but it checks no store for a directory whose files the caller has seen itself. */
-  public Map<Path, List<FileStatus>> listCommittedFiles(List<Path> directories,
+  public CommittedFiles listCommittedFiles(List<Path> directories,
+      UnaryOperator<ListCommittedFilesRequest.Builder> options,
       BiPredicate<Path, List<FileStatus>> isKnown) throws IOException {
     try (Closeable held = holdDaemon(directories, null)) {
-      Map<Path, List<FileStatus>> listing = client.listCommittedFiles(directories);
+      CommittedFiles result = client.listCommittedFiles(directories, options);
+      new StagingRoots(settings, conf).remember(result.header.getStagingRootsList());
+      Map<Path, List<FileStatus>> listing = result.files;
       List<Path> served = new ArrayList<>(listing.keySet());
-      served.removeIf(directory -> isKnown.test(directory, listing.get(directory)));
+      served.removeIf(directory ->
+          result.header.getUnchanged() || isKnown.test(directory, listing.get(directory)));
       // A directory with files can give evidence, which then also covers the empty ones.
       served.sort((a, b) -> listing.get(b).size() - listing.get(a).size());
       for (Path directory : served) {
@@ -98,7 +108,23 @@ public final class Stores {
           listing.remove(directory);
         }
       }
-      return listing;
+      return result;
+    }
+  }
+
+  /** Returns the partly visible jobs in some directories of one table, without the daemon. */
+  public List<UnfinishedJob> unfinishedJobsInStore(List<Path> directories) throws IOException {
+    try {
+      return connector(directories.get(0)).use(any -> {
+        JobState state = new JobState(directories, conf);
+        List<UnfinishedJob> jobs = new ArrayList<>();
+        for (Path staging : new StagingRoots(settings, conf).of(directories.get(0))) {
+          jobs.addAll(state.unfinishedIn(staging));
+        }
+        return jobs;
+      });
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException(String.valueOf(e.getCause() == null ? e : e.getCause()), e);
     }
   }
 

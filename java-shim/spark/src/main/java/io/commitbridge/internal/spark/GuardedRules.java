@@ -5,6 +5,8 @@ import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.buckets.WriteRule;
 import io.commitbridge.internal.spark.consistent.ConsistentReads;
 import io.commitbridge.internal.spark.consistent.NewListings;
+import io.commitbridge.internal.spark.consistent.ReadPolicy;
+import io.commitbridge.internal.spark.consistent.SessionReads;
 import io.commitbridge.internal.spark.consistent.TableLookups;
 import io.commitbridge.internal.spark.hive.HiveInsertStrategy;
 import io.commitbridge.internal.spark.hive.HiveWrites;
@@ -23,6 +25,7 @@ import io.commitbridge.internal.spark.keys.OwnDeletions;
 import io.commitbridge.internal.spark.modes.CommitterOverwrites;
 import io.commitbridge.internal.spark.modes.ExistingPaths;
 import io.commitbridge.internal.spark.rewrites.ReadRecorder;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import io.commitbridge.internal.spark.stale.StaleReads;
@@ -40,7 +43,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.PlanLater;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
-import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.collection.immutable.Seq;
@@ -89,7 +91,6 @@ public final class GuardedRules {
         Arrays.asList("Subquery", "SetCommand", "ResetCommand", "CommandResult");
 
     private final SparkSession session;
-    private NewListings newListings;
 
     /** Spark creates one per session. */
     public Reads(SparkSession session) {
@@ -102,12 +103,17 @@ public final class GuardedRules {
         if (recordsScans()) {
           StaleReads.refresh(plan);
         }
-        if ((isStrict() || isDefault()) && SparkRule.CONSISTENT_READS.isSupported()) {
-          List<HadoopFsRelation> relations = newListings().find(plan);
-          if (!relations.isEmpty()) {
-            new ConsistentReads(session, Catalogs.configuration(session), isStrict())
-                .keepFiles(relations);
-          }
+        if (!SparkRule.CONSISTENT_READS.isSupported()) {
+          return;
+        }
+        NewListings listings = SessionReads.of(session).newListings();
+        if (!isStrict() && !isDefault()) {
+          listings.skip();
+          return;
+        }
+        NewListings.Found found = listings.find(session, plan);
+        if (!found.isEmpty()) {
+          consistentReads(Catalogs.configuration(session)).keepFiles(found);
         }
       } catch (UnknownSparkException | IOException e) {
         // The statement may never read the files. DROP TABLE must work on a damaged table.
@@ -136,9 +142,9 @@ public final class GuardedRules {
           && SparkRule.STALE_READS.isSupported();
     }
 
-    private synchronized NewListings newListings() {
-      newListings = newListings == null ? new NewListings() : newListings;
-      return newListings;
+    private ConsistentReads consistentReads(Configuration conf) {
+      return new ConsistentReads(
+          session, conf, isStrict() ? ReadPolicy.STRICT : ReadPolicy.DEFAULT);
     }
 
     @Override
@@ -169,13 +175,17 @@ public final class GuardedRules {
         return plan;
       }
       try {
-        if (!isStrict && Plans.nodes(plan).stream().allMatch(it -> Plans.fileSource(it) == null)) {
+        if (SparkRule.CONSISTENT_READS.isSupported()) {
+          SessionReads.of(session).newListings().planning();
+        }
+        if (!isStrict
+            && Plans.nodes(plan).stream().noneMatch(it -> ScanSource.of(it).isPresent())) {
           return plan;
         }
         Configuration conf = Catalogs.configuration(session);
         conf.set(KEY, value);
         return SparkRule.CONSISTENT_READS.applies(conf, "Queries may see part of a job")
-            ? new ConsistentReads(session, conf, isStrict).apply(plan) : plan;
+            ? consistentReads(conf).apply(plan) : plan;
       } catch (UnknownSparkException | LinkageError e) {
         if (isStrict) {
           throw unsupported(e);

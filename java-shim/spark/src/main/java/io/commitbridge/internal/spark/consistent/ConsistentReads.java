@@ -1,11 +1,12 @@
 package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.CommitbridgeException;
-import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.engine.ListingSettings;
+import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkFrame;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanFilters;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,20 +15,19 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
-import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.datasources.CatalogFileIndex;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
-import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.PruneFileSourcePartitions;
-import scala.collection.Iterator;
 
 /**
  * Gives file scans their files from ListCommittedFiles. A table or a DataFrame keeps them for as
@@ -35,53 +35,92 @@ import scala.collection.Iterator;
  * if it cannot. See docs/design/reads.md#a-dataframe-keeps-its-files.
  */
 public final class ConsistentReads {
+  /** How often a query lists again because a commit has ended after Spark's listing. */
+  private static final int MAX_REFRESHES = 5;
+
   private final Configuration conf;
-  private final boolean isStrict;
+  private final ReadPolicy policy;
   private final Lister lister;
+  private final MixtureGuard guard;
+  private final UncoveredScans uncovered;
 
   /** Makes the reads of one statement, whose session has this configuration. */
-  public ConsistentReads(SparkSession session, Configuration conf, boolean isStrict) {
+  public ConsistentReads(SparkSession session, Configuration conf, ReadPolicy policy) {
     this.conf = conf;
-    this.isStrict = isStrict;
-    lister = new Lister(session.sparkContext(), conf, isStrict);
+    this.policy = policy;
+    lister = new Lister(session, conf, policy);
+    guard = new MixtureGuard(session, conf, lister);
+    uncovered = new UncoveredScans(session, conf, policy);
   }
 
   /** Lists now, because a query that runs later must not see the files that arrive meanwhile. */
-  public void keepFiles(List<HadoopFsRelation> relations) throws IOException {
+  public void keepFiles(NewListings.Found found) throws IOException {
     Map<KeptListings, List<FileScan>> tables = new HashMap<>();
-    for (HadoopFsRelation relation : relations) {
-      FileScan scan = covers(relation) ? new FileScan(relation, false, conf, isStrict) : null;
-      if (scan != null && scan.needsFiles()) {
-        tables.put(TableLookups.keptBy(relation, scan), Collections.singletonList(scan));
+    for (HadoopFsRelation relation : found.relations) {
+      ScanSource source = ScanSource.of(relation);
+      Optional<FileScan> scan = policy.covers(source, conf)
+          ? Optional.of(new FileScan(relation, false, conf)) : Optional.empty();
+      scan.filter(FileScan::needsFiles).ifPresent(
+          it -> tables.put(TableLookups.keptBy(relation, it), Collections.singletonList(it)));
+      if (scan.map(FileScan::hasGap).orElse(true) && needsGuard(source)) {
+        guard.judge(source);
       }
     }
     tables.entrySet().removeIf(table -> table.getKey().find(directories(table.getValue())) != null);
+    Listing listing;
     try {
-      Listing listing = lister.list(tables.values());
-      tables.forEach((kept, scans) -> {
-        kept.keep(directories(scans), listing);
-        kept.share(directories(scans), listing);
-      });
+      awaitDeletions(tables.values());
+      listing = lister.list(tables.values(), request -> request.setFailFast(policy.fallsBack())
+          .setListingAgeMillis(
+              1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - found.sinceNanos)));
     } catch (CommitbridgeException e) {
       // Only a query's filter tells whether it reads the half published partitions.
-      if (isStrict) {
-        throw e;
+      if (policy.fallsBack()) {
+        return;
+      }
+      throw e;
+    }
+    for (Map.Entry<KeptListings, List<FileScan>> table : tables.entrySet()) {
+      table.getKey().keep(directories(table.getValue()), listing);
+      table.getKey().share(directories(table.getValue()), listing);
+      if (listing.hasFailedFor(table.getValue().get(0))) {
+        guard.judge(table.getValue().get(0).source);
       }
     }
   }
 
   /** Returns an optimized query with the committed files in its scans. */
   public LogicalPlan apply(LogicalPlan query) throws IOException {
-    Map<LogicalPlan, FileScan> scans = new IdentityHashMap<>();
-    LogicalPlan plan = findScans(query, scans);
-    Map<KeptListings, List<FileScan>> tables = new HashMap<>();
-    scans.forEach((node, scan) -> {
-      // In a strict read, a table keeps files only through the mark of its lookup.
-      KeptListings kept = isStrict && TableLookups.isUnmarkedTable(node)
-          ? new KeptListings() : TableLookups.keptBy(Plans.fileSource(node), scan);
-      tables.computeIfAbsent(kept, any -> new ArrayList<>()).add(scan);
-    });
-    Map<FileScan, Listing> chosen = choose(tables);
+    for (int refreshes = 0; ; refreshes++) {
+      Map<LogicalPlan, FileScan> scans = new IdentityHashMap<>();
+      Map<LogicalPlan, List<Expression>> filters = new IdentityHashMap<>();
+      LogicalPlan plan = findScans(query, scans, filters);
+      Map<FileScan, Listing> chosen = choose(scans);
+      boolean isOutdated = false;
+      for (LogicalPlan node : filters.keySet()) {
+        FileScan scan = scans.get(node);
+        if (scan != null && !scan.hasGap()
+            && !chosen.getOrDefault(scan, Listing.NONE).hasFailedFor(scan)) {
+          continue;
+        }
+        ScanSource source = scan == null ? ScanSource.of(node).get() : scan.source;
+        if (!node.isStreaming() && needsGuard(source) && guard.check(source, filters.get(node))) {
+          source.index.ifPresent(FileIndex::refresh);
+          isOutdated = source.index.isPresent() || isOutdated;
+        }
+      }
+      if (!isOutdated || refreshes == MAX_REFRESHES) {
+        return withFiles(plan, scans, chosen);
+      }
+    }
+  }
+
+  private boolean needsGuard(ScanSource source) {
+    return source.kind != ScanSource.Kind.OTHER && !FileScan.infersSchema(source);
+  }
+
+  private LogicalPlan withFiles(LogicalPlan plan, Map<LogicalPlan, FileScan> scans,
+      Map<FileScan, Listing> chosen) throws IOException {
     // All scans get the same time, so that Spark can still reuse the result of an equal scan.
     long oldestNanos = chosen.values().stream().mapToLong(it -> it.startNanos).min().orElse(0);
     Map<LogicalPlan, LogicalPlan> replacements = new IdentityHashMap<>();
@@ -89,46 +128,27 @@ public final class ConsistentReads {
     for (Map.Entry<LogicalPlan, FileScan> entry : scans.entrySet()) {
       FileScan scan = entry.getValue();
       if (chosen.containsKey(scan)) {
+        uncovered.warn(scan.missingIn(chosen.get(scan)), "it is outside the daemon's roots");
         replacements.put(entry.getKey(), scan.withFiles(
-            (LogicalRelation) entry.getKey(), chosen.get(scan), oldestNanos, fileSets));
+            (LogicalRelation) entry.getKey(), chosen.get(scan), oldestNanos, fileSets, policy));
       }
     }
     return replacements.isEmpty() ? plan : Plans.replace(plan, replacements);
   }
 
-  /** A strict read looks at every scan, so that it can warn or fail. */
-  private boolean covers(HadoopFsRelation relation) {
-    if (isStrict) {
-      return true;
-    }
-    FileIndex index = relation.location();
-    boolean isTable = index.getClass() == CatalogFileIndex.class;
-    if (!isTable && index.getClass() != InMemoryFileIndex.class) {
-      return false;
-    }
-    // Such an option may select another store than the session's, which the store check uses.
-    for (Iterator<String> names = relation.options().keysIterator(); names.hasNext(); ) {
-      if (names.next().startsWith("fs.")) {
-        return false;
-      }
-    }
-    List<Path> roots = Plans.roots(index);
-    // A path filter can be slow, and it would run again in each query.
-    String filter = "mapreduce.input.pathFilter.class";
-    return !roots.isEmpty() && Destination.isBridged(roots.get(0), conf)
-        && !ListingSettings.alterListing(roots.get(0), conf)
-        && !FileScan.isSet(relation, conf, "ignoreMissingFiles")
-        && FileScan.option(relation, filter, conf.get(filter, "")).isEmpty();
-  }
-
-  /** Collects the scans that need files, and returns the plan that has them. */
-  private LogicalPlan findScans(LogicalPlan query, Map<LogicalPlan, FileScan> scans) {
+  /**
+   * Returns the plan that has the scans.
+   *
+   * @param scans gets the scans that the daemon is asked about
+   * @param filters gets each scan that may need a check, with its filters
+   */
+  private LogicalPlan findScans(LogicalPlan query, Map<LogicalPlan, FileScan> scans,
+      Map<LogicalPlan, List<Expression>> filters) {
     Map<LogicalPlan, LogicalPlan> tables = new IdentityHashMap<>();
     List<UnlistedPartitions> caches = new ArrayList<>();
     for (LogicalPlan node : Plans.nodes(query)) {
       HadoopFsRelation relation = Plans.fileSource(node);
-      if (relation != null && relation.location().getClass() == CatalogFileIndex.class
-          && covers(relation) && !isLeftToSpark(relation)) {
+      if (relation != null && selectsPartitionsHere(relation)) {
         UnlistedPartitions cache = new UnlistedPartitions(relation);
         caches.add(cache);
         tables.put(node, SparkMethod.COPY_WITH_RELATION.copy(node, cache.relation()));
@@ -137,66 +157,81 @@ public final class ConsistentReads {
     // Spark prunes only after this rule, but the daemon should list only the needed partitions.
     LogicalPlan plan =
         tables.isEmpty() ? query : PruneFileSourcePartitions.apply(Plans.replace(query, tables));
-    LogicalPlan previous = null;
+    LogicalPlan previous = plan;
     for (LogicalPlan node : Plans.nodes(plan)) {
-      FileScan scan = scanOf(node);
-      if (scan != null) {
-        scan.warnIfUncovered(((LogicalRelation) node).catalogTable().isDefined());
-        // A node follows its parent. If it occurs twice, it may have two different filters.
-        if (previous instanceof Filter && !scans.containsKey(node)) {
-          scan.setFilter(((Filter) previous).condition());
-        }
-        scans.put(node, scan);
-      }
+      // A node follows its parent. If it occurs twice, it may have two different filters.
+      LogicalPlan parent = filters.containsKey(node) ? node : previous;
+      ScanSource.of(node).ifPresent(source -> {
+        filters.put(node, ScanFilters.of(parent));
+        addScan(node, source, scans, filters);
+      });
       previous = node;
     }
     caches.forEach(UnlistedPartitions::close);
-    scans.values().removeIf(scan -> !scan.needsFiles());
     return plan;
   }
 
-  /** Selecting the partitions of such a table here would only cost the catalog a second call. */
-  private boolean isLeftToSpark(HadoopFsRelation table) {
-    return Plans.roots(table.location()).stream().anyMatch(lister::isAbsent)
-        || !isStrict && UnlistedPartitions.isUnserved(table);
+  /** For a table that the daemon will not list, that would only cost the catalog a second call. */
+  private boolean selectsPartitionsHere(HadoopFsRelation table) {
+    ScanSource source = ScanSource.of(table);
+    return source.kind == ScanSource.Kind.CATALOG && policy.covers(source, conf)
+        && !(policy.fallsBack()
+            && (isUnserved(table) || source.roots.stream().anyMatch(lister::isAbsent)));
   }
 
-  /** Returns null unless the node scans a file source whose directories are known. */
-  private FileScan scanOf(LogicalPlan node) {
+  private static boolean isUnserved(HadoopFsRelation table) {
+    return SessionReads.of(table).unserved.contains(table.location());
+  }
+
+  private void addScan(LogicalPlan node, ScanSource source, Map<LogicalPlan, FileScan> scans,
+      Map<LogicalPlan, List<Expression>> filters) {
     HadoopFsRelation relation = Plans.fileSource(node);
     if (relation == null) {
-      new UncoveredScans(conf, isStrict).warnIfFileScan(node);
-      return null;
+      uncovered.warnOfOwnListing(source);
+      return;
     }
     // A table whose listing was held back must get its files, whatever has changed since.
-    boolean isHeldBack = relation.options().get(FileScan.FILE_SET).isDefined();
-    if (!isHeldBack && (!covers(relation) || relation.location() instanceof CatalogFileIndex
-        && !isStrict)) {
-      return null;
+    if (policy.fallsBack() && relation.options().get(FileScan.FILE_SET).isEmpty()
+        && (!policy.covers(source, conf) || source.kind == ScanSource.Kind.CATALOG
+            || guard.hasPassed(source) && !source.namesFiles())) {
+      if (isUnserved(relation)) {
+        filters.remove(node);
+      }
+      return;
     }
     try {
-      return new FileScan(relation, node.isStreaming(), conf, isStrict);
+      FileScan scan = new FileScan(relation, node.isStreaming(), conf);
+      scan.warnIfUncovered(uncovered, source.table.isPresent());
+      scan.setFilters(filters.get(node));
+      scans.put(node, scan);
     } catch (Exception e) {
       if (!(e instanceof NoSuchTableException)) {
         throw e;
       }
       // Spark's own saveAsTable plans cached queries again between its drop and its create.
       // An error here would leave the catalog without the table.
-      new UncoveredScans(conf, isStrict).warn(Plans.roots(relation.location()),
-          "its table was dropped. If the query is cached, uncache it");
-      return null;
+      uncovered.warn(source.roots, "its table was dropped. If the query is cached, uncache it");
+      filters.remove(node);
     }
   }
 
   /** Gives the scans of each table the files that it had before, or else the current ones. */
-  private Map<FileScan, Listing> choose(Map<KeptListings, List<FileScan>> tables)
-      throws IOException {
+  private Map<FileScan, Listing> choose(Map<LogicalPlan, FileScan> all) throws IOException {
+    Map<KeptListings, List<FileScan>> tables = new HashMap<>();
+    all.forEach((node, scan) -> {
+      if (scan.needsFiles()) {
+        // In a strict read, a table keeps files only through the mark of its lookup.
+        KeptListings kept = policy.listsForEachQuery() && TableLookups.isUnmarkedTable(node)
+            ? new KeptListings() : TableLookups.keptBy(Plans.fileSource(node), scan);
+        tables.computeIfAbsent(kept, any -> new ArrayList<>()).add(scan);
+      }
+    });
     Map<FileScan, Listing> chosen = new HashMap<>();
     Map<KeptListings, List<FileScan>> listed = new HashMap<>();
     tables.forEach((table, scans) -> {
       Map<Path, Object> directories = directories(scans);
       Listing kept = directories.isEmpty() ? Listing.NONE
-          : isStrict ? null : table.find(directories);
+          : policy.listsForEachQuery() ? null : table.find(directories);
       if (kept == null) {
         listed.put(table, scans);
       } else {
@@ -208,26 +243,9 @@ public final class ConsistentReads {
       List<FileScan> scans = table.getValue();
       Listing listing = choose(table.getKey(), scans, current);
       scans.forEach(scan -> chosen.put(scan, listing));
-      if (directories(scans).keySet().stream().noneMatch(lister::isAbsent)) {
-        scans.forEach(scan -> scan.rememberIfUnserved(current));
-      }
+      scans.forEach(scan -> scan.rememberIfUnserved(current));
     }
     return chosen;
-  }
-
-  /**
-   * If a directory is half published, this removes the tables whose filters select only partitions
-   * that Spark has listed correctly. They keep Spark's files for this query.
-   */
-  private Listing listOrLeaveToSpark(Collection<List<FileScan>> tables) throws IOException {
-    try {
-      return lister.list(tables);
-    } catch (CommitbridgeException e) {
-      if (isStrict || !tables.removeIf(scans -> scans.stream().allMatch(lister::confirms))) {
-        throw e;
-      }
-      return lister.list(tables);
-    }
   }
 
   /** Returns the files that the scans of one table had before, unless the query would then fail. */
@@ -241,6 +259,34 @@ public final class ConsistentReads {
     }
     table.keep(directories, current);
     return current;
+  }
+
+  /**
+   * If a directory is half published, this removes the tables whose filters select only partitions
+   * that Spark has listed correctly. They keep Spark's files, and only the others wait.
+   */
+  private Listing listOrLeaveToSpark(Collection<List<FileScan>> tables) throws IOException {
+    try {
+      awaitDeletions(tables);
+      return lister.list(tables, request -> request.setFailFast(policy.fallsBack()));
+    } catch (CommitbridgeException e) {
+      if (!policy.fallsBack()) {
+        throw e;
+      }
+      tables.removeIf(scans ->
+          scans.stream().allMatch(scan -> Undeclared.call(() -> lister.confirms(scan))));
+      return lister.list(tables, request -> request);
+    }
+  }
+
+  private void awaitDeletions(Collection<List<FileScan>> tables) throws IOException {
+    for (List<FileScan> scans : tables) {
+      for (FileScan scan : scans) {
+        if (policy.fallsBack() && scan.source.isSet("ignoreMissingFiles", conf)) {
+          guard.awaitDeletions(scan.source, new ArrayList<>(scan.requested()));
+        }
+      }
+    }
   }
 
   private static boolean opensAny(List<FileScan> scans, Listing kept, Set<Path> files)

@@ -1,11 +1,16 @@
 package io.commitbridge.internal.spark.consistent;
 
+import io.commitbridge.internal.daemon.CommittedFiles;
+import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.spark.history.ReadHistory;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkField;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.Glob;
+import io.commitbridge.internal.spark.scans.ScanFilters;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,23 +19,20 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathFilter;
 import org.apache.hadoop.mapred.FileInputFormat;
 import org.apache.hadoop.mapred.JobConf;
 import org.apache.spark.sql.catalyst.catalog.CatalogStatistics;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.expressions.And;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.util.CaseInsensitiveMap$;
-import org.apache.spark.sql.execution.datasources.CatalogFileIndex;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.FileStatusCache;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
@@ -45,51 +47,52 @@ import scala.math.BigInt$;
 /** A scan of a file source, to which {@link ConsistentReads} gives the committed files. */
 final class FileScan {
   static final String FILE_SET = "commitbridge.internal.file-set";
-  private static final String HIDDEN_NAMES = "^[._]";
-  private static final Pattern SKIPPED_NAME = Pattern.compile("\\..*|_[^=]*|.*\\._COPYING_");
 
+  /** Has the selected partitions if the relation is a whole table. */
+  final ScanSource source;
   private final HadoopFsRelation relation;
   private final boolean isStreaming;
   private final Configuration conf;
-  private final boolean isStrict;
-  private final UncoveredScans uncovered;
   private final FileIndex index;
-  private final List<Path> roots;
   private final Map<Path, Object> directories = new LinkedHashMap<>();
   /** The roots that are empty in the index only because nobody has listed them yet. */
   private final Set<Path> unlisted = new HashSet<>();
   private final List<Path> parentsOfFiles = new ArrayList<>();
-  private final List<Expression> filters = new ArrayList<>();
+  private List<Expression> filters = Collections.emptyList();
   private FileStatusCache sparkCache;
-  private UnlistedPartitions heldBack;
+  private Optional<UnlistedPartitions> heldBack = Optional.empty();
+  private Optional<GlobListing> glob = Optional.empty();
   private SparkListing sparkListing;
 
-  FileScan(HadoopFsRelation relation, boolean isStreaming, Configuration conf, boolean isStrict) {
+  FileScan(HadoopFsRelation relation, boolean isStreaming, Configuration conf) {
     this.relation = relation;
     this.isStreaming = isStreaming;
     this.conf = conf;
-    this.isStrict = isStrict;
-    uncovered = new UncoveredScans(conf, isStrict);
-    FileIndex location = relation.location();
-    index = location.getClass() != CatalogFileIndex.class ? location : (FileIndex)
-        SparkMethod.FILTER_PARTITIONS.call(location, ByName.seq(Collections.emptyList()));
-    roots = Plans.roots(index);
-    if (index.getClass() != InMemoryFileIndex.class) {
+    ScanSource whole = ScanSource.of(relation);
+    source = whole.kind != ScanSource.Kind.CATALOG ? whole : ScanSource.of(copy(relation,
+        (FileIndex) SparkMethod.FILTER_PARTITIONS.call(
+            relation.location(), ByName.seq(Collections.emptyList())), relation.options()));
+    index = source.index.get();
+    if (source.kind != ScanSource.Kind.LISTED) {
       return;
     }
     sparkCache = (FileStatusCache) SparkField.INDEX_CACHE.read(index);
     if (sparkCache instanceof UnlistedPartitions) {
-      heldBack = (UnlistedPartitions) sparkCache;
-      sparkCache = heldBack.ofTable;
-      roots.stream().filter(heldBack.paths::contains).forEach(unlisted::add);
+      heldBack = Optional.of((UnlistedPartitions) sparkCache);
+      sparkCache = heldBack.get().ofTable;
+      source.roots.stream().filter(heldBack.get().paths::contains).forEach(unlisted::add);
     }
-    // Some commands optimize their query twice.
-    if (obstacle() == null && relation.options().get(ReadHistory.LISTED_AT).isEmpty()) {
+    if (!obstacle().isPresent() && !isListed(relation)) {
       findDirectories();
     }
   }
 
-  /** Returns the roots that the daemon should list, each with its key for {@link KeptListings}. */
+  /** Whether a relation has got its files already. Some commands optimize their query twice. */
+  static boolean isListed(HadoopFsRelation relation) {
+    return relation.options().get(ReadHistory.LISTED_AT).isDefined();
+  }
+
+  /** Returns the roots or the glob to list, each with its key for {@link KeptListings}. */
   Map<Path, Object> directories() {
     return directories;
   }
@@ -102,26 +105,69 @@ final class FileScan {
   /** Returns the object that lives as long as Spark's listing of the table or the path. */
   Object owner() {
     // Spark makes a new index of a catalog's partitions for each query, from the table's cache.
-    return catalogPartitions().isDefined() ? sparkCache : index;
+    return source.isPruned() ? sparkCache : index;
   }
 
-  private Option<?> catalogPartitions() {
-    return (Option<?>) SparkField.CATALOG_PARTITIONS.read(index);
+  /** Whether a part of the scan keeps Spark's files even if the daemon answers. */
+  boolean hasGap() {
+    return !parentsOfFiles.isEmpty() || obstacle().isPresent();
   }
 
   private void findDirectories() {
-    sparkListing = new SparkListing((InMemoryFileIndex) index);
-    boolean isOfCatalog = catalogPartitions().isDefined();
-    for (Path root : roots) {
+    sparkListing = new SparkListing(source);
+    boolean isPruned = source.isPruned();
+    glob = (isPruned ? Optional.<Glob>empty() : source.glob())
+        .filter(it -> Destination.isBridged(it.pattern, conf)
+            && source.roots.stream().allMatch(root -> it.matchOf(root).equals(Optional.of(root))))
+        .map(it -> new GlobListing(it, source, sparkListing))
+        .filter(it -> !it.directories().isEmpty());
+    if (glob.isPresent()) {
+      directories.put(glob.get().glob.pattern, sparkListing.files);
+      return;
+    }
+    for (Path root : source.roots) {
       // A glob also matches files that Spark leaves out of its index, such as _SUCCESS.
-      boolean isSkipped = SKIPPED_NAME.matcher(root.getName()).matches()
-          && !sparkListing.hasFilesIn(root) && !isOfCatalog;
-      if (sparkListing.files.contains(root)) {
+      boolean isSkipped = !root.isRoot() && !DataFiles.isData(root.getName())
+          && !sparkListing.hasFilesIn(root) && !isPruned;
+      if (source.isFile(root)) {
         parentsOfFiles.add(root.getParent());
       } else if (!isSkipped && Destination.isBridged(root, conf)) {
-        directories.put(root, isOfCatalog ? cachedListing(root) : sparkListing.files);
+        directories.put(root, isPruned ? cachedListing(root) : sparkListing.files);
       }
     }
+  }
+
+  /** Returns the directories that the daemon should list. */
+  Set<Path> requested() {
+    return glob.map(GlobListing::directories).orElse(directories.keySet());
+  }
+
+  /** Returns the requested directories whose subdirectories count too. */
+  Set<Path> trees() {
+    return glob.map(GlobListing::trees).orElse(directories.keySet());
+  }
+
+  /** Returns true if the scan now needs more directories than those that were listed. */
+  boolean widen(Set<Path> served) throws IOException {
+    return glob.isPresent() && served.containsAll(requested()) && glob.get().widen(conf);
+  }
+
+  /** Adds the scan's files from the daemon's result, or Spark's own if no job has changed them. */
+  void addTo(Listing listing, CommittedFiles result) {
+    for (Path root : directories.keySet()) {
+      Optional<List<FileStatus>> files = glob.isPresent() ? glob.get().select(result.files)
+          : Optional.ofNullable(result.files.get(root));
+      if (files.isPresent()) {
+        listing.files.put(root, result.header.getUnchanged() ? ownFiles(root) : files.get());
+      } else if (glob.isPresent() && !Collections.disjoint(result.files.keySet(), requested())) {
+        listing.failed.add(root);
+      }
+    }
+  }
+
+  private List<FileStatus> ownFiles(Path root) {
+    return (glob.isPresent() ? source.roots.stream() : Stream.of(root))
+        .flatMap(it -> sparkListing.dataFiles(it).stream()).collect(Collectors.toList());
   }
 
   private Object cachedListing(Path partition) {
@@ -130,12 +176,20 @@ final class FileScan {
 
   /** Whether Spark has itself listed exactly these files in one of the scan's directories. */
   boolean hasListed(Path directory, List<FileStatus> files) {
-    return !unlisted.contains(directory) && sparkListing.matches(directory, files);
+    return directories.containsKey(directory) && !unlisted.contains(directory)
+        && ownFiles(directory).size() == files.size() && sparkListing.hasAll(files);
+  }
+
+  boolean hasListedPartition(Path partition, List<FileStatus> files) {
+    return sparkListing.hasAll(files) && source.listed().leafDirToChildrenFiles().get(partition)
+        .exists(own -> Arrays.stream(own)
+            .filter(file -> DataFiles.isData(file.getPath().getName())).count() == files.size());
   }
 
   /** Shares a new listing with Spark, whose cache gets the partitions that it has not listed. */
   void take(Listing listing) {
-    FileStatusCache files = cacheWith(listing.files);
+    Map<Path, List<FileStatus>> files =
+        unlisted.isEmpty() ? Collections.emptyMap() : filesByRoot(listing.files);
     for (Map.Entry<Path, Object> directory : directories.entrySet()) {
       Path root = directory.getKey();
       if (!listing.files.containsKey(root)) {
@@ -144,7 +198,7 @@ final class FileScan {
       sparkListing.deduplicate(listing.files.get(root));
       if (unlisted.contains(root)) {
         if (sparkCache.getLeafFiles(root).isEmpty()) {
-          sparkCache.putLeafFiles(root, files.getLeafFiles(root).get());
+          sparkCache.putLeafFiles(root, files.get(root).toArray(new FileStatus[0]));
         }
         directory.setValue(cachedListing(root));
       }
@@ -153,8 +207,8 @@ final class FileScan {
 
   /** If the daemon lists no partition of a whole table, later queries need not select them here. */
   void rememberIfUnserved(Listing listing) {
-    if (heldBack != null && index != relation.location() && !isServedBy(listing)) {
-      heldBack.markUnserved();
+    if (index != relation.location() && !isServedBy(listing) && !listing.hasFailedFor(this)) {
+      heldBack.ifPresent(UnlistedPartitions::markUnserved);
     }
   }
 
@@ -162,35 +216,27 @@ final class FileScan {
     return directories.keySet().stream().anyMatch(listing.files::containsKey);
   }
 
-  void warnIfUncovered(boolean isCatalogTable) {
-    String obstacle = obstacle();
-    if (obstacle != null) {
-      // The roots of a stream are the files of one batch.
-      List<Path> paths = new ArrayList<>(roots);
-      paths.replaceAll(root -> isStreaming && !root.isRoot() ? root.getParent() : root);
-      uncovered.warn(paths, obstacle);
-    }
-    // Spark sets this option on the scans with which it infers the schema of CSV or JSON files.
-    if (option(relation, "__globPaths__", "").isEmpty()) {
+  void warnIfUncovered(UncoveredScans uncovered, boolean isCatalogTable) {
+    // The roots of a stream are the files of one batch.
+    obstacle().ifPresent(obstacle -> uncovered.warn(source.roots.stream()
+        .map(root -> isStreaming && !root.isRoot() ? root.getParent() : root)
+        .collect(Collectors.toList()), obstacle));
+    if (!infersSchema(source)) {
       uncovered.warn(parentsOfFiles, "it names files. Read their directory instead");
     }
-    boolean isGlob = option(relation, "path", "").matches(".*[*?\\[{].*");
-    if (!isCatalogTable && (roots.size() > 1 || isGlob)) {
-      uncovered.warn(new ArrayList<>(directories.keySet()), "a glob or a list of directories leaves"
-          + " out the directories that a job adds. Read the table's directory with a filter"
-          + " instead");
+    if (!isCatalogTable && directories.size() > 1) {
+      uncovered.warn(new ArrayList<>(directories.keySet()), "a list of directories leaves out the"
+          + " directories that a job adds. Read the table's directory with a filter instead");
     }
   }
 
-  void setFilter(Expression condition) {
-    if (condition instanceof And) {
-      setFilter(((And) condition).left());
-      setFilter(((And) condition).right());
-    } else if (condition.deterministic()
-        && condition.find(part -> part instanceof Unevaluable && !(part instanceof Attribute))
-            .isEmpty()) {
-      filters.add(condition);
-    }
+  /** Spark sets this option on the scans with which it infers the schema of CSV or JSON files. */
+  static boolean infersSchema(ScanSource source) {
+    return !source.option("__globPaths__", "").isEmpty();
+  }
+
+  void setFilters(List<Expression> conditions) {
+    filters = conditions;
   }
 
   /** Whether the partitions that the scan's filter selects have any of the files. */
@@ -199,22 +245,31 @@ final class FileScan {
         .anyMatch(file -> files.contains(file.getPath()));
   }
 
-  /** Returns null unless the scan has a filter, and Spark has inferred its partitions. */
-  List<Path> selectedPartitions() {
-    return filters.isEmpty() || directories.isEmpty() || catalogPartitions().isDefined() ? null
-        : Plans.selectedFiles(index, filters).stream().map(file -> file.getPath().getParent())
-            .distinct().collect(Collectors.toList());
+  /** Returns nothing unless the scan has a filter, and Spark has inferred its partitions. */
+  Optional<List<Path>> selectedPartitions() {
+    return directories.isEmpty() || source.isPruned()
+        || ScanFilters.on(index.partitionSchema(), filters).isEmpty() ? Optional.empty()
+        : Optional.of(Plans.selectedFiles(index, filters).stream()
+            .map(file -> file.getPath().getParent()).distinct().collect(Collectors.toList()));
   }
 
-  private String obstacle() {
+  private Optional<String> obstacle() {
     if (isStreaming) {
-      return "a streaming source lists its own files";
+      return Optional.of("a streaming source lists its own files");
     }
-    if (index.getClass() != InMemoryFileIndex.class) {
-      return "its files come from " + index.getClass().getName() + " and not from the daemon";
+    if (source.kind != ScanSource.Kind.LISTED) {
+      return Optional.of(
+          "its files come from " + index.getClass().getName() + " and not from the daemon");
     }
-    return setting(relation, conf, "ignoredPathSegmentRegex", HIDDEN_NAMES).equals(HIDDEN_NAMES)
-        ? null : "ignoredPathSegmentRegex is set, and the daemon lists no hidden files";
+    return Optional.of("ignoredPathSegmentRegex is set, and the daemon lists no hidden files")
+        .filter(any -> source.hasOtherHiddenNames(conf));
+  }
+
+  /** Returns the directories that have no files in a listing. */
+  List<Path> missingIn(Listing listing) {
+    List<Path> missing = new ArrayList<>(directories.keySet());
+    missing.removeIf(listing.files::containsKey);
+    return missing;
   }
 
   /**
@@ -224,27 +279,26 @@ final class FileScan {
    *     so scans of different files must differ.
    */
   LogicalPlan withFiles(LogicalRelation node, Listing listing, long listedNanos,
-      Map<Object, Integer> fileSets) throws IOException {
-    List<Path> unserved = new ArrayList<>(directories.keySet());
-    unserved.removeIf(listing.files::containsKey);
-    uncovered.warn(unserved, "it is outside the daemon's roots");
+      Map<Object, Integer> fileSets, ReadPolicy policy) throws IOException {
     boolean isPruned = index == relation.location();
     if (!isServedBy(listing) && (unlisted.isEmpty() || !isPruned)) {
       return node;
     }
-    if (isStrict && isServedBy(listing)) {
+    if (policy.reportsGaps() && isServedBy(listing)) {
       refuseSkipping();
     }
     // A strict read needs an index of its own, because another thread may refresh Spark's.
-    boolean keepsIndex = !isStrict && unlisted.isEmpty() && directories.keySet().stream().allMatch(
-        root -> !listing.files.containsKey(root) || hasListed(root, listing.files.get(root)));
+    boolean keepsIndex = !policy.listsForEachQuery() && unlisted.isEmpty()
+        && directories.keySet().stream().allMatch(
+            root -> !listing.files.containsKey(root) || hasListed(root, listing.files.get(root)));
     FileIndex committed = keepsIndex ? index : committedIndex(listing.files);
     if (!keepsIndex) {
       ScanSchemas.check(node, index, committed);
     }
     // Indexes with equal roots are equal. Without a new option, Spark would keep the old scan.
     Map<String, String> added = new LinkedHashMap<>();
-    boolean isWhole = parentsOfFiles.isEmpty() && unserved.isEmpty() && !directories.isEmpty();
+    boolean isWhole =
+        parentsOfFiles.isEmpty() && missingIn(listing).isEmpty() && !directories.isEmpty();
     added.put(ReadHistory.LISTED_AT, isWhole ? Long.toString(listedNanos) : "");
     Set<List<FileStatus>> files = new HashSet<>();
     directories.keySet().forEach(directory -> files.add(listing.files.get(directory)));
@@ -261,9 +315,9 @@ final class FileScan {
 
   private void refuseSkipping() throws IOException {
     for (String name : Arrays.asList("ignoreMissingFiles", "ignoreCorruptFiles")) {
-      if (isSet(relation, conf, name)) {
-        throw new IOException("With " + name + ", the scan of " + roots.get(0) + " would skip"
-            + " the files that a concurrent overwrite deletes. Set that option and"
+      if (source.isSet(name, conf)) {
+        throw new IOException("With " + name + ", the scan of " + source.roots.get(0)
+            + " would skip the files that a concurrent overwrite deletes. Set that option and"
             + " spark.sql.files." + name + " to false");
       }
     }
@@ -288,18 +342,34 @@ final class FileScan {
         old.sparkSession());
   }
 
-  private FileStatusCache cacheWith(Map<Path, List<FileStatus>> listing) {
-    JobConf ofIndex = new JobConf(((InMemoryFileIndex) index).hadoopConf());
-    return new ListedFiles(listing, sparkCache, FileInputFormat.getInputPathFilter(ofIndex));
+  /** Returns what Spark's own listing of each root would be, if it had only whole jobs. */
+  private Map<Path, List<FileStatus>> filesByRoot(Map<Path, List<FileStatus>> listing) {
+    PathFilter filter =
+        FileInputFormat.getInputPathFilter(new JobConf(source.listed().hadoopConf()));
+    Map<Path, List<FileStatus>> files = new LinkedHashMap<>();
+    directories.keySet().stream().filter(listing::containsKey).forEach(root -> files.putAll(
+        glob.isPresent() ? glob.get().byRoot(listing.get(root))
+            : Collections.singletonMap(root, listing.get(root))));
+    files.replaceAll((root, listed) ->
+        Stream.concat(listed.stream(), sparkListing.otherFiles(root).stream())
+            .filter(file -> filter == null || filter.accept(file.getPath()))
+            .collect(Collectors.toList()));
+    return files;
   }
 
   private FileIndex committedIndex(Map<Path, List<FileStatus>> listing) throws IOException {
-    InMemoryFileIndex old = (InMemoryFileIndex) index;
-    FileStatusCache files = cacheWith(listing);
+    InMemoryFileIndex old = source.listed();
+    Map<Path, List<FileStatus>> byRoot = filesByRoot(listing);
+    List<Path> roots =
+        glob.isPresent() && !byRoot.isEmpty() ? new ArrayList<>(byRoot.keySet()) : source.roots;
+    if (glob.isPresent() && listing.containsKey(glob.get().glob.pattern)) {
+      roots.forEach(root -> byRoot.putIfAbsent(root, Collections.emptyList()));
+    }
+    FileStatusCache files = new ListedFiles(byRoot, sparkCache);
     // Partitions from the catalog are kept. Other partitions are inferred from the new files.
-    InMemoryFileIndex built = newIndex(files, catalogPartitions());
+    InMemoryFileIndex built = newIndex(roots, files, source.partitionSpec());
     if (built.leafFiles().isEmpty()) {
-      return newIndex(files, Option.apply(old.partitionSpec()));
+      return newIndex(roots, files, Option.apply(old.partitionSpec()));
     }
     String columns = built.partitionSchema().catalogString();
     if (!columns.equals(relation.partitionSchema().catalogString())
@@ -310,27 +380,12 @@ final class FileScan {
     return built;
   }
 
-  private InMemoryFileIndex newIndex(FileStatusCache files, Object partitions) {
+  private InMemoryFileIndex newIndex(List<Path> roots, FileStatusCache files, Object partitions) {
     // The query relies on these types. A column that had only nulls would turn new values to null.
     StructType types = new StructType(Arrays.stream(relation.partitionSchema().fields())
         .filter(it -> !it.dataType().equals(DataTypes.NullType)).toArray(StructField[]::new));
     return (InMemoryFileIndex) SparkMethod.NEW_INDEX.callStatic(relation.sparkSession(),
-        SparkMethod.ROOT_PATHS.call(index), SparkField.INDEX_OPTIONS.read(index),
-        Option.apply(types), files, partitions);
-  }
-
-  /** Whether a flag of Spark's file sources is true, as an option or in the session. */
-  static boolean isSet(HadoopFsRelation relation, Configuration conf, String name) {
-    return Boolean.parseBoolean(setting(relation, conf, name, "false").trim());
-  }
-
-  private static String setting(
-      HadoopFsRelation relation, Configuration conf, String name, String defaultValue) {
-    return option(relation, name, conf.get("spark.sql.files." + name, defaultValue));
-  }
-
-  static String option(HadoopFsRelation relation, String name, String defaultValue) {
-    Option<String> value = CaseInsensitiveMap$.MODULE$.apply(relation.options()).get(name);
-    return value.isEmpty() || value.get() == null ? defaultValue : value.get();
+        ByName.seq(roots), SparkField.INDEX_OPTIONS.read(index), Option.apply(types), files,
+        partitions);
   }
 }

@@ -1,7 +1,9 @@
 package io.commitbridge.internal.spark.consistent;
 
 import com.google.common.collect.MapMaker;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +17,9 @@ import org.apache.hadoop.fs.Path;
  * are kept for as long as Spark keeps its own listing of it.
  */
 final class KeptListings {
+  /** If more calls have confirmed a directory, a forgotten one only costs another listing. */
+  private static final int MAX_CALLS = 8;
+
   /** The key is the object that holds Spark's listing, which every kind of refresh replaces. */
   private final Map<Object, Map<Path, Directory>> directories = new MapMaker().weakKeys().makeMap();
   private final long createdNanos = System.nanoTime();
@@ -23,8 +28,8 @@ final class KeptListings {
   private static final class Directory {
     /** Null if the daemon does not serve the directory. */
     private List<FileStatus> files;
-    /** The calls that returned these files. */
-    private final Set<Long> calls = new HashSet<>();
+    /** The latest calls that returned these files. */
+    private final Deque<Long> calls = new ArrayDeque<>(1);
   }
 
   KeptListings() {
@@ -61,11 +66,15 @@ final class KeptListings {
         files.put(entry.getKey(), kept.files);
       }
     }
-    return calls.isEmpty() ? null : new Listing(files, Collections.max(calls));
+    return calls.isEmpty() ? null
+        : new Listing(files, Collections.emptySet(), Collections.max(calls));
   }
 
   synchronized void keep(Map<Path, Object> sparkListings, Listing listing) {
     sparkListings.forEach((path, key) -> {
+      if (listing.failed.contains(path)) {
+        return;
+      }
       Directory kept = directories.computeIfAbsent(key, any -> new HashMap<>())
           .computeIfAbsent(path, any -> new Directory());
       List<FileStatus> files = listing.files.get(path);
@@ -73,7 +82,12 @@ final class KeptListings {
         kept.calls.clear();
       }
       kept.files = files;
-      kept.calls.add(listing.startNanos);
+      if (!kept.calls.contains(listing.startNanos)) {
+        kept.calls.add(listing.startNanos);
+      }
+      if (kept.calls.size() > MAX_CALLS) {
+        kept.calls.remove();
+      }
     });
   }
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.PathFilter;
 import org.apache.spark.sql.execution.datasources.FileStatusCache;
 import scala.Option;
 
@@ -12,21 +11,16 @@ import scala.Option;
 final class ListedFiles extends FileStatusCache {
   private final Map<Path, List<FileStatus>> listing;
   private final FileStatusCache others;
-  private final PathFilter filter;
 
-  /** The filter is the one that Spark applies to its own listing, or null. */
-  ListedFiles(Map<Path, List<FileStatus>> listing, FileStatusCache others, PathFilter filter) {
+  ListedFiles(Map<Path, List<FileStatus>> listing, FileStatusCache others) {
     this.listing = listing;
     this.others = others;
-    this.filter = filter;
   }
 
   @Override
   public Option<FileStatus[]> getLeafFiles(Path root) {
-    List<FileStatus> files = listing.get(root);
-    return files == null ? others.getLeafFiles(root) : Option.apply(files.stream()
-        .filter(file -> filter == null || filter.accept(file.getPath()))
-        .toArray(FileStatus[]::new));
+    return listing.containsKey(root)
+        ? Option.apply(listing.get(root).toArray(new FileStatus[0])) : others.getLeafFiles(root);
   }
 
   @Override

@@ -1,43 +1,82 @@
 package io.commitbridge.internal.spark.consistent;
 
-import com.google.common.collect.MapMaker;
+import io.commitbridge.internal.spark.history.ReadHistory;
 import io.commitbridge.internal.spark.internals.Plans;
+import io.commitbridge.internal.spark.internals.SparkFrame;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
 
 /** Notices when Spark has listed the files of a session's relation. Spark has no hook for that. */
 public final class NewListings {
-  private final Set<HadoopFsRelation> seen =
-      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+  private final Set<HadoopFsRelation> seen = Collections.newSetFromMap(SessionReads.weakMap());
   /** The session's indexes, each with the listing that Spark had when it was last checked. */
-  private final Map<InMemoryFileIndex, Object> checked = new MapMaker().weakKeys().makeMap();
+  private final Map<InMemoryFileIndex, Object> checked = SessionReads.weakMap();
+  /** When each thread last planned a query. A read by path that it makes afterwards is younger. */
+  private final Map<Thread, Long> lastQueryNanos = SessionReads.weakMap();
+  private volatile boolean hasMissedPlans;
+
+  /** Some relations whose files Spark has just listed. */
+  public static final class Found {
+    final List<HadoopFsRelation> relations = new ArrayList<>();
+    /** No listing began before this time. */
+    long sinceNanos;
+
+    public boolean isEmpty() {
+      return relations.isEmpty();
+    }
+  }
+
+  NewListings() {}
+
+  /** Call this for each plan that is optimized. */
+  public void planning() {
+    // The queries that infer a schema run after their relation's listing.
+    if (!SparkFrame.RESOLVE_RELATION.isOnStack()) {
+      lastQueryNanos.put(Thread.currentThread(), System.nanoTime());
+    }
+  }
+
+  /** Call this instead of {@link #find} while the rule is off. */
+  public void skip() {
+    hasMissedPlans = true;
+  }
 
   /**
    * Returns the relations that Spark has listed since the last call: the new ones in an analyzed
    * plan, and those that an earlier statement has refreshed.
    */
-  public List<HadoopFsRelation> find(LogicalPlan plan) {
+  public Found find(SparkSession session, LogicalPlan plan) {
+    Set<Object> madeNow = Collections.newSetFromMap(new IdentityHashMap<>());
     for (LogicalPlan node : Plans.nodes(plan)) {
       HadoopFsRelation relation = Plans.fileSource(node);
-      if (relation != null && !node.isStreaming()
-          && relation.location().getClass() == InMemoryFileIndex.class) {
-        seen.add(relation);
+      if (relation != null && !node.isStreaming() && !seen.contains(relation)) {
+        ScanSource source = ScanSource.of(node).get();
+        if (source.kind == ScanSource.Kind.LISTED && seen.add(relation) && !source.table.isPresent()
+            && relation.sparkSession() == session && !checked.containsKey(source.listed())) {
+          madeNow.add(relation);
+        }
       }
     }
-    List<HadoopFsRelation> found = new ArrayList<>();
+    Found found = new Found();
     for (HadoopFsRelation relation : seen) {
       InMemoryFileIndex index = (InMemoryFileIndex) relation.location();
       Object files = index.leafFiles();
       if (checked.put(index, files) != files) {
-        found.add(relation);
+        found.relations.add(relation);
       }
     }
+    found.sinceNanos = hasMissedPlans || !madeNow.containsAll(found.relations)
+        ? ReadHistory.JVM_START_NANOS
+        : lastQueryNanos.getOrDefault(Thread.currentThread(), ReadHistory.JVM_START_NANOS);
     return found;
   }
 }

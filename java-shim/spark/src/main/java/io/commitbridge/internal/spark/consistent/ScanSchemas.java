@@ -1,6 +1,5 @@
 package io.commitbridge.internal.spark.consistent;
 
-import com.google.common.collect.MapMaker;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Catalogs;
 import io.commitbridge.internal.spark.internals.Plans;
@@ -34,9 +33,6 @@ import scala.Option;
  * fails if a file that it has listed is gone, but a consistent read continues with the new files.
  */
 final class ScanSchemas {
-  /** The files that each index's schema was last checked against. Inference may read all rows. */
-  private static final Map<FileIndex, Set<String>> CHECKED = new MapMaker().weakKeys().makeMap();
-
   private ScanSchemas() {}
 
   /** Fails if some of Spark's files were replaced, and the scan's schema no longer fits. */
@@ -63,11 +59,12 @@ final class ScanSchemas {
     if (!isSubset) {
       files.keySet().removeAll(described);
     }
-    files.keySet().removeAll(CHECKED.getOrDefault(ofSpark, Collections.emptySet()));
+    Map<FileIndex, Set<String>> checked = SessionReads.of(relation).checkedSchemas;
+    files.keySet().removeAll(checked.getOrDefault(ofSpark, Collections.emptySet()));
     if (!files.isEmpty()) {
       StructType now = infer(relation, new ArrayList<>(files.values()));
       requireFit(relation, relation.dataSchema(), now, isSubset);
-      CHECKED.put(ofSpark, names);
+      checked.put(ofSpark, names);
     }
   }
 

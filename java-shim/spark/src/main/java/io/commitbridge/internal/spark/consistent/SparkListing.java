@@ -1,11 +1,18 @@
 package io.commitbridge.internal.spark.consistent;
 
+import io.commitbridge.internal.engine.DataFiles;
+import io.commitbridge.internal.spark.scans.ScanSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
 import scala.Option;
 import scala.collection.Iterator;
 
@@ -13,55 +20,63 @@ import scala.collection.Iterator;
 final class SparkListing {
   /** Every refresh of the index replaces this object. */
   final scala.collection.mutable.LinkedHashMap<Path, FileStatus> files;
-  /** The number of data files below each directory that has any file. */
-  private final Map<Path, Integer> counts = new HashMap<>();
+  /** The data files below each root that has any file. */
+  private final Map<Path, List<FileStatus>> data = new HashMap<>();
+  /** The files in directories that are no data for the daemon, but that this Spark reads. */
+  private final Map<Path, List<FileStatus>> others = new HashMap<>();
 
-  SparkListing(InMemoryFileIndex index) {
-    files = index.leafFiles();
-    scala.collection.immutable.Map<Path, FileStatus[]> children = index.leafDirToChildrenFiles();
+  SparkListing(ScanSource source) {
+    files = source.listed().leafFiles();
+    Set<Path> roots = new HashSet<>(source.roots);
+    scala.collection.immutable.Map<Path, FileStatus[]> children =
+        source.listed().leafDirToChildrenFiles();
     // The partitions of a table have few parents, and Path.getParent is slow.
     Map<Path, Path> parents = new HashMap<>();
     for (Iterator<Path> it = children.keysIterator(); it.hasNext(); ) {
       Path directory = it.next();
-      int count = 0;
-      for (FileStatus file : children.apply(directory)) {
-        count += isSummary(file.getPath().getName()) ? 0 : 1;
-      }
-      while (directory != null) {
-        counts.merge(directory, count, Integer::sum);
-        directory = parents.computeIfAbsent(directory, Path::getParent);
+      List<FileStatus> own = new ArrayList<>(Arrays.asList(children.apply(directory)));
+      // Spark lists Parquet's summary files, but reads no rows from them.
+      own.removeIf(file -> !DataFiles.isData(file.getPath().getName()));
+      boolean isData = true;
+      for (; directory != null; directory = parents.computeIfAbsent(directory, Path::getParent)) {
+        if (roots.contains(directory)) {
+          data.computeIfAbsent(directory, any -> new ArrayList<>());
+          (isData ? data : others).computeIfAbsent(directory, any -> new ArrayList<>()).addAll(own);
+        }
+        isData &= DataFiles.isData(directory.getName());
       }
     }
   }
 
-  /** Spark lists Parquet's {@code _metadata} files, but reads no rows from them. */
-  private static boolean isSummary(String name) {
-    return name.startsWith("_") && !name.contains("=");
+  boolean hasFilesIn(Path root) {
+    return data.containsKey(root);
   }
 
-  boolean hasFilesIn(Path directory) {
-    return counts.containsKey(directory);
+  /** Returns the data files below a root, or the root itself if it is one. */
+  List<FileStatus> dataFiles(Path root) {
+    return files.contains(root) && DataFiles.isData(root.getName())
+        ? Arrays.asList(files.apply(root)) : data.getOrDefault(root, Collections.emptyList());
   }
 
-  /** Whether Spark has exactly these data files below the directory. */
-  boolean matches(Path directory, List<FileStatus> listed) {
-    return counts.getOrDefault(directory, 0) == listed.size()
-        && listed.stream().allMatch(file -> equalTo(file) != null);
+  List<FileStatus> otherFiles(Path root) {
+    return others.getOrDefault(root, Collections.emptyList());
+  }
+
+  /** Whether Spark has each of these files. */
+  boolean hasAll(List<FileStatus> listed) {
+    return listed.stream().allMatch(file -> equalTo(file).isPresent());
   }
 
   /** Puts Spark's objects in the place of equal ones, so that the driver holds each file once. */
   void deduplicate(List<FileStatus> listed) {
-    listed.replaceAll(file -> {
-      FileStatus equal = equalTo(file);
-      return equal == null ? file : equal;
-    });
+    listed.replaceAll(file -> equalTo(file).orElse(file));
   }
 
   /** Compares whole seconds, because a connector may drop the fraction. */
-  private FileStatus equalTo(FileStatus file) {
+  private Optional<FileStatus> equalTo(FileStatus file) {
     Option<FileStatus> found = files.get(file.getPath());
     return found.isDefined() && found.get().getLen() == file.getLen()
         && found.get().getModificationTime() / 1000 == file.getModificationTime() / 1000
-        ? found.get() : null;
+        ? Optional.of(found.get()) : Optional.empty();
   }
 }

@@ -1,9 +1,9 @@
 package io.commitbridge.internal.spark.consistent;
 
-import com.google.common.collect.MapMaker;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkFrame;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -11,11 +11,8 @@ import java.util.Set;
 import org.apache.spark.sql.catalyst.QueryPlanningTracker;
 import org.apache.spark.sql.catalyst.plans.logical.Distinct;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.datasources.CatalogFileIndex;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
-import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
-import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.types.StructType;
 
 /**
@@ -25,11 +22,15 @@ import org.apache.spark.sql.types.StructType;
  */
 public final class TableLookups {
   /** The key is a lookup's mark, or else the {@link FileScan#owner} of a scan. */
-  private static final Map<Object, KeptListings> KEPT = weakMap();
-  private static final Map<FileIndex, Set<KeptListings>> TABLES = weakMap();
-  private static final Map<Object, Map<FileIndex, StructType>> MARKS_BY_QUERY = weakMap();
+  private final Map<Object, KeptListings> kept = SessionReads.weakMap();
+  private final Map<FileIndex, Set<KeptListings>> tables = SessionReads.weakMap();
+  private final Map<Object, Map<FileIndex, StructType>> marksByQuery = SessionReads.weakMap();
 
-  private TableLookups() {}
+  TableLookups() {}
+
+  private static TableLookups of(HadoopFsRelation relation) {
+    return SessionReads.of(relation).lookups;
+  }
 
   /**
    * Returns whether a plan defines a TEMPORARY VIEW ... USING, and if so registers it as a table.
@@ -39,7 +40,7 @@ public final class TableLookups {
     HadoopFsRelation relation = Plans.fileSource(plan);
     boolean isView = relation != null && SparkFrame.CREATE_VIEW.isOnStack();
     if (isView) {
-      lookupsOf(relation.location());
+      of(relation).lookupsOf(relation.location());
     }
     return isView;
   }
@@ -53,8 +54,8 @@ public final class TableLookups {
       if (isUnmarkedTable(node)) {
         HadoopFsRelation old = Plans.fileSource(node);
         LogicalPlan marked = SparkMethod.COPY_WITH_RELATION.copy(node, old.copy(old.location(),
-            markFor(old), old.dataSchema(), old.bucketSpec(), old.fileFormat(), old.options(),
-            old.sparkSession()));
+            of(old).markFor(old), old.dataSchema(), old.bucketSpec(), old.fileFormat(),
+            old.options(), old.sparkSession()));
         wrap.put(node, new Distinct(marked));
         unwrap.put(wrap.get(node), marked);
       }
@@ -64,38 +65,33 @@ public final class TableLookups {
 
   /** Returns the files that a scan keeps: those of its lookup, or else those that Spark keeps. */
   static KeptListings keptBy(HadoopFsRelation relation, FileScan scan) {
-    KeptListings ofLookup = KEPT.get(relation.partitionSchema());
+    Map<Object, KeptListings> kept = of(relation).kept;
+    KeptListings ofLookup = kept.get(relation.partitionSchema());
     return ofLookup != null ? ofLookup
-        : KEPT.computeIfAbsent(scan.owner(), any -> new KeptListings());
+        : kept.computeIfAbsent(scan.owner(), any -> new KeptListings());
   }
 
   static boolean isUnmarkedTable(LogicalPlan node) {
     HadoopFsRelation relation = Plans.fileSource(node);
-    if (relation == null || node.isStreaming() || KEPT.containsKey(relation.partitionSchema())) {
+    if (relation == null || node.isStreaming()
+        || of(relation).kept.containsKey(relation.partitionSchema())) {
       return false;
     }
-    FileIndex index = relation.location();
-    boolean isCovered =
-        index.getClass() == InMemoryFileIndex.class || index.getClass() == CatalogFileIndex.class;
-    return isCovered
-        && (((LogicalRelation) node).catalogTable().isDefined() || TABLES.containsKey(index));
+    ScanSource source = ScanSource.of(node).get();
+    return source.kind != ScanSource.Kind.OTHER
+        && (source.table.isPresent() || of(relation).tables.containsKey(relation.location()));
   }
 
   /** Spark analyzes subqueries and views separately, but they must share their query's files. */
-  private static StructType markFor(HadoopFsRelation table) {
+  private StructType markFor(HadoopFsRelation table) {
     Object query = QueryPlanningTracker.get().<Object>getOrElse(Object::new);
-    StructType mark = MARKS_BY_QUERY.computeIfAbsent(query, any -> weakMap())
+    StructType mark = marksByQuery.computeIfAbsent(query, any -> SessionReads.weakMap())
         .computeIfAbsent(table.location(), any -> new StructType(table.partitionSchema().fields()));
-    KEPT.computeIfAbsent(mark, any -> KeptListings.addTo(lookupsOf(table.location())));
+    kept.computeIfAbsent(mark, any -> KeptListings.addTo(lookupsOf(table.location())));
     return mark;
   }
 
-  private static Set<KeptListings> lookupsOf(FileIndex table) {
-    return TABLES.computeIfAbsent(table, any -> Collections.newSetFromMap(weakMap()));
-  }
-
-  /** Compares keys by identity. With one segment, every write releases values of dead keys. */
-  private static <K, V> Map<K, V> weakMap() {
-    return new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
+  private Set<KeptListings> lookupsOf(FileIndex table) {
+    return tables.computeIfAbsent(table, any -> Collections.newSetFromMap(SessionReads.weakMap()));
   }
 }

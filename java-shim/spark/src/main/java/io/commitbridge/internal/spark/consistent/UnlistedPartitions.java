@@ -1,6 +1,5 @@
 package io.commitbridge.internal.spark.consistent;
 
-import com.google.common.collect.MapMaker;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.SparkField;
 import io.commitbridge.internal.spark.internals.SparkMethod;
@@ -20,10 +19,6 @@ import scala.Option;
  * closed, it stands in for the table's cache, and reports each uncached partition as empty.
  */
 final class UnlistedPartitions extends FileStatusCache {
-  /** The tables that the daemon does not serve. Spark makes a new index in each refresh. */
-  private static final Set<FileIndex> UNSERVED =
-      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
-
   final FileStatusCache ofTable;
   /** The partitions whose files are missing from the indexes that were built meanwhile. */
   final Set<Path> paths = new HashSet<>();
@@ -46,11 +41,7 @@ final class UnlistedPartitions extends FileStatusCache {
   }
 
   void markUnserved() {
-    UNSERVED.add(table.location());
-  }
-
-  static boolean isUnserved(HadoopFsRelation table) {
-    return UNSERVED.contains(table.location());
+    SessionReads.of(table).unserved.add(table.location());
   }
 
   void close() {

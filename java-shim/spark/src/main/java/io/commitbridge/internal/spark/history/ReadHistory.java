@@ -17,9 +17,10 @@ import org.apache.hadoop.fs.Path;
 
 /** Remembers which directories an application has read, and since when. */
 public final class ReadHistory {
+  public static final long JVM_START_NANOS = System.nanoTime()
+      - TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
   /** Spark lists files before any rule runs, so a plain read may be as old as the JVM. */
-  public static final Read PLAIN = new Read(System.nanoTime()
-      - TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime()), false);
+  public static final Read PLAIN = new Read(JVM_START_NANOS, false);
   /** The option in which a consistent scan has the {@link System#nanoTime} of its listing. */
   public static final String LISTED_AT = "commitbridge.internal.listed-at";
   /** A scan of a table's partitions has one place for each. */

@@ -16,6 +16,7 @@ public enum SparkFrame {
       ".execution.columnar.InMemoryRelation$ apply(CachedRDDBuilder,QueryExecution)"),
   CREATE_VIEW(".*\\.CreateTempViewUsing",
       ".execution.datasources.CreateTempViewUsing run(SparkSession)"),
+  RESOLVE_RELATION(".*\\.DataSource", ".execution.datasources.DataSource resolveRelation(boolean)"),
   SAVE_AS_TABLE(".*DataFrameWriter", ".DataFrameWriter saveAsTable(String)"),
   SAVE_MODEL("org\\.apache\\.spark\\.ml.*", "org.apache.spark.ml.util.MLWriter save(String)");
 

@@ -63,6 +63,8 @@ public enum SparkMethod {
   ROOT_PATHS(".execution.datasources.FileIndex rootPaths()"),
   LIST_FILES(".execution.datasources.FileIndex listFiles(Seq,Seq)"),
   FILTER_PARTITIONS(".execution.datasources.CatalogFileIndex filterPartitions(Seq)"),
+  PARTITIONS_BY_FILTER(
+      ".catalyst.catalog.SessionCatalog listPartitionsByFilter(TableIdentifier,Seq)"),
   ALL_FILES(".execution.datasources.InMemoryFileIndex allFiles()"),
   NEW_INDEX(".execution.datasources.InMemoryFileIndex"
       + " new(SparkSession,Seq,Map,Option,FileStatusCache,Option)"),

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public enum SparkRule {
   COMMITTER_OVERWRITES(ConfKeys.SPARK_SAVE_MODES, "modes.CommitterOverwrites"),
   CONSISTENT_READS(ConfKeys.SPARK_CONSISTENT_READS,
-      "consistent.ConsistentReads", "consistent.NewListings"),
+      "consistent.ConsistentReads", "consistent.SessionReads"),
   EXISTING_PATHS(ConfKeys.SPARK_SAVE_MODES, "modes.ExistingPaths"),
   HIVE_TABLE(ConfKeys.SPARK_HIVE_WRITES,
       "hive.HiveInsertStrategy", "hive.HiveCommit", "hive.PartitionLookup", "hive.NewHiveTable"),

@@ -3,6 +3,7 @@ package io.commitbridge.internal.spark.rewrites;
 import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_NAMED_FILES;
 import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_TREE;
 
+import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.proto.v1.ReadDirectory;
 import io.commitbridge.proto.v1.ReadExtent;
@@ -17,14 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.regex.Pattern;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.FileStatus;
 
 /** What one scan has read, by the {@link Place} of each directory. */
 final class DirectoryReads {
-  private static final Pattern NO_DATA = Pattern.compile("\\..*|_[^=]*|.*\\._COPYING_");
-
   private final Map<Place, ReadExtent> extents = new HashMap<>();
   private final Map<Place, Map<String, FileStatus>> files = new HashMap<>();
 
@@ -112,7 +110,7 @@ final class DirectoryReads {
 
   /** False for empty and hidden files, and for unfinished copies. No scan reads those. */
   static boolean mayHaveRows(FileStatus file) {
-    return file.getLen() > 0 && !NO_DATA.matcher(file.getPath().getName()).matches();
+    return file.getLen() > 0 && DataFiles.isData(file.getPath().getName());
   }
 
   /** Other connectors may report another value than the daemon, such as Google's generation. */

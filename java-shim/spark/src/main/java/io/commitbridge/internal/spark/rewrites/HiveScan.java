@@ -1,6 +1,7 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import com.google.common.collect.MapMaker;
+import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.engine.Threads;
@@ -102,7 +103,7 @@ final class HiveScan extends Scan {
       return;
     }
     for (FileStatus child : children) {
-      if (child.isDirectory() && !Place.of(child.getPath()).isHiddenIn(Place.around(child))) {
+      if (child.isDirectory() && !DataFiles.isHidden(child.getPath().getName())) {
         addFiles(child.getPath(), conf, files);
       } else if (child.isFile() && DirectoryReads.mayHaveRows(child)) {
         files.add(child);

@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,16 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationDef;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
-import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
-import org.apache.spark.sql.execution.datasources.v2.FileTable;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -91,21 +88,7 @@ final class InputRelations {
 
   private static Places rootsOf(List<LogicalPlan> nodes) {
     List<Path> roots = new ArrayList<>();
-    nodes.forEach(node -> roots.addAll(rootsOf(node)));
+    nodes.forEach(node -> ScanSource.of(node).ifPresent(source -> roots.addAll(source.roots)));
     return new Places(roots);
-  }
-
-  private static List<Path> rootsOf(LogicalPlan node) {
-    if (node instanceof HiveTableRelation) {
-      return Collections.singletonList(new Path(((HiveTableRelation) node).tableMeta().location()));
-    }
-    HadoopFsRelation source = Plans.fileSource(node);
-    if (source != null) {
-      return Plans.roots(source.location());
-    }
-    Object table =
-        node instanceof DataSourceV2Relation ? ((DataSourceV2Relation) node).table() : null;
-    return table instanceof FileTable
-        ? Plans.roots(((FileTable) table).fileIndex()) : Collections.emptyList();
   }
 }

@@ -1,33 +1,27 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.engine.Place;
-import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkField;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.ScanSource.Kind;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.PathFilter;
-import org.apache.hadoop.mapred.FileInputFormat;
-import org.apache.hadoop.mapred.JobConf;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.util.CaseInsensitiveMap$;
 import org.apache.spark.sql.execution.FileSourceScanExec;
 import org.apache.spark.sql.execution.SparkPlan;
-import org.apache.spark.sql.execution.datasources.CatalogFileIndex;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.FilePartition;
 import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
@@ -35,53 +29,44 @@ import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.PartitionedFile;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.sql.execution.datasources.v2.FileScan;
-import scala.Option;
 import scala.Product;
 import scala.collection.Iterator;
-import scala.collection.immutable.Map;
 
 /** The scan of a file source, which has listed its files on the driver. */
 final class ListedScan extends Scan {
-  private static final Pattern GLOB = Pattern.compile("[*?\\[{]");
   private static final List<String> SELECTING_OPTIONS =
       Arrays.asList("pathGlobFilter", "modifiedAfter", "modifiedBefore");
-  private static final String HIDDEN_NAMES = "^[._]";
 
   private final FileIndex index;
   private final SparkPlan node;
   /** The object that has the filters. */
   private final Object scan;
-  private final Map<String, String> options;
+  private final ScanSource source;
 
-  private ListedScan(
-      SparkPlan node, Object scan, FileIndex index, Map<String, String> options, boolean isCached) {
+  private ListedScan(SparkPlan node, Object scan, ScanSource source, boolean isCached) {
     super(isCached);
     this.node = node;
     this.scan = scan;
-    this.index = index;
-    this.options = CaseInsensitiveMap$.MODULE$.apply(options);
+    this.source = source;
+    index = source.index.get();
   }
 
   static ListedScan of(FileSourceScanExec node, boolean isCached) {
+    return new ListedScan(node, node, ScanSource.of(node.relation()), isCached);
+  }
+
+  static ListedScan of(BatchScanExec node, boolean isCached) {
     return new ListedScan(
-        node, node, node.relation().location(), node.relation().options(), isCached);
+        node, node.scan(), ScanSource.of(((FileScan) node.scan()).fileIndex()), isCached);
   }
 
   static boolean readsFiles(BatchScanExec node) {
     return node.scan() instanceof FileScan;
   }
 
-  @SuppressWarnings("unchecked")
-  static ListedScan of(BatchScanExec node, boolean isCached) {
-    FileIndex index = ((FileScan) node.scan()).fileIndex();
-    Object options = index.getClass() == InMemoryFileIndex.class
-        ? SparkField.INDEX_OPTIONS.read(index) : ByName.emptyMap();
-    return new ListedScan(node, node.scan(), index, (Map<String, String>) options, isCached);
-  }
-
   @Override
   List<Path> roots() {
-    return Plans.roots(index);
+    return source.roots;
   }
 
   /** The index is no substitute, because another thread may have refreshed it since the scan. */
@@ -114,11 +99,11 @@ final class ListedScan extends Scan {
   @Override
   List<FileStatus> skippedFiles(PartitionFilter filter, DirectoryReads read) {
     List<FileStatus> skipped = new ArrayList<>();
-    if (!(index instanceof InMemoryFileIndex) && selection() == null) {
+    if (source.kind != Kind.LISTED && selection() == null) {
       return skipped;
     }
-    InMemoryFileIndex listed = (InMemoryFileIndex) (index instanceof InMemoryFileIndex ? index
-        : SparkMethod.FILTER_PARTITIONS.call(index, ByName.seq(filter.conditions())));
+    InMemoryFileIndex listed = source.kind == Kind.LISTED ? source.listed() : (InMemoryFileIndex)
+        SparkMethod.FILTER_PARTITIONS.call(index, ByName.seq(filter.conditions()));
     for (Iterator<FileStatus[]> it = listed.leafDirToChildrenFiles().valuesIterator();
         it.hasNext(); ) {
       FileStatus[] files = it.next();
@@ -151,12 +136,11 @@ final class ListedScan extends Scan {
 
   @Override
   CatalogTable partitionedTable() {
-    if (index instanceof CatalogFileIndex) {
-      return ((CatalogFileIndex) index).table();
+    if (source.kind == Kind.CATALOG) {
+      return source.table.get();
     }
     // After pruning, the index has only the locations of the selected partitions.
-    if (index.getClass() != InMemoryFileIndex.class || node.logicalLink().isEmpty()
-        || ((Option<?>) SparkField.CATALOG_PARTITIONS.read(index)).isEmpty()) {
+    if (node.logicalLink().isEmpty() || !source.isPruned()) {
       return null;
     }
     for (LogicalPlan each : Plans.nodes(node.logicalLink().get())) {
@@ -170,72 +154,32 @@ final class ListedScan extends Scan {
 
   @Override
   ScanScope scope(PartitionFilter filter) {
-    if (hasOtherIndex()) {
+    if (source.kind == Kind.OTHER) {
       return null;
     }
     CatalogTable table = partitionedTable();
     ScanScope scope = table != null ? ScanScope.ofCatalog(table, Places.around(files()), filter)
-        : glob() != null ? ScanScope.ofGlob(new Glob(glob()), filter) : scopeOfDirectories(filter);
-    scope.pathFilter = pathFilter();
+        : source.glob().map(glob -> ScanScope.ofGlob(glob, filter))
+            .orElseGet(() -> scopeOfDirectories(filter));
+    scope.pathFilter = source.pathFilter().orElse(null);
     return scope;
   }
 
   private ScanScope scopeOfDirectories(PartitionFilter filter) {
-    InMemoryFileIndex listed = (InMemoryFileIndex) index;
-    List<Path> directories = roots();
-    directories.removeIf(root -> listed.leafFiles().contains(root));
+    List<Path> directories = new ArrayList<>(roots());
+    directories.removeIf(source::isFile);
     // Without any file, Spark could not know whether the table has partitions.
-    boolean isFlat = !Boolean.parseBoolean(option("recursiveFileLookup", "false"))
-        && index.partitionSchema().fields().length == 0 && !listed.leafFiles().isEmpty();
+    boolean isFlat = !Boolean.parseBoolean(source.option("recursiveFileLookup", "false"))
+        && index.partitionSchema().fields().length == 0 && !source.listed().leafFiles().isEmpty();
     return ScanScope.ofDirectories(new Places(directories), isFlat, filter);
-  }
-
-  private boolean hasOtherIndex() {
-    return index.getClass() != InMemoryFileIndex.class
-        && index.getClass() != CatalogFileIndex.class;
-  }
-
-  private Configuration listingConf() {
-    return index instanceof CatalogFileIndex ? ((CatalogFileIndex) index).hadoopConf()
-        : ((InMemoryFileIndex) index).hadoopConf();
-  }
-
-  /** Returns null if there is none. Spark keeps the pattern only if the read has a single path. */
-  private Path glob() {
-    if (!GLOB.matcher(option("path", "")).find()) {
-      return null;
-    }
-    Path path = new Path(option("path", ""));
-    Path pattern = Undeclared.call(() -> path.getFileSystem(listingConf()).makeQualified(path));
-    return roots().contains(pattern) ? null : pattern;
-  }
-
-  /** Returns the filters that have kept files out of the index, or null if there are none. */
-  private Predicate<Path> pathFilter() {
-    Configuration conf = listingConf();
-    PathFilter custom = conf.get("mapreduce.input.pathFilter.class", "").isEmpty() ? null
-        : FileInputFormat.getInputPathFilter(new JobConf(conf));
-    String name = "ignoredPathSegmentRegex";
-    String regex = option(name, conf.get("spark.sql.files." + name, HIDDEN_NAMES));
-    if (regex.equals(HIDDEN_NAMES)) {
-      return custom == null ? null : custom::accept;
-    }
-    // An empty pattern hides nothing.
-    Pattern ignored = Pattern.compile(regex.isEmpty() ? "(?!)" : regex);
-    int depth = roots().stream().mapToInt(Path::depth).min().orElse(0);
-    return file -> (custom == null || custom.accept(file))
-        && Arrays.stream(file.toUri().getPath().split("/")).skip(depth + 1L)
-            .noneMatch(ignored.asPredicate());
   }
 
   @Override
   String blindSpot() {
-    if (hasOtherIndex()) {
+    if (source.kind == Kind.OTHER) {
       return "takes its files from " + index.getClass().getSimpleName();
     }
-    return index instanceof InMemoryFileIndex && glob() == null
-        && roots().stream().anyMatch(it -> ((InMemoryFileIndex) index).leafFiles().contains(it))
-        ? "names single files" : null;
+    return source.namesFiles() ? "names single files" : null;
   }
 
   @Override
@@ -243,15 +187,15 @@ final class ListedScan extends Scan {
     if (blindSpot() != null) {
       return blindSpot();
     }
-    if (glob() != null) {
+    if (source.glob().isPresent()) {
       return "has a glob";
     }
     for (String name : SELECTING_OPTIONS) {
-      if (!option(name, "").isEmpty()) {
+      if (!source.option(name, "").isEmpty()) {
         return "has the option " + name;
       }
     }
-    if (pathFilter() != null) {
+    if (source.pathFilter().isPresent()) {
       return "has a path filter";
     }
     return dataFilters().stream().anyMatch(each -> each.find(ListedScan::isMetadata).isDefined())
@@ -264,8 +208,7 @@ final class ListedScan extends Scan {
 
   @Override
   boolean outlivesFiles(Configuration conf) {
-    String name = "ignoreMissingFiles";
-    return isCached || Boolean.parseBoolean(option(name, conf.get("spark.sql.files." + name)));
+    return isCached || source.isSet("ignoreMissingFiles", conf);
   }
 
   @Override
@@ -277,10 +220,5 @@ final class ListedScan extends Scan {
     index.refresh();
     Plans.roots(index).stream().limit(1)
         .forEach(root -> session.catalog().refreshByPath(root.toString()));
-  }
-
-  private String option(String name, String defaultValue) {
-    Option<String> value = options.get(name);
-    return value.isEmpty() || value.get() == null ? defaultValue : value.get();
   }
 }

@@ -4,14 +4,13 @@ import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanFilters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
-import org.apache.spark.sql.catalyst.expressions.And;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -83,17 +82,11 @@ final class ReplacedScans {
           && mayRead(((FileScan) scan).fileIndex(), SparkMethod.V2_PARTITION_FILTERS.list(scan));
     }
     SparkMethod.SUBQUERIES.<LogicalPlan>list(node).forEach(it -> visit(it, new ArrayList<>()));
-    SparkMethod.CHILDREN.<LogicalPlan>list(node).forEach(child -> visit(child,
-        node instanceof Filter ? conjunctsOf(((Filter) node).condition()) : new ArrayList<>()));
-  }
-
-  private static List<Expression> conjunctsOf(Expression condition) {
-    if (!(condition instanceof And)) {
-      return new ArrayList<>(Arrays.asList(condition));
+    List<Expression> own = new ArrayList<>();
+    if (node instanceof Filter) {
+      ScanFilters.addConjuncts(((Filter) node).condition(), own);
     }
-    List<Expression> conjuncts = conjunctsOf(((And) condition).left());
-    conjuncts.addAll(conjunctsOf(((And) condition).right()));
-    return conjuncts;
+    SparkMethod.CHILDREN.<LogicalPlan>list(node).forEach(child -> visit(child, own));
   }
 
   private boolean mayRead(FileIndex index, List<Expression> conditions) {
@@ -101,11 +94,10 @@ final class ReplacedScans {
     if (!roots.holds(destination) && !roots.overlaps(replaced)) {
       return false;
     }
-    List<String> columns = Arrays.asList(index.partitionSchema().fieldNames());
-    conditions.removeIf(each -> !each.deterministic() || each.find(part ->
-        part instanceof Attribute && !columns.contains(((Attribute) part).name())).isDefined());
+    conditions.removeIf(each -> !each.deterministic());
     PartitionFilter filter = new PartitionFilter(
-        conditions, DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone()));
+        ScanFilters.on(index.partitionSchema(), conditions),
+        DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone()));
     return roots.all().stream().anyMatch(replaced::holds)
         || replaced.all().stream().anyMatch(filter::accepts);
   }

@@ -4,6 +4,7 @@ import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_DIRECTORY;
 import static io.commitbridge.proto.v1.ReadExtent.READ_EXTENT_TREE;
 
 import io.commitbridge.internal.engine.Place;
+import io.commitbridge.internal.spark.scans.Glob;
 import java.util.Collection;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;

@@ -1,5 +1,6 @@
 package io.commitbridge.internal.spark.rewrites;
 
+import io.commitbridge.internal.engine.DataFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ final class SymbolicLinks extends SimpleFileVisitor<Path> {
 
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-    if (attributes.isSymbolicLink() && !file.getFileName().toString().matches("\\..*|_[^=]*")) {
+    if (attributes.isSymbolicLink() && !DataFiles.isHidden(file.getFileName().toString())) {
       throw new UnsupportedOperationException(file + " is a symbolic link");
     }
     return FileVisitResult.CONTINUE;

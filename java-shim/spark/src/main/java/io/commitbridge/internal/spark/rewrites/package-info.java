@@ -3,5 +3,12 @@
  * {@link QueryReads}. {@link Copies} has the scans behind temporary files and checkpoints. The
  * switch is {@code commitbridge.spark.lost-update-check}. Without it, an overwrite deletes what
  * other jobs have written since its read.
+ *
+ * <ul>
+ *   <li>The jar only names files. The daemon compares them with what the commit deletes.
+ *   <li>The files come from the scans that have run, never from an index that may be newer.
+ *   <li>A doubt causes a refusal, unless the job may hold the only copy of the rows.
+ *   <li>Recording a read never fails its statement.
+ * </ul>
  */
 package io.commitbridge.internal.spark.rewrites;

@@ -6,6 +6,7 @@ import io.commitbridge.internal.spark.history.ReadHistory;
 import io.commitbridge.internal.spark.history.ReadHistory.Read;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
@@ -14,7 +15,6 @@ import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.HiveTableRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
-import org.apache.spark.sql.execution.datasources.InMemoryFileIndex;
 
 /**
  * Records an application's scans, so that the daemon can refuse a write whose input a repair has
@@ -103,16 +103,11 @@ public final class StaleReads {
 
   private static Set<Place> places(LogicalPlan node) {
     Set<Place> places = new HashSet<>();
-    HadoopFsRelation source = Plans.fileSource(node);
-    if (source != null) {
-      for (Path root : Plans.roots(source.location())) {
-        boolean isFile = source.location() instanceof InMemoryFileIndex
-            && ((InMemoryFileIndex) source.location()).leafFiles().contains(root);
-        places.add(isFile ? ReadHistory.placeOfFile(root) : Place.of(root));
-      }
-    } else if (node instanceof HiveTableRelation) {
-      ((HiveTableRelation) node).tableMeta().storage().locationUri()
-          .foreach(uri -> places.add(Place.of(new Path(uri))));
+    // The jar cannot make DataSource V2 list again, so a refusal of such a read would never end.
+    if (Plans.fileSource(node) != null || node instanceof HiveTableRelation) {
+      ScanSource source = ScanSource.of(node).get();
+      source.roots.forEach(
+          root -> places.add(source.isFile(root) ? ReadHistory.placeOfFile(root) : Place.of(root)));
     }
     return places;
   }

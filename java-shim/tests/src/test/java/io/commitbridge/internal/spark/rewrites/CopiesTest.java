@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.rewrites.Copies.Copy;
+import io.commitbridge.internal.spark.scans.Glob;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

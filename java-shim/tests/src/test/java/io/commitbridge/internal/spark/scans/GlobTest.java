@@ -1,4 +1,4 @@
-package io.commitbridge.internal.spark.rewrites;
+package io.commitbridge.internal.spark.scans;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

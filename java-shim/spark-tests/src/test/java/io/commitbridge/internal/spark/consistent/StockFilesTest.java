@@ -1,0 +1,64 @@
+package io.commitbridge.internal.spark.consistent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.commitbridge.ConfKeys;
+import io.commitbridge.testing.SharedSpark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Test;
+
+/** Without a running commit, each policy must read the files and partitions of stock Spark. */
+class StockFilesTest {
+  private final SparkSession session = SharedSpark.session();
+
+  @Test
+  void globsHaveTheFilesOfStock() throws IOException {
+    String table = create("p=0/a.txt", "p=0/b.csv", "p=1/c.txt", "p=1/.d.txt", "_SUCCESS");
+    compare(table, false, "", "/*/*.txt");
+    // The daemon now has a change record, so it lists the files itself.
+    append(table + "/p=2");
+    compare(table, false, "/*", "/*/*.txt", "/p=0/*", "/{p=0/a*,p=1}");
+  }
+
+  @Test
+  void directoriesWithOddNamesCountAsInStock() throws IOException {
+    String table = create("p=0/a.txt", "p=0/_metadata_old/b.txt", "p=0/q._COPYING_/c.txt",
+        "_hidden/d.txt", "p=1/e.txt._COPYING_");
+    append(table);
+    compare(table, true, "", "/*");
+  }
+
+  private void compare(String table, boolean isRecursive, String... paths) {
+    for (String path : paths) {
+      List<String> stock = rows("false", table + path, isRecursive);
+      assertFalse(stock.isEmpty(), path);
+      assertEquals(stock, rows("", table + path, isRecursive), path);
+      assertEquals(stock, rows("true", table + path, isRecursive), path);
+    }
+  }
+
+  private List<String> rows(String setting, String path, boolean isRecursive) {
+    session.conf().set(ConfKeys.SPARK_CONSISTENT_READS, setting);
+    return session.read().option("recursiveFileLookup", isRecursive).text(path).collectAsList()
+        .stream().map(Object::toString).sorted().collect(Collectors.toList());
+  }
+
+  private void append(String directory) {
+    session.sql("select 'appended'").write().mode("append").text(directory);
+  }
+
+  private static String create(String... names) throws IOException {
+    Path table = Files.createTempDirectory(SharedSpark.ROOT, "files");
+    for (String name : names) {
+      Files.createDirectories(table.resolve(name).getParent());
+      Files.writeString(table.resolve(name), name);
+    }
+    return "file:" + table;
+  }
+}

@@ -1,0 +1,57 @@
+package io.commitbridge.internal.spark.consistent;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.MapMaker;
+import io.commitbridge.proto.v1.UnfinishedJob;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.FileIndex;
+import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
+
+/**
+ * What the consistent reads of one session remember. The files of a relation belong to the session
+ * that has made it, so the clone that runs a stream or fills a cache finds them too.
+ */
+public final class SessionReads {
+  /** An application can load the extension twice, and both copies must find the same state. */
+  private static final Map<SparkSession, SessionReads> ALL = weakMap();
+
+  final NewListings newListings = new NewListings();
+  final TableLookups lookups = new TableLookups();
+  final Outages outages = new Outages();
+  /** The tables that the daemon does not serve. Spark makes a new index in each refresh. */
+  final Set<FileIndex> unserved = Collections.newSetFromMap(weakMap());
+  /** The files that each index's schema was last checked against. Inference may read all rows. */
+  final Map<FileIndex, Set<String>> checkedSchemas = weakMap();
+  /** Whether each of Spark's listings that the daemon has not corrected has only whole jobs. */
+  final Map<Object, Boolean> verdicts = weakMap();
+  /** The jobs that a query has waited for in vain. */
+  final Set<UnfinishedJob> stalled = boundedSet();
+  final Set<String> warnings = boundedSet();
+
+  private SessionReads() {}
+
+  public static SessionReads of(SparkSession session) {
+    return ALL.computeIfAbsent(session, any -> new SessionReads());
+  }
+
+  static SessionReads of(HadoopFsRelation relation) {
+    return of(relation.sparkSession());
+  }
+
+  public NewListings newListings() {
+    return newListings;
+  }
+
+  /** Compares keys by identity. With one segment, every write releases values of dead keys. */
+  static <K, V> Map<K, V> weakMap() {
+    return new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
+  }
+
+  private static <T> Set<T> boundedSet() {
+    return Collections.newSetFromMap(
+        CacheBuilder.newBuilder().maximumSize(10_000).<T, Boolean>build().asMap());
+  }
+}
