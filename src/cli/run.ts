@@ -6,6 +6,8 @@ import { CommandError, type ExitCode, exitCodes } from './exit-codes.js';
 import { reportFailure } from './failure.js';
 import { gcCommand } from './gc.js';
 import { helpOf, overview } from './help.js';
+import { historyCommand } from './history/history.js';
+import { undoCommand } from './history/undo.js';
 import { print } from './io.js';
 import { jobsCommand } from './jobs/jobs.js';
 import { lsCommand } from './ls/ls.js';
@@ -21,6 +23,8 @@ const commands: readonly Command[] = [
   serveCommand,
   checkCommand,
   jobsCommand,
+  historyCommand,
+  undoCommand,
   gcCommand,
   uploadsCommand,
   completionCommand(() => commands),

@@ -48,6 +48,10 @@ export interface ListedObject {
   readonly isLink?: true;
 }
 
+export interface ListedVersion extends ListedObject {
+  readonly versionId: string;
+}
+
 export interface UploadPageOptions {
   readonly maxUploads?: number;
   /** The previous page's {@link UploadPage.next}. */

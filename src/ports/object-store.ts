@@ -4,6 +4,7 @@ import type { Text } from '../core/text/message.js';
 import type {
   LifecycleRule,
   CompletedPart,
+  ListedVersion,
   ListPageOptions,
   ObjectPage,
   PartInfo,
@@ -32,6 +33,8 @@ import type {
   PutResult,
   SignedRequest,
   UploadRef,
+  VersionRange,
+  VersionRef,
 } from './store-requests.js';
 
 export * from './listings.js';
@@ -133,6 +136,20 @@ export interface ObjectStore {
 
   /** Reads an object's tags. Only an adapter whose servers may silently ignore tags has this method. */
   tagsOf?(object: ObjectRef, call?: CallOptions): Promise<readonly KeyValue[] | undefined>;
+
+  /**
+   * Lists the newest 1,000 versions of one object, newest first and without delete markers. Only the adapter
+   * for S3 has this method and the next three. Through a decorator, the others fail with `unsupported`.
+   */
+  listVersions?(object: ObjectRef, call?: CallOptions): Promise<readonly ListedVersion[]>;
+
+  headVersion?(version: VersionRef, call?: CallOptions): Promise<ObjectHead>;
+
+  /** Reads a version's encryption, ACL, headers, metadata and tags, for {@link InitiateOptions.like}. */
+  describeVersion?(version: VersionRef, call?: CallOptions): Promise<Readonly<Record<string, string>>>;
+
+  /** Fills a part from a version inside the store, and returns the part's ETag. */
+  copyPart?(upload: UploadRef, partNumber: number, from: VersionRange, call?: CallOptions): Promise<string>;
 
   /**
    * Returns a message that explains why this file cannot be published now, or `undefined` if it can. It

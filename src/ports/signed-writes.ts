@@ -5,9 +5,11 @@ import type { CallOptions, DeleteOptions, KeyAndEtag, ObjectRef, PutOptions } fr
 type Reading = 'capabilities' | 'get' | 'head' | 'list' | 'obstacleTo' | 'hasRealDirectories';
 /** These methods change only one open upload, which no reader sees and no other job shares. */
 type OfUploads = 'initiate' | 'uploadPart' | 'presignPart' | 'abort' | 'listUploads' | 'listParts';
+/** Of these, only `copyPart` changes anything, and that is one open upload. */
+type OfVersions = 'listVersions' | 'headVersion' | 'describeVersion' | 'copyPart';
 
 /** A store as the engine holds it. It has only the listed methods, so a new method is locked by default. */
-export type FencedStore = Pick<ObjectStore, Reading | OfUploads | 'connectAhead'>;
+export type FencedStore = Pick<ObjectStore, Reading | OfUploads | OfVersions | 'connectAhead'>;
 
 /** Unlocks all methods. In the engine, only the files that scripts/lib/layers.mjs lists may import this. */
 export function unfenced(store: FencedStore): ObjectStore {

@@ -83,6 +83,7 @@ function begin(
     pendingsetCount: decode.wholeNumber(header.pendingsetCount),
     readAge: decode.readAge(header.readAge),
     hasNoRows: header.hasNoRows,
+    origin: decode.origin(header.origin),
     ...more,
   };
   return (header.namesAttempts ? CommitWithNames : CommitWithPendingsets).begin(ctx, input, principal);

@@ -1,3 +1,4 @@
+import type { CommitHeader } from '../app/job/commit-job.js';
 import { CommitterError } from '../core/errors.js';
 import type { ReadExtent } from '../core/job/read-files.js';
 import type { ReadDirectoryRef } from '../core/job/named-reads.js';
@@ -12,6 +13,7 @@ import type { JobOptions } from '../core/records/job-record.js';
 import type { ClosedFile__Output } from './generated/commitbridge/v1/ClosedFile.js';
 import type { ExactWinners__Output } from './generated/commitbridge/v1/ExactWinners.js';
 import type { JobOptions__Output } from './generated/commitbridge/v1/JobOptions.js';
+import type { JobOrigin__Output } from './generated/commitbridge/v1/JobOrigin.js';
 import type { JobRef__Output } from './generated/commitbridge/v1/JobRef.js';
 import type { PendingFile__Output } from './generated/commitbridge/v1/PendingFile.js';
 import type { ReadDirectory__Output } from './generated/commitbridge/v1/ReadDirectory.js';
@@ -36,6 +38,14 @@ export function attemptRef(attempt: TaskAttemptRef__Output | null): AttemptRef {
  */
 export function* takeAttempts({ attempts }: ExactWinners__Output): Generator<AttemptRef> {
   yield* attempts.splice(0).map(attemptRef);
+}
+
+export function origin(given: JobOrigin__Output | null): CommitHeader['origin'] {
+  if (given === null) return undefined;
+  return {
+    applicationId: given.applicationId === '' ? undefined : shortText(given.applicationId, 'application_id'),
+    followsDeletion: given.followsDeletion ? true : undefined,
+  };
 }
 
 export function readAge(age: ReadAge__Output | null): ReadAge | undefined {

@@ -91,6 +91,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
           readAge: decode.readAge(readAge),
           listPaths,
           hasNoRows,
+          origin: decode.origin(request.origin),
         },
         principal,
         cancellationOf(call),

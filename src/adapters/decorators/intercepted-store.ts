@@ -11,6 +11,7 @@ import type {
   FileToCome,
   InitiateOptions,
   KeyAndEtag,
+  ListedVersion,
   ListPageOptions,
   ObjectBody,
   ObjectHead,
@@ -30,7 +31,10 @@ import type {
   UploadPage,
   UploadPageOptions,
   UploadRef,
+  VersionRange,
+  VersionRef,
 } from '../../ports/object-store.js';
+import { StoreError } from '../../ports/store-error.js';
 import type { PartBody } from '../../ports/part-body.js';
 
 /** The kinds of store requests. Metrics and request counts use these names. */
@@ -136,6 +140,28 @@ export abstract class InterceptedStore implements ObjectStore {
 
   tagsOf(object: ObjectRef, call?: CallOptions): Promise<readonly KeyValue[] | undefined> {
     return this.through('get', object, call, async (at) => this.inner.tagsOf?.(object, at));
+  }
+
+  listVersions(object: ObjectRef, call?: CallOptions): Promise<readonly ListedVersion[]> {
+    return this.through('list', object, call, (at) => this.inner.listVersions?.(object, at) ?? noVersions());
+  }
+
+  headVersion(version: VersionRef, call?: CallOptions): Promise<ObjectHead> {
+    return this.through('head', version, call, (at) => this.inner.headVersion?.(version, at) ?? noVersions());
+  }
+
+  describeVersion(version: VersionRef, call?: CallOptions): Promise<Readonly<Record<string, string>>> {
+    return this.through(
+      'get',
+      version,
+      call,
+      (at) => this.inner.describeVersion?.(version, at) ?? noVersions(),
+    );
+  }
+
+  copyPart(upload: UploadRef, partNumber: number, from: VersionRange, call?: CallOptions): Promise<string> {
+    const send: Send<string> = (at) => this.inner.copyPart?.(upload, partNumber, from, at) ?? noVersions();
+    return this.through('part', upload, call, send);
   }
 
   obstacleTo(file: FileToCome, call?: CallOptions): Promise<Text | undefined> {
@@ -250,4 +276,8 @@ export abstract class InterceptedStore implements ObjectStore {
   ): Promise<T> {
     return this.around({ kind, bodyBytes, isPrepared, at: about }, call ?? {}, send);
   }
+}
+
+function noVersions(): Promise<never> {
+  return Promise.reject(new StoreError('unsupported', "the store does not have S3's API for versions"));
 }

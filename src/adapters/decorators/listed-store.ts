@@ -1,3 +1,4 @@
+import { historyDirectory } from '../../core/layout/staging-layout.js';
 import type {
   CallOptions,
   ListedObject,
@@ -53,7 +54,8 @@ export class ListedStore extends InterceptedStore {
       const page = await inner.list(bucket, prefix, continuation === undefined ? {} : { continuation });
       for (const object of page.objects) {
         const [name = '', ...rest] = object.key.slice(prefix.length).split('/');
-        if (rest.length === 0) continue;
+        if (name === historyDirectory) count--;
+        if (rest.length === 0 || name === historyDirectory) continue;
         last = name;
         const folder = folders.get(name);
         if (folder === undefined) folders.set(name, [object]);

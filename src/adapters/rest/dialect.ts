@@ -53,6 +53,12 @@ export interface Versions {
 export function creationHeaders(dialect: Dialect, options: InitiateOptions & PutOptions): Headers {
   const { prefix } = dialect;
   const metadata = (name: string): string => `${prefix}meta-${name}`;
+  if (options.like !== undefined) {
+    const own = Object.entries(options.metadata ?? {}).map(
+      ([name, value]) => [metadata(name), value] as const,
+    );
+    return { ...options.like, ...Object.fromEntries(own) };
+  }
   return Object.assign(
     attributeHeaders({ standardPrefix: '', tags: `${prefix}tagging`, metadata }, options),
     dialect.protection(options.attributes?.protection ?? {}),

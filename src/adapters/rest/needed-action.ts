@@ -19,6 +19,7 @@ function furtherActions({ method, key, query, headers = {} }: RestRequest): stri
     return key === undefined || query !== undefined ? '' : ' (and s3:ListBucket if the key is missing)';
   return (
     ('if-match' in headers ? ',s3:GetObject' : '') +
+    ('x-amz-copy-source' in headers ? ',s3:GetObjectVersion' : '') +
     ('x-amz-acl' in headers ? ',s3:PutObjectAcl' : '') +
     ('x-amz-tagging' in headers ? ',s3:PutObjectTagging' : '')
   );
@@ -42,6 +43,9 @@ function actionOf(
   { method, key, query = {} }: RestRequest,
   names: Readonly<Record<keyof typeof ofS3, string>>,
 ): string {
+  if ('versions' in query) return 'ListBucketVersions';
+  if ('versionId' in query)
+    return `GetObjectVersion${'acl' in query ? 'Acl' : 'tagging' in query ? 'Tagging' : ''}`;
   if (key === undefined) {
     if (method === 'POST') return 'DeleteObject';
     return 'lifecycle' in query ? names.lifecycle : 'uploads' in query ? names.uploads : names.objects;

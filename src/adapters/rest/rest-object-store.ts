@@ -67,7 +67,7 @@ export abstract class RestObjectStore implements ObjectStore {
 
   constructor(
     capabilities: StoreCapabilities,
-    private readonly dialect: Dialect,
+    protected readonly dialect: Dialect,
     private readonly connection: RestConnection,
   ) {
     this.capabilities = connection.sendsLazyBodies ? { lazyParts: true, ...capabilities } : capabilities;
@@ -270,7 +270,7 @@ export abstract class RestObjectStore implements ObjectStore {
     return Promise.resolve();
   }
 
-  private send(
+  protected send(
     request: RestRequest,
     call: CallOptions | undefined,
     isExpected?: (answer: HttpAnswer) => boolean,

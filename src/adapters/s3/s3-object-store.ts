@@ -1,13 +1,21 @@
 import { appliedProtection, type Encryption } from '../../core/job/protection.js';
 import type { KeyValue } from '../../core/records/object-attributes.js';
 import type { Clock } from '../../ports/clock.js';
-import type { CallOptions, ObjectRef } from '../../ports/object-store.js';
+import type {
+  CallOptions,
+  ListedVersion,
+  ObjectHead,
+  ObjectRef,
+  UploadRef,
+  VersionRange,
+  VersionRef,
+} from '../../ports/object-store.js';
 import type { Dialect } from '../rest/dialect.js';
-import { children, optionalText } from '../rest/rest-answers.js';
 import { RestConnection, type Headers } from '../rest/rest-connection.js';
 import { RestObjectStore } from '../rest/rest-object-store.js';
 import { S3_CAPABILITIES, type S3StoreOptions } from './s3-options.js';
 import { S3Signer } from './s3-signer.js';
+import { S3Versions, tagsIn } from './s3-versions.js';
 
 /**
  * Adapter for S3 and S3-compatible stores. By default it uses the AWS SDK only to find credentials and
@@ -23,10 +31,27 @@ export class S3ObjectStore extends RestObjectStore {
   }
 
   async tagsOf({ bucket, key }: ObjectRef, call?: CallOptions): Promise<readonly KeyValue[]> {
-    const answer = await this.ask(call)({ method: 'GET', bucket, key, query: { tagging: '' } });
-    return children(answer, 'TagSet')
-      .flatMap((set) => children(set, 'Tag'))
-      .map((tag) => ({ key: optionalText(tag, 'Key') ?? '', value: optionalText(tag, 'Value') ?? '' }));
+    return tagsIn(await this.ask(call)({ method: 'GET', bucket, key, query: { tagging: '' } }));
+  }
+
+  listVersions(object: ObjectRef, call?: CallOptions): Promise<readonly ListedVersion[]> {
+    return this.#versions(call).list(object);
+  }
+
+  headVersion(version: VersionRef, call?: CallOptions): Promise<ObjectHead> {
+    return this.#versions(call).head(version);
+  }
+
+  describeVersion(version: VersionRef, call?: CallOptions): Promise<Headers> {
+    return this.#versions(call).describe(version);
+  }
+
+  copyPart(upload: UploadRef, partNumber: number, from: VersionRange, call?: CallOptions): Promise<string> {
+    return this.#versions(call).copyPart(upload, partNumber, from);
+  }
+
+  #versions(call: CallOptions | undefined): S3Versions {
+    return new S3Versions(this.dialect, (request) => this.send(request, call));
   }
 }
 

@@ -4,6 +4,7 @@ import type { JobState } from '../../core/job/job-state.js';
 import { ReadComparison, type ReadFiles } from '../../core/job/read-files.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
+import type { CommitDecision } from '../../core/records/decision.js';
 import { inHadoop } from '../../core/text/advice.js';
 import { isoNow } from '../context.js';
 import { connectForFiles } from '../publication/connect-ahead.js';
@@ -45,8 +46,11 @@ export interface CommitRequest extends NamedWinners {
   readonly read?: Read | undefined;
   /** Set if the job replaces data that it has read. */
   readonly readFiles?: ReadFiles | undefined;
+  /** An undo's check that the table is as it has planned. It runs in the job's turn, and throws if not. */
+  readonly verify?: (() => Promise<void>) | undefined;
   readonly listPaths?: boolean | undefined;
   readonly hasNoRows?: boolean | undefined;
+  readonly origin?: Pick<CommitDecision, 'applicationId' | 'followsDeletion'> | undefined;
 }
 
 /** A retry cannot fix these errors, so they abort the job. */
@@ -130,6 +134,7 @@ export async function decide(
     decidedAt: isoNow(ctx.clock),
     byHand: named.byHand,
     hasNoRows: named.hasNoRows === true ? true : undefined,
+    ...named.origin,
   });
   const [{ status, value: decision }, oldMarker] = await allDone(
     creating,
@@ -172,6 +177,11 @@ async function queueAndJudge(
   plans: PlanWriter,
 ): Promise<Judged | Repeated | undefined> {
   if (job.record.committedBy !== undefined) return { committedBy: job.record.committedBy };
+  if (job.record.undo !== undefined && named.verify === undefined)
+    throw new CommitterError(
+      'JOB_ABORTED',
+      'only the command that began an undo can commit it. Run that again',
+    );
   refuseSeveralFiles(job, winners);
   await winners.keys.refuseClashes();
   turn.progress.begin('waiting');
@@ -192,7 +202,8 @@ async function queueAndJudge(
       const added = named.hasNoRows === true ? [] : winners.sets.added;
       const run = { key, writeName: job.record.writeName, reloads: job.record.reloads, added };
       const checked = checkRerun(ctx, job, run, named.read);
-      const judged = judge(ctx, job, turn, winners, named.readFiles);
+      // After judge, so that the plan has no ETag of a file that was replaced after its check.
+      const judged = judge(ctx, job, turn, winners, named.readFiles).finally(named.verify);
       await Promise.allSettled([checked, judged, plans.writeLikely()]);
       // The receipt takes precedence, because a rerun may conflict with the files of its own first run.
       const committedBy = await checked;

@@ -2,6 +2,7 @@ import { pushAll } from '../../core/collections/push-all.js';
 import { deepestFirst, directoriesAbove } from '../../core/destination/directories.js';
 import { isCommitterError } from '../../core/errors.js';
 import {
+  historyDirectory,
   metadataDirectory,
   changesDirectory,
   notesDirectory,
@@ -48,7 +49,7 @@ const jobConcurrency = 8;
  * Runs one garbage collection:
  * - ends abandoned jobs;
  * - cleans up records that arrived after their job ended;
- * - deletes the state of jobs that ended long ago, old receipts and notes, the leftovers of probes and
+ * - deletes the state of jobs that ended long ago, old receipts, notes and history, the leftovers of probes and
  *   unneeded metadata;
  * - with a prefix, aborts old uploads under it.
  *
@@ -176,7 +177,7 @@ async function removeStateDirectories(ctx: PublicationContext, root: Root): Prom
   const directories: { key: string; top: string }[] = [];
   const occupied = new Set<string>();
   // A staging root may also hold other data, so a directory must show that it belonged to a job.
-  const own = new Set([queueDirectory, changesDirectory, notesDirectory]);
+  const own = new Set([queueDirectory, changesDirectory, notesDirectory, historyDirectory]);
   for await (const { key } of listAll(store, bucket, prefix, { directories: true })) {
     const path = key.slice(prefix.length);
     const [top = '', second = ''] = path.split('/');

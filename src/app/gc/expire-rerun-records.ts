@@ -1,3 +1,4 @@
+import { parseHistoryKey } from '../../core/history/layout.js';
 import { mayExpire, type Collector } from '../../core/job/key-retention.js';
 import { isReceiptKey, parseNoteKey, rerunRecordLifeMs } from '../../core/layout/rerun-layout.js';
 import { ignoreUnreadable } from '../../core/records/codec.js';
@@ -15,9 +16,10 @@ import type { GcOptions } from './gc-options.js';
 /** Receipts that must be kept pile up, and each costs a GET. An automatic run reads at most this many. */
 const maxKeptReceipts = 1_000;
 
-/** Picks the old receipts and notes from gc's listing of a staging root, and deletes the expired ones. */
+/** Picks the old receipts, notes and history from gc's listing of a staging root, and deletes the expired. */
 export class ExpiredRerunRecords {
   readonly #old: Pick<ListedObject, 'key' | 'lastModifiedMs'>[] = [];
+  readonly #oldHistory: string[] = [];
   readonly #notAfterMs: number;
 
   /** @param nowMs the store's time */
@@ -31,11 +33,14 @@ export class ExpiredRerunRecords {
   consider({ key, lastModifiedMs }: ListedObject): void {
     if (lastModifiedMs > this.#notAfterMs) return;
     const { staging } = this.root;
+    if (parseHistoryKey(staging.key, key) !== undefined) this.#oldHistory.push(key);
     if (isReceiptKey(staging.key, key) || parseNoteKey(staging.key, key) !== undefined)
       this.#old.push({ key, lastModifiedMs });
   }
 
   async remove(ctx: PublicationContext, collector: Collector, stop: CallSignal | undefined): Promise<void> {
+    // No later job can have the key of a record in the history, so these deletes need no condition.
+    await new RecordStore(this.root).deleteAll(this.#oldHistory, ctx.options.recordConcurrency);
     // Newest first, because earlier runs have already read the older ones.
     this.#old.sort((a, b) => b.lastModifiedMs - a.lastModifiedMs);
     let kept = 0;

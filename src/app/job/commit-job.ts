@@ -55,7 +55,7 @@ export interface CommitJobResult extends RerunAnswer {
   readonly warnings: string[];
 }
 
-type CommitFlags = Pick<CommitRequest, 'listPaths' | 'hasNoRows'>;
+type CommitFlags = Pick<CommitRequest, 'listPaths' | 'hasNoRows' | 'origin'>;
 
 export interface CommitJobInput extends CommitFlags {
   readonly job: JobRef;
@@ -72,16 +72,16 @@ export interface CommitHeader extends Omit<CommitJobInput, 'exactWinners'> {
 }
 
 /** A CommitJob whose winners are still to be added. */
-export interface Begun extends CommitFlags, Pick<CommitRequest, 'read' | 'readFiles'> {
+export interface Begun extends CommitFlags, Pick<CommitRequest, 'read' | 'readFiles' | 'verify'> {
   readonly ctx: JobContext;
   readonly job: Job;
 }
 
 export async function beginCommit(ctx: JobContext, header: CommitHeader, principal: string): Promise<Begun> {
   const read = readOf(header.readAge, ctx.clock.monotonicMs());
-  const { readFiles, listPaths, hasNoRows } = header;
+  const { readFiles, listPaths, hasNoRows, origin } = header;
   const job = await ctx.jobs.find(header.job, principal);
-  return { ctx, job, read, readFiles, listPaths, hasNoRows };
+  return { ctx, job, read, readFiles, listPaths, hasNoRows, origin };
 }
 
 export async function commitJob(
@@ -93,8 +93,8 @@ export async function commitJob(
   const read = readOf(input.readAge, ctx.clock.monotonicMs());
   const exact = input.exactWinners === undefined ? undefined : parseAll(input.exactWinners);
   const job = await ctx.jobs.find(input.job, principal);
-  const { listPaths, hasNoRows } = input;
-  return commitWinners({ ctx, job, read, listPaths, hasNoRows }, { exact }, cancelled);
+  const { listPaths, hasNoRows, origin } = input;
+  return commitWinners({ ctx, job, read, listPaths, hasNoRows, origin }, { exact }, cancelled);
 }
 
 /** Concurrent calls with the same winners share one commit. */

@@ -148,7 +148,7 @@ class WatchedStaging {
   async #list(troubled: ReadonlySet<JobToken>): Promise<StagedJob[]> {
     const open: StagedJob[] = [];
     let ended: StagedJob[] = [];
-    for await (const job of stagedJobs(this.root, () => undefined, { withinMs: patienceMs })) {
+    for await (const job of stagedJobs(this.root, undefined, { withinMs: patienceMs })) {
       if (!hasOutcome(job) || troubled.has(job.token)) open.push(job);
       else if (ended.push(job) >= 2 * shownEnded) ended = newest(ended);
     }

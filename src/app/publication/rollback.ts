@@ -2,6 +2,7 @@ import { isUndone } from '../../core/job/job-state.js';
 import { uriOf, type OutputFile, type PendingSet } from '../../core/records/attempt-record.js';
 import type { CommitDecision } from '../../core/records/decision.js';
 import { causeOf, type RollbackCause } from '../../core/records/outcome.js';
+import { formatUri, parentKey } from '../../core/uri.js';
 import { isStoreError, type DeleteOptions, type ObjectHead } from '../../ports/object-store.js';
 import { revokeUploads } from '../cleanup/abort-uploads.js';
 import { removeProcessed, scheduleSecondCleanup, type Processed } from '../cleanup/processed-records.js';
@@ -10,6 +11,7 @@ import { inTime, isoNow } from '../context.js';
 import { recordDamage, recordLoss } from '../damage/record-damage.js';
 import { hasRealDirectories } from '../directories/real-directories.js';
 import { removeNewDirectories } from '../directories/remove-directories.js';
+import { recordUnfinished } from '../history/write-history.js';
 import { outwaitRequests, announcingDeletes, outwaitDeletes } from '../turn/late-requests.js';
 import { auditEnd } from '../records/audit.js';
 import { outputsOf } from '../records/files-of.js';
@@ -94,10 +96,16 @@ export class Rollback {
       keepsFiles ||= await hasOverwritten(ctx, deciding, decision, tolerance);
     }
     const removedEarly = new Set<string>();
+    const removed = new Map<string, number>();
+    const count: ObserveKey = (file, fate) => {
+      const directory = formatUri({ ...file, key: parentKey(file.key) });
+      if (fate === 'removed') removed.set(directory, (removed.get(directory) ?? 0) + 1);
+    };
     // Readers should not see the job's files during the wait below. A store with late Completes skips this
     // pass, because its adapter assembles the files itself and may be doing so right now.
     if (inlineFiles > 0 && lateUploads === 0 && !keepsFiles) {
       await this.removeOutputs(winners, (file, fate) => {
+        count(file, fate);
         if (observe !== undefined && fate === 'removed') removedEarly.add(uriOf(file));
       });
     }
@@ -106,9 +114,10 @@ export class Rollback {
     // created.
     if (inlineFiles + lateUploads > 0) await outwaitRequests(ctx, deciding);
     if (!keepsFiles) {
-      await this.removeOutputs(winners, (file, fate) =>
-        observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate),
-      );
+      await this.removeOutputs(winners, (file, fate) => {
+        count(file, fate);
+        observe?.(file, fate === 'absent' && removedEarly.has(uriOf(file)) ? 'removed' : fate);
+      });
       await outwaitDeletes(ctx, deciding);
     } else if (observe !== undefined)
       await this.#visitOutputs(winners, (file) => this.#inspect(file), observe);
@@ -125,7 +134,9 @@ export class Rollback {
       unread > 0 ||
       (job.record.options.conflictMode === 'append' && mayHoldRowsOf(ctx, job, decision, tolerance));
     await recordRepair(ctx, deciding, decision, result, mayRemain);
-    await auditEnd(ctx, deciding, { result, reason: stored.value.reason, decision });
+    const end = { result, reason: stored.value.reason, removed } as const;
+    await recordUnfinished({ ctx, deciding, decision }, end);
+    await auditEnd(ctx, deciding, { ...end, decision });
     const done = { ...stored.value, outcome: 'rolled-back', at: isoNow(ctx.clock) } as const;
     await deciding.replaceOutcome(isLeft ? { ...done, keepsFiles: true } : done, stored, inTime(ctx));
     scheduleRollbackRecheck(ctx, [deciding], processed, tolerance);

@@ -4,6 +4,7 @@ import { render } from '../../core/text/message.js';
 import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLeftovers, abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow } from '../context.js';
+import { recordCommitted } from '../history/write-history.js';
 import { hasEnded } from '../turn/liveness.js';
 import { auditEnd } from '../records/audit.js';
 import type { Stored } from '../records/record-store.js';
@@ -110,6 +111,8 @@ async function finish(commit: Commit, expiredChanges: readonly string[]): Promis
     writeMarker(commit, isResumed, earlyMarker),
     // After the decision, or it could abort the winners of another call's plan.
     abortLosers(ctx, job, leniently(ctx.logger, tolerance), sets.uploads, commit.records).catch(ignoring()),
+    // After deleteReplaced, which may keep a file. Before writeDone, or a crash could lose the record.
+    recordCommitted(commit),
   );
   // If another call wrote an outcome first, a rollback may still need the job's records.
   if (!published.isReached) return 'stopped';

@@ -2,6 +2,7 @@ import { isToken, type JobToken } from '../../core/ids.js';
 import { doneOutcomeBytes } from '../../core/records/outcome.js';
 import {
   checkPrefix,
+  historyDirectory,
   isRecordName,
   probePrefix,
   recordsInGroup,
@@ -39,18 +40,21 @@ const stateFileNames: ReadonlySet<string | undefined> = new Set([
 
 /**
  * Yields every job in a staging root from a single listing, in which the keys of each job are adjacent. This
- * costs one request per few hundred ended jobs, instead of one per job.
+ * costs one request per few hundred ended jobs, instead of one per job. Without `onOther`, the listing stops
+ * at the history.
  */
 export async function* stagedJobs(
   { store, staging }: Root,
-  onOther: (object: ListedObject, isProbe: boolean) => void,
+  onOther?: (object: ListedObject, isProbe: boolean) => void,
   call?: CallOptions,
 ): AsyncGenerator<StagedJob> {
   const prefix = `${staging.key}/`;
   let current: Gathered | undefined;
   for await (const object of listAll(store, staging.bucket, prefix, { etagsOptional: true }, call)) {
     const [token = '', number = '', ...rest] = object.key.slice(prefix.length).split('/');
-    if (token.startsWith('.')) onOther(object, token.startsWith(number === '' ? probePrefix : checkPrefix));
+    if (token.startsWith('.') || token === historyDirectory)
+      onOther?.(object, token.startsWith(number === '' ? probePrefix : checkPrefix));
+    if (token === historyDirectory && onOther === undefined && store.capabilities.seekableListing) break;
     if (!isToken(token) || !isRecordName([number, ...rest].join('/'))) continue;
     if (current?.token !== token) {
       if (current !== undefined) yield stagedJob(current);

@@ -1,12 +1,13 @@
 import { UploadSet } from '../../core/uploads/abort-rule.js';
 import { PackedList } from '../../core/collections/packed-list.js';
+import { shortId } from '../../core/history/record.js';
 import type { TaskName } from '../../core/ids.js';
 import type { PendingSet } from '../../core/records/attempt-record.js';
 import type { Change } from '../../core/records/change-record.js';
 import { unreadable } from '../../core/records/codec.js';
 import type { Winner } from '../../core/records/plan.js';
 import { maxFilenames } from '../../core/records/success-marker.js';
-import { formatUri, isSameBucket, type StoreUri } from '../../core/uri.js';
+import { formatUri, isSameBucket, parseUri, type StoreUri } from '../../core/uri.js';
 import { patiently } from '../context.js';
 import { strict } from '../support/refusals.js';
 import type { RecordsContext } from './context.js';
@@ -33,6 +34,8 @@ const maxFilesAhead = 10_000;
 export class WinnerSets {
   /** Every file, for the change record. */
   readonly added = new PackedList<Change>();
+  /** The short ID of each file in {@link added}. */
+  readonly #ids = new PackedList<string>();
   /** The number of files in each bucket. An array is fast enough, because few jobs write to more than one. */
   readonly buckets: { readonly first: StoreUri; files: number }[] = [];
   /** What the URIs of all files begin with. */
@@ -81,6 +84,7 @@ export class WinnerSets {
     for (const file of outputsOf([set])) {
       const uri = formatUri(file);
       this.added.add({ add: uri, size: file.lengthBytes });
+      this.#ids.add(shortId(file.commitbridgeId));
       this.#count(file);
       this.#commonPrefix ??= uri;
       while (!uri.startsWith(this.#commonPrefix)) this.#commonPrefix = this.#commonPrefix.slice(0, -1);
@@ -101,6 +105,15 @@ export class WinnerSets {
     const known = this.buckets.find(({ first }) => isSameBucket(first, { scheme, bucket }));
     if (known === undefined) this.buckets.push({ first: { scheme, bucket, key }, files: 1 });
     else known.files++;
+  }
+
+  /** Yields every file for the history, without reading a pendingset again. */
+  *outputs(): Generator<{ readonly file: StoreUri; readonly size: number; readonly id: string }> {
+    const ids = this.#ids[Symbol.iterator]();
+    for (const change of this.added) {
+      const id = String(ids.next().value);
+      if ('add' in change) yield { file: parseUri(change.add, 'uri'), size: change.size, id };
+    }
   }
 
   /** Whether every file is below the directory. */

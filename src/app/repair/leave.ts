@@ -3,6 +3,7 @@ import { removeProcessed } from '../cleanup/processed-records.js';
 import { abortLosers } from '../cleanup/sweep.js';
 import { inTime, isoNow } from '../context.js';
 import { recordDamage } from '../damage/record-damage.js';
+import { recordUnfinished } from '../history/write-history.js';
 import type { PublicationContext } from '../publication/context.js';
 import { Rollback, type ObserveKey } from '../publication/rollback.js';
 import { auditEnd } from '../records/audit.js';
@@ -34,7 +35,9 @@ export async function leaveAsItIs(
     await recordRepair(ctx, deciding, state.decision, 'left', (job) =>
       mayHoldRowsOf(ctx, job, state.decision, tolerance),
     );
-    await auditEnd(ctx, deciding, { result: 'left', reason, decision: state.decision, wasPublished: true });
+    const end = { result: 'left', reason, wasPublished: true } as const;
+    await recordUnfinished({ ctx, deciding, decision: state.decision }, end);
+    await auditEnd(ctx, deciding, { ...end, decision: state.decision });
     if (!(await deciding.replaceOutcome({ outcome: 'done', ...left }, stored, inTime(ctx)))) return false;
     removeProcessed(ctx, processed);
     return true;

@@ -5,6 +5,7 @@ import type { PartChecksum } from '../../core/uploads/part-checksum.js';
 import { commitbridgeIdName } from '../../core/records/attempt-record.js';
 import { datedId, randomIdBytes } from '../../core/uploads/upload-order.js';
 import { formatUri } from '../../core/uri.js';
+import type { InitiateOptions } from '../../ports/object-store.js';
 import { parseAttempt, type AttemptRef } from '../requests/attempt-ref.js';
 import { batchLimits, randomHex } from '../context.js';
 import { recordDirectoriesOfUpload } from '../directories/new-directories.js';
@@ -25,6 +26,8 @@ export interface OpenFileInput extends ClientAbilities, PartWishes {
   readonly partsToSign: number;
   readonly contentType: string;
   readonly firstPartChecksum?: PartChecksum | undefined;
+  /** Set by an undo for the copy of an old version, which keeps that version's attributes and short ID. */
+  readonly restores?: { readonly like: InitiateOptions['like']; readonly id: string };
 }
 
 export interface OpenedFile extends PartRoute {
@@ -101,11 +104,16 @@ export async function openFile(
   if (partsAtFinalName && (await hasRealDirectories(ctx, uri)))
     await recordDirectoriesOfUpload(ctx, job, uri);
 
-  const commitbridgeId = datedId(randomHex(ctx.random, randomIdBytes), ctx.clock.nowMs());
+  const { like, id = '' } = input.restores ?? {};
+  const commitbridgeId = datedId(
+    id + randomHex(ctx.random, randomIdBytes).slice(id.length),
+    ctx.clock.nowMs(),
+  );
   const uploadId = await store
     .initiate(uri, {
       attributes: attributesIn(uri.bucket, job.record.options.attributes),
       metadata: { [commitbridgeIdName]: commitbridgeId },
+      ...(like && { like }),
       ...(streamed && { partBytes: plan.sizeOf(1) }),
       ...(job.record.options.conflictMode === 'replace' && { mayReplaceParent: true }),
       ...(input.contentType === '' ? {} : { contentType: input.contentType }),

@@ -1,13 +1,11 @@
 import type { ForgottenKey } from '../../app/operator/forget-key.js';
-import { parseDestination } from '../../config/destination/destination.js';
 import { printable } from '../../core/text/printable.js';
 import { quote } from '../../core/uri.js';
 import type { CommandDeps } from '../command.js';
 import { CommandError, type ExitCode, exitCodes } from '../exit-codes.js';
+import { withTable } from '../history/with-table.js';
 import { print, printJson } from '../io.js';
 import type { ParsedCommand } from '../options.js';
-import { withRootArgument } from '../root-argument.js';
-import { withApp } from '../with-app.js';
 
 /**
  * Runs `jobs forget-key`. An unused key is no error, so that a task can drop its partition and free its key
@@ -15,25 +13,16 @@ import { withApp } from '../with-app.js';
  */
 export async function runForgetKey(given: ParsedCommand, deps: CommandDeps): Promise<ExitCode> {
   const [, key, ...rest] = given.positionals;
-  const parsed = rest.length === 1 ? withRootArgument('jobs forget-key', given, rest, deps.io) : undefined;
-  if (key === undefined || parsed?.root === undefined) {
+  if (key === undefined || rest.length !== 1) {
     throw new CommandError(
       exitCodes.usage,
       'jobs forget-key takes an idempotency key and the destination of its job. For example: commitbridge jobs forget-key orders/2026-03-01 s3://lake/orders',
     );
   }
-  const { location } = parsed.root;
-  const result = await withApp(
-    parsed,
-    deps,
-    ({ jobs, engine }) => {
-      // A configured root may be a symbolic link. Its jobs then have a destination that is not resolved.
-      const isResolved = engine.roots.rootOf(location) !== undefined;
-      return jobs.forgetKey(key, isResolved ? location : parseDestination(rest[0] ?? '', deps.io.env, false));
-    },
-    { isReadOnly: false },
+  const result = await withTable('jobs forget-key', given, deps, { isReadOnly: false }, ({ jobs }, table) =>
+    jobs.forgetKey(key, table),
   );
-  if (parsed.values['json'] === true) printJson(deps.io, result);
+  if (given.values['json'] === true) printJson(deps.io, result);
   else print(deps.io, printable(describe(result)));
   return exitCodes.ok;
 }

@@ -80,6 +80,8 @@ export const changesDirectory = '.changes';
 export const notesDirectory = '.repairs';
 /** It sorts after the marker, because the search for a staging root reads only the start of a listing. */
 export const receiptsDirectory = '.used-keys';
+/** It sorts after the marker too, and after every token, so that a listing of the jobs can stop before it. */
+export const historyDirectory = '~history';
 
 /**
  * Whether a relative path shows that its directory is a staging root, and not its parent or some other
@@ -91,6 +93,7 @@ export function isStagingEntry(path: string): boolean {
     `${queueDirectory}/`,
     `${notesDirectory}/`,
     `${receiptsDirectory}/`,
+    `${historyDirectory}/`,
     stagingMarkerName,
     probePrefix,
     uploadsDirectory,

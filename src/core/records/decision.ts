@@ -30,6 +30,9 @@ export type Decision =
       readonly byHand?: true | undefined;
       /** The driver has said that the files hold only a schema or a header. Earlier releases ignore this. */
       readonly hasNoRows?: true | undefined;
+      /** These are the driver's facts for the history. Earlier releases ignore them. */
+      readonly applicationId?: string | undefined;
+      readonly followsDeletion?: true | undefined;
     }
   | {
       readonly decision: 'abort';
@@ -61,6 +64,8 @@ const schema = z.discriminatedUnion('decision', [
       .optional(),
     byHand: z.literal(true).optional(),
     hasNoRows: z.literal(true).optional(),
+    applicationId: z.string().optional(),
+    followsDeletion: z.literal(true).optional(),
   }),
   z.object({
     ...common,

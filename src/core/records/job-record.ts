@@ -56,9 +56,18 @@ export interface Retention {
   readonly ttlMs: number;
 }
 
+export const undoSchema = z.object({
+  /** The token of the job that is undone. */
+  of: z.string(),
+  /** The operator. The job's principal is that of the undone job, whose rights apply. */
+  by: z.string(),
+  /** The idempotency key that the undo frees once it is done. */
+  freesKey: z.string().optional(),
+});
+
 /**
  * The content of job.json. SetupJob writes it after resolving all earlier job attempts. Only `removals`
- * changes later.
+ * and `undo` change later.
  */
 export interface JobRecord {
   readonly token: JobToken;
@@ -101,6 +110,8 @@ export interface JobRecord {
   readonly reloads?: string | undefined;
   /** Set by AddRemovals. A cached record may lack the latest ones. */
   readonly removals?: Removals | undefined;
+  /** Set for an undo. Earlier releases ignore it, and repair the job like any other. */
+  readonly undo?: z.infer<typeof undoSchema> | undefined;
 }
 
 const format = 'commitbridge/job/4';
@@ -169,6 +180,7 @@ const schema = z.object({
   committedBy: z.string().optional(),
   writeName: z.string().optional(),
   reloads: z.string().optional(),
+  undo: undoSchema.optional(),
   removals: z
     .object({
       files: z.array(z.string()),

@@ -7,7 +7,11 @@ import type { Message } from './message.js';
  * @param where the arguments that locate the job, such as its destination or `--config FILE`.
  */
 export function jobCommand(action: string, token: string, where: readonly string[]): string {
-  return ['commitbridge', 'jobs', action, token, ...where].map(quoted).join(' ');
+  return commandLine('jobs', action, token, ...where);
+}
+
+export function commandLine(...words: readonly string[]): string {
+  return ['commitbridge', ...words].map(quoted).join(' ');
 }
 
 function quoted(word: string): string {

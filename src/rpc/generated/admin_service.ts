@@ -44,6 +44,7 @@ import type { IsCommitJobRepeatableResponse as _commitbridge_v1_IsCommitJobRepea
 import type { IsRecoverySupportedRequest as _commitbridge_v1_IsRecoverySupportedRequest, IsRecoverySupportedRequest__Output as _commitbridge_v1_IsRecoverySupportedRequest__Output } from './commitbridge/v1/IsRecoverySupportedRequest.js';
 import type { IsRecoverySupportedResponse as _commitbridge_v1_IsRecoverySupportedResponse, IsRecoverySupportedResponse__Output as _commitbridge_v1_IsRecoverySupportedResponse__Output } from './commitbridge/v1/IsRecoverySupportedResponse.js';
 import type { JobOptions as _commitbridge_v1_JobOptions, JobOptions__Output as _commitbridge_v1_JobOptions__Output } from './commitbridge/v1/JobOptions.js';
+import type { JobOrigin as _commitbridge_v1_JobOrigin, JobOrigin__Output as _commitbridge_v1_JobOrigin__Output } from './commitbridge/v1/JobOrigin.js';
 import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge_v1_JobRef__Output } from './commitbridge/v1/JobRef.js';
 import type { JobServiceClient as _commitbridge_v1_JobServiceClient, JobServiceDefinition as _commitbridge_v1_JobServiceDefinition } from './commitbridge/v1/JobService.js';
 import type { KeyValue as _commitbridge_v1_KeyValue, KeyValue__Output as _commitbridge_v1_KeyValue__Output } from './commitbridge/v1/KeyValue.js';
@@ -137,6 +138,7 @@ export interface ProtoGrpcType {
       IsRecoverySupportedRequest: MessageTypeDefinition<_commitbridge_v1_IsRecoverySupportedRequest, _commitbridge_v1_IsRecoverySupportedRequest__Output>
       IsRecoverySupportedResponse: MessageTypeDefinition<_commitbridge_v1_IsRecoverySupportedResponse, _commitbridge_v1_IsRecoverySupportedResponse__Output>
       JobOptions: MessageTypeDefinition<_commitbridge_v1_JobOptions, _commitbridge_v1_JobOptions__Output>
+      JobOrigin: MessageTypeDefinition<_commitbridge_v1_JobOrigin, _commitbridge_v1_JobOrigin__Output>
       JobRef: MessageTypeDefinition<_commitbridge_v1_JobRef, _commitbridge_v1_JobRef__Output>
       JobService: SubtypeConstructor<typeof grpc.Client, _commitbridge_v1_JobServiceClient> & { service: _commitbridge_v1_JobServiceDefinition }
       KeyValue: MessageTypeDefinition<_commitbridge_v1_KeyValue, _commitbridge_v1_KeyValue__Output>

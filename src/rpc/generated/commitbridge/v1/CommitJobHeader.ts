@@ -2,6 +2,7 @@
 
 import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge_v1_JobRef__Output } from '../../commitbridge/v1/JobRef.js';
 import type { ReadAge as _commitbridge_v1_ReadAge, ReadAge__Output as _commitbridge_v1_ReadAge__Output } from '../../commitbridge/v1/ReadAge.js';
+import type { JobOrigin as _commitbridge_v1_JobOrigin, JobOrigin__Output as _commitbridge_v1_JobOrigin__Output } from '../../commitbridge/v1/JobOrigin.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CommitJobHeader {
@@ -10,6 +11,7 @@ export interface CommitJobHeader {
   'readAge'?: (_commitbridge_v1_ReadAge | null);
   'namesAttempts'?: (boolean);
   'hasNoRows'?: (boolean);
+  'origin'?: (_commitbridge_v1_JobOrigin | null);
 }
 
 export interface CommitJobHeader__Output {
@@ -18,4 +20,5 @@ export interface CommitJobHeader__Output {
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
   'namesAttempts': (boolean);
   'hasNoRows': (boolean);
+  'origin': (_commitbridge_v1_JobOrigin__Output | null);
 }

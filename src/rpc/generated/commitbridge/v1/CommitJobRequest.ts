@@ -3,6 +3,7 @@
 import type { JobRef as _commitbridge_v1_JobRef, JobRef__Output as _commitbridge_v1_JobRef__Output } from '../../commitbridge/v1/JobRef.js';
 import type { ExactWinners as _commitbridge_v1_ExactWinners, ExactWinners__Output as _commitbridge_v1_ExactWinners__Output } from '../../commitbridge/v1/ExactWinners.js';
 import type { ReadAge as _commitbridge_v1_ReadAge, ReadAge__Output as _commitbridge_v1_ReadAge__Output } from '../../commitbridge/v1/ReadAge.js';
+import type { JobOrigin as _commitbridge_v1_JobOrigin, JobOrigin__Output as _commitbridge_v1_JobOrigin__Output } from '../../commitbridge/v1/JobOrigin.js';
 
 export interface CommitJobRequest {
   'job'?: (_commitbridge_v1_JobRef | null);
@@ -10,6 +11,7 @@ export interface CommitJobRequest {
   'readAge'?: (_commitbridge_v1_ReadAge | null);
   'listPaths'?: (boolean);
   'hasNoRows'?: (boolean);
+  'origin'?: (_commitbridge_v1_JobOrigin | null);
 }
 
 export interface CommitJobRequest__Output {
@@ -18,4 +20,5 @@ export interface CommitJobRequest__Output {
   'readAge': (_commitbridge_v1_ReadAge__Output | null);
   'listPaths': (boolean);
   'hasNoRows': (boolean);
+  'origin': (_commitbridge_v1_JobOrigin__Output | null);
 }

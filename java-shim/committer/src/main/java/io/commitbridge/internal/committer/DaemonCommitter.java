@@ -8,6 +8,7 @@ import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.ReplacedPaths;
 import io.commitbridge.internal.engine.ScriptDirectory;
+import io.commitbridge.internal.engine.SparkApplication;
 import io.commitbridge.internal.settings.IdempotencyKey;
 import io.commitbridge.internal.settings.Settings;
 import io.commitbridge.internal.upload.AttemptFiles;
@@ -24,6 +25,7 @@ import io.commitbridge.proto.v1.CommitJobRequest;
 import io.commitbridge.proto.v1.CommitJobResponse;
 import io.commitbridge.proto.v1.CommitTaskResponse;
 import io.commitbridge.proto.v1.ExactWinners;
+import io.commitbridge.proto.v1.JobOrigin;
 import io.commitbridge.proto.v1.JobRef;
 import io.commitbridge.proto.v1.PendingFile;
 import io.commitbridge.proto.v1.SetupJobResponse;
@@ -50,6 +52,8 @@ public final class DaemonCommitter extends OutputCommitter {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonCommitter.class);
   /** At most: a few tokens and a destination. */
   private static final int JOB_REF_BYTES = 4 * 1024;
+  /** In characters, which keeps the ID within the daemon's limit of 1,024 bytes. */
+  private static final int MAX_APPLICATION_ID = 200;
 
   private final Path outputPath;
   private final String destination;
@@ -243,7 +247,14 @@ public final class DaemonCommitter extends OutputCommitter {
 
   private CommitJobHeader header(JobContext context) throws IOException {
     return CommitJobHeader.newBuilder().setJob(jobOfDriver(context)).setHasNoRows(hasNoRows)
-        .build();
+        .setOrigin(origin(context)).build();
+  }
+
+  /** Call this for the commit, because a table may be dropped after the job's setup. */
+  private JobOrigin origin(JobContext context) {
+    String application = SparkApplication.id(context.getConfiguration());
+    return JobOrigin.newBuilder().setFollowsDeletion(rerun.followsDeletion())
+        .setApplicationId(application.length() <= MAX_APPLICATION_ID ? application : "").build();
   }
 
   private void answered(CommitJobResponse response) {
@@ -255,7 +266,7 @@ public final class DaemonCommitter extends OutputCommitter {
   }
 
   private void commit(JobContext context, CommitJobRequest.Builder request) throws IOException {
-    request.setJob(jobOfDriver(context));
+    request.setJob(jobOfDriver(context)).setOrigin(origin(context));
     answered(committing(context).commitJob(request.build(), rerun.read()));
   }
 

@@ -46,6 +46,11 @@ public interface Rerun {
     return Collections.emptyList();
   }
 
+  /** Whether the application has just truncated, dropped or redefined the table. */
+  default boolean followsDeletion() {
+    return false;
+  }
+
   /** Adds the name of the write. */
   default void describe(SetupJobRequest.Builder request) {}
 
