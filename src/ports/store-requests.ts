@@ -13,6 +13,16 @@ export interface UploadRef extends ObjectRef {
   readonly uploadId: string;
 }
 
+export interface VersionRef extends ObjectRef {
+  readonly versionId: string;
+}
+
+/** The bytes of a version from `start` up to, but not including, `end`. */
+export interface VersionRange extends VersionRef {
+  readonly start: number;
+  readonly end: number;
+}
+
 export interface FileToCome extends ObjectRef {
   /** The upload that will become the file. Set if the file replaces an existing object and is not inline. */
   readonly upload?: { readonly uploadId: string; readonly etags: readonly string[] } | undefined;
@@ -55,6 +65,8 @@ export interface InitiateOptions {
    * later.
    */
   readonly mayReplaceParent?: true;
+  /** The result of `describeVersion`. It takes the place of the attributes and of the store's settings. */
+  readonly like?: Readonly<Record<string, string>> | undefined;
   readonly contentType?: string;
   /** User metadata with lower-case names. The completed object inherits it. */
   readonly metadata?: Readonly<Record<string, string>>;
