@@ -131,6 +131,12 @@ final class SessionWrite implements Rerun {
   }
 
   @Override
+  public boolean followsDeletion() {
+    return History.OF_DRIVER.deletions.awaitsRefill(destination, null) || dropsTableFirst()
+        || !defersDeletions && hasOverwriteMode();
+  }
+
+  @Override
   public void describe(SetupJobRequest.Builder request) {
     // Without the history of reads, only the commit shows whether the query has read a copy.
     boolean isBlind = read == null
