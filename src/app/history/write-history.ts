@@ -137,6 +137,7 @@ function resultIn(body: Uint8Array, where: string): PastJob['result'] | undefine
   try {
     return decodePastJob(body, where).result;
   } catch (error) {
-    return ignoreUnreadable(error);
+    ignoreUnreadable(error);
+    return undefined;
   }
 }

@@ -43,7 +43,7 @@ export interface Comparison {
   readonly isReversible: boolean;
 }
 
-/** Compares the table with what the job has left. Success markers do not count, as every job rewrites them. */
+/** Compares the table with what the job has left. Every job rewrites success markers, so none counts. */
 export async function findDifferences(
   ctx: RecordsContext,
   undone: Undone,

@@ -6,7 +6,6 @@ import { protocolVersion } from '../../core/protocol-version.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import { jsonManifest } from '../../core/records/manifest.js';
 import { formatUri, joinKey, quote, schemeOf, type StoreUri } from '../../core/uri.js';
-import type { AppContext } from '../app.js';
 import { inTime, randomHex } from '../context.js';
 import { abortJob } from '../job/abort-job.js';
 import { commitWinners, type CommitJobResult } from '../job/commit-job.js';
@@ -16,10 +15,14 @@ import type { JobRef } from '../records/job-directory.js';
 import { Job } from '../records/job.js';
 import { parseAttempt } from '../requests/attempt-ref.js';
 import { deleteReceipts, findReceipts } from '../reruns/free-key.js';
+import type { JobContext } from '../job/context.js';
+import type { TaskContext } from '../task/context.js';
 import { toError } from '../support/store-errors.js';
 import { findInHistory } from '../history/read-history.js';
 import { inspect, planUndo, type UndoPlan } from './plan-undo.js';
 import { restoreFiles, type Restoring } from './restore-files.js';
+
+type UndoContext = JobContext & TaskContext;
 
 export interface UndoRequest extends Pick<Restoring, 'stop' | 'onCopied'> {
   readonly token: string;
@@ -40,7 +43,7 @@ export interface UndoResult {
  * Undoes a job with an ordinary one, which appends the old files and removes the added ones. Its commit
  * repeats the plan's checks in its turn, when no other job can change those directories.
  */
-export async function runUndo(ctx: AppContext, request: UndoRequest): Promise<UndoResult> {
+export async function runUndo(ctx: UndoContext, request: UndoRequest): Promise<UndoResult> {
   const { directory, stop } = request;
   const token = `undo-${randomHex(ctx.random, 12)}`;
   const refTo = (destination: string): JobRef => ({ tokens: [token], jobAttempt: 0, destination });
@@ -62,7 +65,7 @@ export async function runUndo(ctx: AppContext, request: UndoRequest): Promise<Un
 }
 
 async function publish(
-  ctx: AppContext,
+  ctx: UndoContext,
   request: UndoRequest,
   plan: UndoPlan,
   ref: JobRef,
@@ -78,7 +81,7 @@ async function publish(
     createDestination: true,
     ...(survey.marker?.sizeBytes === 0 && { emptySuccessMarker: true }),
     ...(survey.hasManifest && { publishManifest: true }),
-    // As this job's own key, it holds back other runs from before the decision, and stays free after a failure.
+    // As this job's own key, it holds back other runs at once, and stays free after a failure.
     idempotencyKey: undone.undo?.freesKey,
   };
   const description = `undo of ${undone.token}`;
@@ -121,7 +124,7 @@ async function publish(
 }
 
 /** Stores what the job undoes and removes in one write, before it has a task. */
-async function declare(ctx: AppContext, job: Job, plan: UndoPlan, by: string): Promise<Job> {
+async function declare(ctx: UndoContext, job: Job, plan: UndoPlan, by: string): Promise<Job> {
   const undo = { of: plan.job.token, by, freesKey: plan.job.idempotencyKey };
   const record = { ...job.record, undo, removals: { files: plan.removals, directories: [] } };
   const stored = await job.readStoredJob();
@@ -134,7 +137,7 @@ async function declare(ctx: AppContext, job: Job, plan: UndoPlan, by: string): P
 
 /** Manifests spell their files with the scheme of the job's destination, and readers depend on it. */
 async function spelledAsInManifests(
-  ctx: AppContext,
+  ctx: UndoContext,
   { job, destination, survey }: UndoPlan,
 ): Promise<string> {
   if (!survey.hasManifest || destination.scheme !== 's3') return job.destination;
@@ -149,7 +152,7 @@ async function spelledAsInManifests(
 
 /** Frees the key only if its record names one of these jobs. */
 async function freeKey(
-  ctx: AppContext,
+  ctx: UndoContext,
   { destination }: UndoPlan,
   key: string | undefined,
   holders: ReadonlySet<string>,

@@ -26,13 +26,11 @@ export async function startMinio(options: S3ServerOptions = {}): Promise<S3Serve
 }
 
 /** Starts conda-forge's build, which needs no compiler, with one key in its built-in KMS. */
-export async function startMinioWithKms(keyName: string): Promise<S3Server> {
+export async function startMinioWithKms(keyName: string, options: S3ServerOptions = {}): Promise<S3Server> {
   const bin = await installCondaPackage('minio-server', '2025.01.20.14.49.07', 'MinIO with encryption');
-  return launch(
-    join(bin, 'minio'),
-    {},
-    { MINIO_KMS_SECRET_KEY: `${keyName}:${randomBytes(32).toString('base64')}` },
-  );
+  return launch(join(bin, 'minio'), options, {
+    MINIO_KMS_SECRET_KEY: `${keyName}:${randomBytes(32).toString('base64')}`,
+  });
 }
 
 function launch(binary: string, options: S3ServerOptions, env: Record<string, string>): Promise<S3Server> {

@@ -1,3 +1,4 @@
+import { PutBucketVersioningCommand } from '@aws-sdk/client-s3';
 import { appendFile, copyFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,8 +12,10 @@ import {
   startVersityGw,
   type S3Access,
 } from '../../../support/servers/index.js';
+import { startMinioWithKms } from '../../../support/servers/minio.js';
+import { s3Client } from '../../../support/servers/s3-server.js';
 import { defaultSpark, PipSpark, s3aConf, type PipSparkVersion } from '../../../support/spark/index.js';
-import { localStore } from './sections.js';
+import { localStore, undoStory } from './sections.js';
 import { Gate } from '../../spark/gate.js';
 import { pipVersions } from '../versions.js';
 import { outputPattern, stepsOf, uuid, type Step } from '../../../support/manual/steps.js';
@@ -33,7 +36,11 @@ it.each(pipVersions())(
     const follow = await newUser(version, { endpoint: observer.endpoint, region, accessKey, secretKey });
 
     // local-store.test.ts follows the section that this test replaces with its own store.
-    const steps = stepsOf((await readFile(join(repoRoot, 'docs/guide.md'), 'utf8')).replace(localStore, ''));
+    const steps = stepsOf(
+      (await readFile(join(repoRoot, 'docs/guide.md'), 'utf8'))
+        .replace(localStore, '')
+        .replace(undoStory, ''),
+    );
     async function followThrough(words: string): Promise<void> {
       const count = steps.findIndex(({ text }) => text.includes(words)) + 1;
       expect(count, `the guide has no further step with '${words}'`).toBeGreaterThan(0);
@@ -66,6 +73,31 @@ it.each(pipVersions())(
     for (const step of steps) await follow(step);
     expect(await table()).toEqual({ rows: 1200, hasSuccess: true });
     expect(await bucket.listUploads()).toEqual([]);
+  },
+);
+
+it.each(pipVersions())(
+  "the guide's undo brings every row back on a versioned MinIO, on PySpark %s",
+  { timeout: 900_000 },
+  async (_name, version) => {
+    const server = await startMinioWithKms('unused', { aws: false });
+    onTestFinished(() => server.stop());
+    const bucket = new StoreReader(server, 'my-bucket');
+    onTestFinished(() => bucket.close());
+    await bucket.createBucket();
+    const versioning = { Bucket: 'my-bucket', VersioningConfiguration: { Status: 'Enabled' } } as const;
+    await s3Client(server).send(new PutBucketVersioningCommand(versioning));
+    const follow = await newUser(version, server);
+    const guide = await readFile(join(repoRoot, 'docs/guide.md'), 'utf8');
+    // The story needs the jar, Spark's settings for it and the alias.
+    const needed = stepsOf(guide).filter(({ text }) =>
+      /build:plugin|spark\.plugins|SPARK_CONF_DIR|^alias/.test(text),
+    );
+    const story = stepsOf(undoStory.exec(guide)![0]);
+    for (const step of [...needed, ...story.slice(0, -1)]) await follow(step);
+    expect((await bucket.parquetRows('visits/')).rows).toBe(100);
+    await follow(story.at(-1)!);
+    expect((await bucket.parquetRows('visits/')).rows).toBe(300);
   },
 );
 
