@@ -19,6 +19,7 @@ import { findRequiredCondition } from './required-condition.js';
 import { conditionRaces } from './simultaneous-conditions.js';
 import { placeOfStaging, readersOfStaging, unfitStaging, type StagingNeed } from './staging-roots.js';
 import { checkUpload } from './trial-upload.js';
+import { checkUndo } from './undo.js';
 
 export interface CheckDeps {
   readonly clock: Clock;
@@ -152,6 +153,7 @@ class RootProbe {
         holdsState && root.staging.scheme === 's3',
         () => this.withStagingObject((object) => checkOldVersions(root, store, object)),
       ],
+      ['undo', holdsFiles, () => checkUndo(root, (place) => this.trialIn(place))],
       ['place of staging', side === 'both', () => Promise.resolve(placeOfStaging(root))],
       [
         'readers of staging',

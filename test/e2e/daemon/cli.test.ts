@@ -221,6 +221,7 @@ describe('check', () => {
       'expiration rule skipped',
       'archive rule skipped',
       'old versions ok',
+      'undo ok',
       'place of staging ok',
       'readers of staging ok',
       'clean-up ok',
