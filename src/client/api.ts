@@ -179,6 +179,18 @@ export interface Published {
    * undefined if the daemon did not send the names, for example because they exceed 16 MiB.
    */
   readonly paths?: readonly string[] | undefined;
+  /**
+   * The partitions that got data, also from the first run if this one repeats it. It is not enumerable. It is
+   * undefined if the daemon did not send them.
+   */
+  readonly partitions?: readonly Partition[] | undefined;
+}
+
+export interface Partition {
+  /** Its URI, or its absolute path on a disk. */
+  readonly directory: string;
+  /** The decoded values by column. Hive's default partition is null. */
+  readonly values: Readonly<Record<string, string | null>>;
 }
 
 export interface FileChanges {

@@ -5,7 +5,7 @@ import { noChanges } from '../core/job/file-changes.js';
 import { jobCommand } from '../core/text/job-command.js';
 import { quote } from '../core/uri.js';
 import type { Job, JobOptions, Published, Task } from './api.js';
-import type { Committed, Connection } from './connection.js';
+import type { Committed, Connection, JobAnswer } from './connection.js';
 import { emitWarnings, failure, hasReason, messageOf, recommendsCommand } from './errors.js';
 import { fileWriter, type OutputFiles } from './file-writer.js';
 import { conflictModeOf, setupOf, shortened } from './job-options.js';
@@ -28,7 +28,7 @@ export interface JobRequest {
   readonly onWait?: (explanation: string) => void;
   /** Whether the job may replace a whole bucket or the home directory. */
   readonly allowWideOverwrite?: boolean;
-  /** Whether the result needs `paths`. */
+  /** Whether the result needs `paths` and `partitions`. */
   readonly listPaths?: boolean;
   /** How other processes reach the job. */
   readonly access?: Pick<Task, 'daemon' | 'store' | 'staging'>;
@@ -48,7 +48,7 @@ export async function runJobOn(connection: Connection, request: JobRequest, work
   try {
     const earlier = await setUp(session, request);
     const committed =
-      earlier === undefined
+      earlier.committedBy === undefined
         ? await commit(session, await write(session, request, work), request)
         : await discardRepeated(session, earlier);
     emitWarnings(committed.warnings);
@@ -60,7 +60,7 @@ export async function runJobOn(connection: Connection, request: JobRequest, work
 }
 
 function resultOf(token: string, { destination, options }: JobRequest, committed: Committed): Published {
-  const { files, bytes, committedBy, changes, publishedPaths } = committed;
+  const { files, bytes, committedBy, changes, publishedPaths, publishedPartitions } = committed;
   const isRepeated = committedBy !== undefined;
   const result = {
     token,
@@ -71,10 +71,15 @@ function resultOf(token: string, { destination, options }: JobRequest, committed
     ...(isRepeated && { committedBy }),
   };
   const paths = publishedPaths?.paths.map((path) => readerPath(destination, path)).sort();
+  const partitions = publishedPartitions?.partitions.map(({ directory, values }) => ({
+    directory: readerPath(destination, directory).replace(/\/$/, ''),
+    values: Object.fromEntries(values.map(({ column, value = null }) => [column, value])),
+  }));
   // These are not enumerable, because programs compare, log and store the whole result.
   return Object.defineProperties(result, {
     changes: { value: isRepeated ? { ...noChanges } : changes },
     paths: { value: isRepeated ? [] : paths },
+    partitions: { value: partitions },
   });
 }
 
@@ -91,33 +96,34 @@ function reportWaits({ connection, job }: Session, report: (explanation: string)
   return () => clearInterval(timer);
 }
 
-/** Returns the token of an earlier run with the job's idempotency key, if that run was published. */
-async function setUp(session: Session, request: JobRequest): Promise<string | undefined> {
+async function setUp(session: Session, request: JobRequest): Promise<JobAnswer> {
   const { job, signal } = session;
   try {
     await refuseExistingData(session, request);
-    const setup = { ...setupOf(request.options), allowWideOverwrite: request.allowWideOverwrite === true };
-    const { warnings, committedBy } = await session.firstCall((connection) =>
-      connection.setupJob(job, setup, signal),
-    );
-    emitWarnings(warnings);
-    return committedBy;
+    const setup = {
+      ...setupOf(request.options),
+      allowWideOverwrite: request.allowWideOverwrite === true,
+      listPartitions: request.listPaths === true,
+    };
+    const answer = await session.firstCall((connection) => connection.setupJob(job, setup, signal));
+    emitWarnings(answer.warnings);
+    return answer;
   } catch (error) {
     throw signal.aborted ? signal.reason : error;
   }
 }
 
 /** Never commits: if the key expired first, an overwrite without files would empty the table. */
-async function discardRepeated(session: Session, committedBy: string): Promise<Committed> {
+async function discardRepeated(session: Session, earlier: JobAnswer): Promise<Committed> {
   const warnings = await abort(
     session,
-    `already committed by job ${committedBy}`,
+    `already committed by job ${earlier.committedBy}`,
     undecidedAbortPatienceMs,
   ).then(
     () => [],
     (error: unknown) => [`job ${session.token} stays open until gc aborts it: ${messageOf(error)}`],
   );
-  return { files: 0, bytes: 0, warnings, committedBy };
+  return { ...earlier, files: 0, bytes: 0, warnings };
 }
 
 /** Only the commit decides. This earlier check saves the upload. */

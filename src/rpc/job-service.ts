@@ -12,6 +12,7 @@ import { TaskCommit } from '../app/task/commit-task.js';
 import { needsTaskCommit } from '../app/task/needs-task-commit.js';
 import { recoverTask } from '../app/task/recover-task.js';
 import { repairDestination } from '../app/job/repair-destination.js';
+import { withFirstPartitions } from '../app/job/published-partitions.js';
 import { setupJob } from '../app/job/setup-job.js';
 import { setupTask } from '../app/task/setup-task.js';
 import { canRecoverSkippedTasks } from '../app/task/skipped-tasks.js';
@@ -39,6 +40,7 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         mayGroupRecords,
         allowWideOverwrite: request.allowWideOverwrite,
         replacesBlindly: request.replacesBlindly,
+        listPartitions: request.listPartitions,
         readAge: decode.readAge(request.readAge),
         writeName: request.writeName === '' ? undefined : decode.shortText(request.writeName, 'write_name'),
         ownDeletions: request.ownDeletions.map((deletion) => ({
@@ -54,7 +56,9 @@ export function jobService(ctx: AppContext): JobServiceHandlers {
         patienceMs: 0.75 * (Number(call.getDeadline()) - ctx.clock.nowMs()),
         isCancelled: () => call.cancelled && !isAnswered,
       };
-      return setupJob(ctx, input, principal).finally(() => (isAnswered = true));
+      return setupJob(ctx, input, principal)
+        .then((answer) => withFirstPartitions(ctx, input, answer))
+        .finally(() => (isAnswered = true));
     }),
 
     SetupTask: unary(ctx, async ({ job, attempt }, { principal }) => {

@@ -56,6 +56,7 @@ describe.each(setups)('runJob on %s', (_name, lake, options) => {
     const result = await write('z', 'p=é 2/y', 'a');
     expect(result.changes).toEqual({ added: 2, replaced: 1, deleted: 3 });
     expect(result.paths).toEqual(['a', 'p=é 2/y', 'z'].map((name) => `${table}/${name}`));
+    expect(result.partitions).toEqual([{ directory: `${table}/p=é 2`, values: { p: 'é 2' } }]);
     expect(Object.keys(result)).toEqual(['token', 'destination', 'files', 'bytes']);
   });
 

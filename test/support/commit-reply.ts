@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 
 /** The whole gRPC response of a commit that only added files, without warnings. */
 export function commitReply(totals: Totals): object {
-  return { ...pendingsetsReply(totals), publishedPaths: null };
+  return { ...pendingsetsReply(totals), publishedPaths: null, publishedPartitions: null };
 }
 
 /** The same for CommitJobWithPendingsets. */

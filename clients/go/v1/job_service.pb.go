@@ -989,7 +989,7 @@ type SetupJobRequest struct {
 	// 1,024 bytes.
 	Description string `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
 	// OPTIONAL. The protocol version that the client uses. The current version is
-	// 5. A daemon rejects a version above its own, because it would silently drop
+	// 4. A daemon rejects a version above its own, because it would silently drop
 	// the fields that it does not know.
 	ProtocolVersion int32 `protobuf:"varint,5,opt,name=protocol_version,json=protocolVersion,proto3" json:"protocol_version,omitempty"`
 	// OPTIONAL, with TASK_RECORDS_CLIENT. If true, the daemon may write the
@@ -1038,13 +1038,11 @@ type SetupJobRequest struct {
 	// more, because such a destination usually comes from an unset variable for
 	// the table's name.
 	AllowWideOverwrite bool `protobuf:"varint,14,opt,name=allow_wide_overwrite,json=allowWideOverwrite,proto3" json:"allow_wide_overwrite,omitempty"`
-	// OPTIONAL. The framework's own committer would have deleted the old data by
-	// now, and the commit will name no reads. If the job replaces its whole
-	// destination, SetupJob then removes the old success marker, unless an option
-	// can keep the job from publishing. Otherwise the marker stays until the commit.
-	ReplacesBlindly bool `protobuf:"varint,15,opt,name=replaces_blindly,json=replacesBlindly,proto3" json:"replaces_blindly,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// OPTIONAL. Asks for `published_partitions`. The caller MUST then accept a
+	// response of 32 MiB.
+	ListPartitions bool `protobuf:"varint,15,opt,name=list_partitions,json=listPartitions,proto3" json:"list_partitions,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *SetupJobRequest) Reset() {
@@ -1168,9 +1166,9 @@ func (x *SetupJobRequest) GetAllowWideOverwrite() bool {
 	return false
 }
 
-func (x *SetupJobRequest) GetReplacesBlindly() bool {
+func (x *SetupJobRequest) GetListPartitions() bool {
 	if x != nil {
-		return x.ReplacesBlindly
+		return x.ListPartitions
 	}
 	return false
 }
@@ -1193,8 +1191,11 @@ type SetupJobResponse struct {
 	// With `skipped_task_prefix`, true if the files of those tasks were recovered.
 	// If this is false, the framework MUST run those tasks again, or fail the job.
 	RecoveredSkippedTasks bool `protobuf:"varint,8,opt,name=recovered_skipped_tasks,json=recoveredSkippedTasks,proto3" json:"recovered_skipped_tasks,omitempty"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	// With `already_committed`, if the request has `list_partitions`. As in
+	// CommitJobResponse.
+	PublishedPartitions *PublishedPartitions `protobuf:"bytes,9,opt,name=published_partitions,json=publishedPartitions,proto3" json:"published_partitions,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *SetupJobResponse) Reset() {
@@ -1260,6 +1261,13 @@ func (x *SetupJobResponse) GetRecoveredSkippedTasks() bool {
 		return x.RecoveredSkippedTasks
 	}
 	return false
+}
+
+func (x *SetupJobResponse) GetPublishedPartitions() *PublishedPartitions {
+	if x != nil {
+		return x.PublishedPartitions
+	}
+	return nil
 }
 
 // The request of SetupTask.
@@ -1894,12 +1902,14 @@ type CommitJobRequest struct {
 	ExactWinners *ExactWinners `protobuf:"bytes,2,opt,name=exact_winners,json=exactWinners,proto3" json:"exact_winners,omitempty"`
 	// OPTIONAL. Set this if the job's output depends on a read of its destination.
 	ReadAge *ReadAge `protobuf:"bytes,3,opt,name=read_age,json=readAge,proto3" json:"read_age,omitempty"`
-	// OPTIONAL. Asks for `published_paths`. The caller MUST then accept a response
-	// of 32 MiB.
+	// OPTIONAL. Asks for `published_paths` and `published_partitions`. The caller
+	// MUST then accept a response of 32 MiB.
 	ListPaths bool `protobuf:"varint,4,opt,name=list_paths,json=listPaths,proto3" json:"list_paths,omitempty"`
 	// OPTIONAL. Set this if the job's files hold only a schema or a header. For
 	// the idempotency key, they then count as files of 0 bytes.
-	HasNoRows     bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
+	HasNoRows bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
+	// OPTIONAL. What the table's history says about the job's application.
+	Origin        *JobOrigin `protobuf:"bytes,7,opt,name=origin,proto3" json:"origin,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1969,6 +1979,70 @@ func (x *CommitJobRequest) GetHasNoRows() bool {
 	return false
 }
 
+func (x *CommitJobRequest) GetOrigin() *JobOrigin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+// The application that has run a job.
+type JobOrigin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// OPTIONAL, at most 1,024 bytes. The engine's ID of the application.
+	ApplicationId string `protobuf:"bytes,1,opt,name=application_id,json=applicationId,proto3" json:"application_id,omitempty"`
+	// Set this if the application has truncated, dropped or redefined the table
+	// outside this job, and has written no rows there since. The job's files may
+	// then be the only rows, so the job cannot be undone.
+	FollowsDeletion bool `protobuf:"varint,2,opt,name=follows_deletion,json=followsDeletion,proto3" json:"follows_deletion,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *JobOrigin) Reset() {
+	*x = JobOrigin{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobOrigin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobOrigin) ProtoMessage() {}
+
+func (x *JobOrigin) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobOrigin.ProtoReflect.Descriptor instead.
+func (*JobOrigin) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *JobOrigin) GetApplicationId() string {
+	if x != nil {
+		return x.ApplicationId
+	}
+	return ""
+}
+
+func (x *JobOrigin) GetFollowsDeletion() bool {
+	if x != nil {
+		return x.FollowsDeletion
+	}
+	return false
+}
+
 // The attempts that a job publishes.
 type ExactWinners struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1980,7 +2054,7 @@ type ExactWinners struct {
 
 func (x *ExactWinners) Reset() {
 	*x = ExactWinners{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1992,7 +2066,7 @@ func (x *ExactWinners) String() string {
 func (*ExactWinners) ProtoMessage() {}
 
 func (x *ExactWinners) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[19]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2005,7 +2079,7 @@ func (x *ExactWinners) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExactWinners.ProtoReflect.Descriptor instead.
 func (*ExactWinners) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{19}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ExactWinners) GetAttempts() []*TaskAttemptRef {
@@ -2040,14 +2114,18 @@ type CommitJobResponse struct {
 	// and with `already_committed`. A retry may omit it.
 	PublishedPaths *PublishedPaths `protobuf:"bytes,8,opt,name=published_paths,json=publishedPaths,proto3" json:"published_paths,omitempty"`
 	// Absent with `already_committed`.
-	Report        *CommitReport `protobuf:"bytes,9,opt,name=report,proto3" json:"report,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Report *CommitReport `protobuf:"bytes,9,opt,name=report,proto3" json:"report,omitempty"`
+	// Set if the request has `list_paths`. With `already_committed`, it has those
+	// of the job that was published. It is absent if they take more than about 4
+	// MiB, or if they cannot be read.
+	PublishedPartitions *PublishedPartitions `protobuf:"bytes,10,opt,name=published_partitions,json=publishedPartitions,proto3" json:"published_partitions,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *CommitJobResponse) Reset() {
 	*x = CommitJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2059,7 +2137,7 @@ func (x *CommitJobResponse) String() string {
 func (*CommitJobResponse) ProtoMessage() {}
 
 func (x *CommitJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[20]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2072,7 +2150,7 @@ func (x *CommitJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{20}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CommitJobResponse) GetFiles() int64 {
@@ -2138,6 +2216,171 @@ func (x *CommitJobResponse) GetReport() *CommitReport {
 	return nil
 }
 
+func (x *CommitJobResponse) GetPublishedPartitions() *PublishedPartitions {
+	if x != nil {
+		return x.PublishedPartitions
+	}
+	return nil
+}
+
+// The `name=value` directories in which a job has published data.
+type PublishedPartitions struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Sorted by directory.
+	Partitions    []*Partition `protobuf:"bytes,1,rep,name=partitions,proto3" json:"partitions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PublishedPartitions) Reset() {
+	*x = PublishedPartitions{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PublishedPartitions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PublishedPartitions) ProtoMessage() {}
+
+func (x *PublishedPartitions) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PublishedPartitions.ProtoReflect.Descriptor instead.
+func (*PublishedPartitions) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *PublishedPartitions) GetPartitions() []*Partition {
+	if x != nil {
+		return x.Partitions
+	}
+	return nil
+}
+
+// A partition of a table.
+type Partition struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Relative to the destination, and empty for the destination itself. A
+	// directory elsewhere has its URI.
+	Directory string `protobuf:"bytes,1,opt,name=directory,proto3" json:"directory,omitempty"`
+	// From the outermost column to the innermost, including those that the
+	// destination names.
+	Values        []*PartitionValue `protobuf:"bytes,2,rep,name=values,proto3" json:"values,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Partition) Reset() {
+	*x = Partition{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Partition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Partition) ProtoMessage() {}
+
+func (x *Partition) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Partition.ProtoReflect.Descriptor instead.
+func (*Partition) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *Partition) GetDirectory() string {
+	if x != nil {
+		return x.Directory
+	}
+	return ""
+}
+
+func (x *Partition) GetValues() []*PartitionValue {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
+// A column of a partition and its value, without percent escapes.
+type PartitionValue struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The column's name.
+	Column string `protobuf:"bytes,1,opt,name=column,proto3" json:"column,omitempty"`
+	// Absent for `__HIVE_DEFAULT_PARTITION__`, which stands for null.
+	Value         *string `protobuf:"bytes,2,opt,name=value,proto3,oneof" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartitionValue) Reset() {
+	*x = PartitionValue{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartitionValue) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartitionValue) ProtoMessage() {}
+
+func (x *PartitionValue) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartitionValue.ProtoReflect.Descriptor instead.
+func (*PartitionValue) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *PartitionValue) GetColumn() string {
+	if x != nil {
+		return x.Column
+	}
+	return ""
+}
+
+func (x *PartitionValue) GetValue() string {
+	if x != nil && x.Value != nil {
+		return *x.Value
+	}
+	return ""
+}
+
 // Describes a commit for a log. The times are absent if another call has decided
 // the job, so a retry may omit them.
 type CommitReport struct {
@@ -2156,7 +2399,7 @@ type CommitReport struct {
 
 func (x *CommitReport) Reset() {
 	*x = CommitReport{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2168,7 +2411,7 @@ func (x *CommitReport) String() string {
 func (*CommitReport) ProtoMessage() {}
 
 func (x *CommitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[21]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2181,7 +2424,7 @@ func (x *CommitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitReport.ProtoReflect.Descriptor instead.
 func (*CommitReport) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{21}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CommitReport) GetMode() string {
@@ -2224,7 +2467,7 @@ type FileChanges struct {
 
 func (x *FileChanges) Reset() {
 	*x = FileChanges{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2236,7 +2479,7 @@ func (x *FileChanges) String() string {
 func (*FileChanges) ProtoMessage() {}
 
 func (x *FileChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[22]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2249,7 +2492,7 @@ func (x *FileChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileChanges.ProtoReflect.Descriptor instead.
 func (*FileChanges) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{22}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *FileChanges) GetAdded() int64 {
@@ -2291,7 +2534,7 @@ type PublishedPaths struct {
 
 func (x *PublishedPaths) Reset() {
 	*x = PublishedPaths{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2303,7 +2546,7 @@ func (x *PublishedPaths) String() string {
 func (*PublishedPaths) ProtoMessage() {}
 
 func (x *PublishedPaths) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[23]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2316,7 +2559,7 @@ func (x *PublishedPaths) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedPaths.ProtoReflect.Descriptor instead.
 func (*PublishedPaths) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{23}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PublishedPaths) GetPaths() []string {
@@ -2342,7 +2585,7 @@ type CommitJobWithPendingsetsRequest struct {
 
 func (x *CommitJobWithPendingsetsRequest) Reset() {
 	*x = CommitJobWithPendingsetsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2354,7 +2597,7 @@ func (x *CommitJobWithPendingsetsRequest) String() string {
 func (*CommitJobWithPendingsetsRequest) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[24]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2367,7 +2610,7 @@ func (x *CommitJobWithPendingsetsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsRequest.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{24}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CommitJobWithPendingsetsRequest) GetMessage() isCommitJobWithPendingsetsRequest_Message {
@@ -2428,14 +2671,16 @@ type CommitJobHeader struct {
 	// `pendingset_count` is their number, at most 10,000,000.
 	NamesAttempts bool `protobuf:"varint,4,opt,name=names_attempts,json=namesAttempts,proto3" json:"names_attempts,omitempty"`
 	// OPTIONAL. As in CommitJobRequest.
-	HasNoRows     bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
+	HasNoRows bool `protobuf:"varint,5,opt,name=has_no_rows,json=hasNoRows,proto3" json:"has_no_rows,omitempty"`
+	// OPTIONAL. As in CommitJobRequest.
+	Origin        *JobOrigin `protobuf:"bytes,7,opt,name=origin,proto3" json:"origin,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CommitJobHeader) Reset() {
 	*x = CommitJobHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2692,7 @@ func (x *CommitJobHeader) String() string {
 func (*CommitJobHeader) ProtoMessage() {}
 
 func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[25]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2705,7 @@ func (x *CommitJobHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{25}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CommitJobHeader) GetJob() *JobRef {
@@ -2498,6 +2743,13 @@ func (x *CommitJobHeader) GetHasNoRows() bool {
 	return false
 }
 
+func (x *CommitJobHeader) GetOrigin() *JobOrigin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
 // A batch of pendingsets. It has at most Limits.max_batch_bytes, unless it is a
 // single pendingset.
 type Pendingsets struct {
@@ -2512,7 +2764,7 @@ type Pendingsets struct {
 
 func (x *Pendingsets) Reset() {
 	*x = Pendingsets{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2524,7 +2776,7 @@ func (x *Pendingsets) String() string {
 func (*Pendingsets) ProtoMessage() {}
 
 func (x *Pendingsets) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[26]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2537,7 +2789,7 @@ func (x *Pendingsets) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pendingsets.ProtoReflect.Descriptor instead.
 func (*Pendingsets) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{26}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Pendingsets) GetPendingsets() [][]byte {
@@ -2583,7 +2835,7 @@ type CommitJobWithPendingsetsResponse struct {
 
 func (x *CommitJobWithPendingsetsResponse) Reset() {
 	*x = CommitJobWithPendingsetsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2595,7 +2847,7 @@ func (x *CommitJobWithPendingsetsResponse) String() string {
 func (*CommitJobWithPendingsetsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[27]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2608,7 +2860,7 @@ func (x *CommitJobWithPendingsetsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithPendingsetsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithPendingsetsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{27}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *CommitJobWithPendingsetsResponse) GetFiles() int64 {
@@ -2684,7 +2936,7 @@ type CommitJobWithReadsRequest struct {
 
 func (x *CommitJobWithReadsRequest) Reset() {
 	*x = CommitJobWithReadsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2696,7 +2948,7 @@ func (x *CommitJobWithReadsRequest) String() string {
 func (*CommitJobWithReadsRequest) ProtoMessage() {}
 
 func (x *CommitJobWithReadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[28]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2709,7 +2961,7 @@ func (x *CommitJobWithReadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsRequest.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{28}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *CommitJobWithReadsRequest) GetMessage() isCommitJobWithReadsRequest_Message {
@@ -2771,99 +3023,6 @@ func (*CommitJobWithReadsRequest_Batch) isCommitJobWithReadsRequest_Message() {}
 
 func (*CommitJobWithReadsRequest_Reads) isCommitJobWithReadsRequest_Message() {}
 
-// One message of CheckCommit.
-type CheckCommitRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// REQUIRED. The message that the commit would send.
-	Commit        *CommitJobWithReadsRequest `protobuf:"bytes,1,opt,name=commit,proto3" json:"commit,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *CheckCommitRequest) Reset() {
-	*x = CheckCommitRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *CheckCommitRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*CheckCommitRequest) ProtoMessage() {}
-
-func (x *CheckCommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[29]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use CheckCommitRequest.ProtoReflect.Descriptor instead.
-func (*CheckCommitRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{29}
-}
-
-func (x *CheckCommitRequest) GetCommit() *CommitJobWithReadsRequest {
-	if x != nil {
-		return x.Commit
-	}
-	return nil
-}
-
-// The response of CheckCommit.
-type CheckCommitResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The directories below the destination that would get data files, relative to
-	// the destination and without a slash at either end.
-	Directories   []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *CheckCommitResponse) Reset() {
-	*x = CheckCommitResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *CheckCommitResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*CheckCommitResponse) ProtoMessage() {}
-
-func (x *CheckCommitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[30]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use CheckCommitResponse.ProtoReflect.Descriptor instead.
-func (*CheckCommitResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{30}
-}
-
-func (x *CheckCommitResponse) GetDirectories() []string {
-	if x != nil {
-		return x.Directories
-	}
-	return nil
-}
-
 // The first message of CommitJobWithReads.
 type CommitJobWithReadsHeader struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2889,7 +3048,7 @@ type CommitJobWithReadsHeader struct {
 
 func (x *CommitJobWithReadsHeader) Reset() {
 	*x = CommitJobWithReadsHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2901,7 +3060,7 @@ func (x *CommitJobWithReadsHeader) String() string {
 func (*CommitJobWithReadsHeader) ProtoMessage() {}
 
 func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[31]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2914,7 +3073,7 @@ func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{31}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *CommitJobWithReadsHeader) GetCommit() *CommitJobHeader {
@@ -2960,7 +3119,7 @@ type ReadDirectories struct {
 
 func (x *ReadDirectories) Reset() {
 	*x = ReadDirectories{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2972,7 +3131,7 @@ func (x *ReadDirectories) String() string {
 func (*ReadDirectories) ProtoMessage() {}
 
 func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[32]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2985,7 +3144,7 @@ func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectories.ProtoReflect.Descriptor instead.
 func (*ReadDirectories) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{32}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ReadDirectories) GetDirectories() []*ReadDirectory {
@@ -3022,7 +3181,7 @@ type ReadDirectory struct {
 
 func (x *ReadDirectory) Reset() {
 	*x = ReadDirectory{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3034,7 +3193,7 @@ func (x *ReadDirectory) String() string {
 func (*ReadDirectory) ProtoMessage() {}
 
 func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3047,7 +3206,7 @@ func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectory.ProtoReflect.Descriptor instead.
 func (*ReadDirectory) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ReadDirectory) GetBase() string {
@@ -3095,7 +3254,7 @@ type ReadFile struct {
 
 func (x *ReadFile) Reset() {
 	*x = ReadFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3107,7 +3266,7 @@ func (x *ReadFile) String() string {
 func (*ReadFile) ProtoMessage() {}
 
 func (x *ReadFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3120,7 +3279,7 @@ func (x *ReadFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadFile.ProtoReflect.Descriptor instead.
 func (*ReadFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadFile) GetName() string {
@@ -3155,7 +3314,7 @@ type CommitJobWithReadsResponse struct {
 
 func (x *CommitJobWithReadsResponse) Reset() {
 	*x = CommitJobWithReadsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3167,7 +3326,7 @@ func (x *CommitJobWithReadsResponse) String() string {
 func (*CommitJobWithReadsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3180,7 +3339,7 @@ func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CommitJobWithReadsResponse) GetCommit() *CommitJobResponse {
@@ -3201,7 +3360,7 @@ type GetCommitStatusRequest struct {
 
 func (x *GetCommitStatusRequest) Reset() {
 	*x = GetCommitStatusRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3213,7 +3372,7 @@ func (x *GetCommitStatusRequest) String() string {
 func (*GetCommitStatusRequest) ProtoMessage() {}
 
 func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3226,7 +3385,7 @@ func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *GetCommitStatusRequest) GetJob() *JobRef {
@@ -3254,7 +3413,7 @@ type GetCommitStatusResponse struct {
 
 func (x *GetCommitStatusResponse) Reset() {
 	*x = GetCommitStatusResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3266,7 +3425,7 @@ func (x *GetCommitStatusResponse) String() string {
 func (*GetCommitStatusResponse) ProtoMessage() {}
 
 func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3279,7 +3438,7 @@ func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
@@ -3322,7 +3481,7 @@ type CommitProgress struct {
 
 func (x *CommitProgress) Reset() {
 	*x = CommitProgress{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3334,7 +3493,7 @@ func (x *CommitProgress) String() string {
 func (*CommitProgress) ProtoMessage() {}
 
 func (x *CommitProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3347,7 +3506,7 @@ func (x *CommitProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitProgress.ProtoReflect.Descriptor instead.
 func (*CommitProgress) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *CommitProgress) GetStep() CommitStep {
@@ -3402,7 +3561,7 @@ type AbortJobRequest struct {
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3414,7 +3573,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3427,7 +3586,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -3479,7 +3638,7 @@ type AbortJobResponse struct {
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3491,7 +3650,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3504,7 +3663,7 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
@@ -3532,7 +3691,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3544,7 +3703,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3557,7 +3716,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -3578,7 +3737,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3590,7 +3749,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3603,7 +3762,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -3626,7 +3785,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3638,7 +3797,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3651,7 +3810,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -3682,7 +3841,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3694,7 +3853,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3707,7 +3866,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -3740,7 +3899,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3752,7 +3911,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3765,7 +3924,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -3798,7 +3957,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3810,7 +3969,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3823,7 +3982,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 // The request of ListFiles.
@@ -3848,7 +4007,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3860,7 +4019,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3873,7 +4032,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -3925,7 +4084,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3937,7 +4096,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3950,7 +4109,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -3989,7 +4148,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4001,7 +4160,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4014,7 +4173,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -4075,7 +4234,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4087,7 +4246,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4100,7 +4259,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -4140,7 +4299,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4152,7 +4311,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4165,7 +4324,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
 }
 
 // The request of DescribeDeletions.
@@ -4179,7 +4338,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4191,7 +4350,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4204,7 +4363,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -4231,7 +4390,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4243,7 +4402,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4256,7 +4415,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -4300,7 +4459,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4312,7 +4471,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4325,7 +4484,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -4353,7 +4512,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4365,7 +4524,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4378,7 +4537,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -4396,26 +4555,14 @@ type ListCommittedFilesRequest struct {
 	Directories []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
 	// OPTIONAL. If true, a directory outside the daemon's roots is reported in
 	// `unserved_directories`. By default the call fails with OUTSIDE_ROOTS.
-	SkipUnserved bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
-	// OPTIONAL. For a caller that has another way to read. The call waits for no
-	// job, and gives the store only a few seconds for each page of a listing.
-	FailFast bool `protobuf:"varint,3,opt,name=fail_fast,json=failFast,proto3" json:"fail_fast,omitempty"`
-	// OPTIONAL. The caller has listed the directories itself, and began at most
-	// this long ago. If no job has changed them since, the response has
-	// `unchanged` and no files.
-	ListingAgeMillis int64 `protobuf:"varint,4,opt,name=listing_age_millis,json=listingAgeMillis,proto3" json:"listing_age_millis,omitempty"`
-	// OPTIONAL. The response has `unfinished_jobs` and no files. This is for a
-	// caller that must use its own listing.
-	OnlyUnfinishedJobs bool `protobuf:"varint,5,opt,name=only_unfinished_jobs,json=onlyUnfinishedJobs,proto3" json:"only_unfinished_jobs,omitempty"`
-	// OPTIONAL. Those entries of `directories` whose subdirectories are left out.
-	ShallowDirectories []string `protobuf:"bytes,6,rep,name=shallow_directories,json=shallowDirectories,proto3" json:"shallow_directories,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	SkipUnserved  bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4427,7 +4574,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4440,7 +4587,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -4457,34 +4604,6 @@ func (x *ListCommittedFilesRequest) GetSkipUnserved() bool {
 	return false
 }
 
-func (x *ListCommittedFilesRequest) GetFailFast() bool {
-	if x != nil {
-		return x.FailFast
-	}
-	return false
-}
-
-func (x *ListCommittedFilesRequest) GetListingAgeMillis() int64 {
-	if x != nil {
-		return x.ListingAgeMillis
-	}
-	return 0
-}
-
-func (x *ListCommittedFilesRequest) GetOnlyUnfinishedJobs() bool {
-	if x != nil {
-		return x.OnlyUnfinishedJobs
-	}
-	return false
-}
-
-func (x *ListCommittedFilesRequest) GetShallowDirectories() []string {
-	if x != nil {
-		return x.ShallowDirectories
-	}
-	return nil
-}
-
 // One message of the response of ListCommittedFiles.
 type ListCommittedFilesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4497,21 +4616,14 @@ type ListCommittedFilesResponse struct {
 	UnservedDirectories []int32 `protobuf:"varint,2,rep,packed,name=unserved_directories,json=unservedDirectories,proto3" json:"unserved_directories,omitempty"`
 	// Names the unfinished jobs that the list omits, and that may still be
 	// published. Only set in the first message.
-	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	// The caller's own listing has only whole jobs. See `listing_age_millis`.
-	Unchanged bool `protobuf:"varint,4,opt,name=unchanged,proto3" json:"unchanged,omitempty"`
-	// See `only_unfinished_jobs`.
-	UnfinishedJobs []*UnfinishedJob `protobuf:"bytes,5,rep,name=unfinished_jobs,json=unfinishedJobs,proto3" json:"unfinished_jobs,omitempty"`
-	// Where the jobs of the directories keep their state. Only set in the first
-	// message.
-	StagingRoots  []*StagingRoot `protobuf:"bytes,6,rep,name=staging_roots,json=stagingRoots,proto3" json:"staging_roots,omitempty"`
+	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4523,7 +4635,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4536,7 +4648,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -4558,165 +4670,6 @@ func (x *ListCommittedFilesResponse) GetWarnings() []string {
 		return x.Warnings
 	}
 	return nil
-}
-
-func (x *ListCommittedFilesResponse) GetUnchanged() bool {
-	if x != nil {
-		return x.Unchanged
-	}
-	return false
-}
-
-func (x *ListCommittedFilesResponse) GetUnfinishedJobs() []*UnfinishedJob {
-	if x != nil {
-		return x.UnfinishedJobs
-	}
-	return nil
-}
-
-func (x *ListCommittedFilesResponse) GetStagingRoots() []*StagingRoot {
-	if x != nil {
-		return x.StagingRoots
-	}
-	return nil
-}
-
-// A job that changes the directories of ListCommittedFiles, and has not ended.
-type UnfinishedJob struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The job's token.
-	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
-	// When its commit last showed a sign of life, by the store's clock. A running
-	// commit does that at least every 10 seconds.
-	RenewTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=renew_time,json=renewTime,proto3" json:"renew_time,omitempty"`
-	// A plain listing of the directories shows a part of the job's changes.
-	PartlyVisible bool `protobuf:"varint,3,opt,name=partly_visible,json=partlyVisible,proto3" json:"partly_visible,omitempty"`
-	// The job deletes or overwrites files in the directories.
-	DeletesFiles bool `protobuf:"varint,4,opt,name=deletes_files,json=deletesFiles,proto3" json:"deletes_files,omitempty"`
-	// The command that ends the job if it has died, in backquotes.
-	RepairCommand string `protobuf:"bytes,5,opt,name=repair_command,json=repairCommand,proto3" json:"repair_command,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *UnfinishedJob) Reset() {
-	*x = UnfinishedJob{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *UnfinishedJob) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*UnfinishedJob) ProtoMessage() {}
-
-func (x *UnfinishedJob) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use UnfinishedJob.ProtoReflect.Descriptor instead.
-func (*UnfinishedJob) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
-}
-
-func (x *UnfinishedJob) GetToken() string {
-	if x != nil {
-		return x.Token
-	}
-	return ""
-}
-
-func (x *UnfinishedJob) GetRenewTime() *timestamppb.Timestamp {
-	if x != nil {
-		return x.RenewTime
-	}
-	return nil
-}
-
-func (x *UnfinishedJob) GetPartlyVisible() bool {
-	if x != nil {
-		return x.PartlyVisible
-	}
-	return false
-}
-
-func (x *UnfinishedJob) GetDeletesFiles() bool {
-	if x != nil {
-		return x.DeletesFiles
-	}
-	return false
-}
-
-func (x *UnfinishedJob) GetRepairCommand() string {
-	if x != nil {
-		return x.RepairCommand
-	}
-	return ""
-}
-
-// The staging root of one of the daemon's roots.
-type StagingRoot struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The URI of the root.
-	Root string `protobuf:"bytes,1,opt,name=root,proto3" json:"root,omitempty"`
-	// The URI of its staging root.
-	Uri           string `protobuf:"bytes,2,opt,name=uri,proto3" json:"uri,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *StagingRoot) Reset() {
-	*x = StagingRoot{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *StagingRoot) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*StagingRoot) ProtoMessage() {}
-
-func (x *StagingRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use StagingRoot.ProtoReflect.Descriptor instead.
-func (*StagingRoot) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{59}
-}
-
-func (x *StagingRoot) GetRoot() string {
-	if x != nil {
-		return x.Root
-	}
-	return ""
-}
-
-func (x *StagingRoot) GetUri() string {
-	if x != nil {
-		return x.Uri
-	}
-	return ""
 }
 
 // A data file in the response of ListCommittedFiles.
@@ -4936,7 +4889,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tdirectory\x18\x01 \x01(\tR\tdirectory\x12\x1d\n" +
 	"\n" +
 	"age_millis\x18\x02 \x01(\x03R\tageMillis\x12(\n" +
-	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\x9f\x05\n" +
+	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\x9d\x05\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
@@ -4952,14 +4905,15 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	" \x01(\bR\x15refuseOverlappingRuns\x124\n" +
 	"\x16destination_was_absent\x18\v \x01(\bR\x14destinationWasAbsent\x12.\n" +
 	"\x13skipped_task_prefix\x18\f \x01(\tR\x11skippedTaskPrefix\x120\n" +
-	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwrite\x12)\n" +
-	"\x10replaces_blindly\x18\x0f \x01(\bR\x0freplacesBlindlyJ\x04\b\r\x10\x0e\"\xde\x01\n" +
+	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwrite\x12'\n" +
+	"\x0flist_partitions\x18\x0f \x01(\bR\x0elistPartitionsJ\x04\b\r\x10\x0e\"\xb7\x02\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12+\n" +
 	"\x11already_committed\x18\x04 \x01(\bR\x10alreadyCommitted\x12!\n" +
 	"\fcommitted_by\x18\x05 \x01(\tR\vcommittedBy\x126\n" +
-	"\x17recovered_skipped_tasks\x18\b \x01(\bR\x15recoveredSkippedTasksJ\x04\b\x02\x10\x03J\x04\b\x06\x10\aJ\x04\b\a\x10\b\"x\n" +
+	"\x17recovered_skipped_tasks\x18\b \x01(\bR\x15recoveredSkippedTasks\x12W\n" +
+	"\x14published_partitions\x18\t \x01(\v2$.commitbridge.v1.PublishedPartitionsR\x13publishedPartitionsJ\x04\b\x02\x10\x03J\x04\b\x06\x10\aJ\x04\b\a\x10\b\"x\n" +
 	"\x10SetupTaskRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\"\xdc\x01\n" +
@@ -4996,16 +4950,20 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x129\n" +
 	"\aattempt\x18\x02 \x01(\v2\x1f.commitbridge.v1.TaskAttemptRefR\aattempt\x122\n" +
 	"\x05files\x18\x03 \x03(\v2\x1c.commitbridge.v1.PendingFileR\x05files\"\x13\n" +
-	"\x11AbortTaskResponse\"\xfb\x01\n" +
+	"\x11AbortTaskResponse\"\xaf\x02\n" +
 	"\x10CommitJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12B\n" +
 	"\rexact_winners\x18\x02 \x01(\v2\x1d.commitbridge.v1.ExactWinnersR\fexactWinners\x123\n" +
 	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12\x1d\n" +
 	"\n" +
 	"list_paths\x18\x04 \x01(\bR\tlistPaths\x12\x1e\n" +
-	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRowsJ\x04\b\x06\x10\a\"K\n" +
+	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRows\x122\n" +
+	"\x06origin\x18\a \x01(\v2\x1a.commitbridge.v1.JobOriginR\x06originJ\x04\b\x06\x10\a\"]\n" +
+	"\tJobOrigin\x12%\n" +
+	"\x0eapplication_id\x18\x01 \x01(\tR\rapplicationId\x12)\n" +
+	"\x10follows_deletion\x18\x02 \x01(\bR\x0ffollowsDeletion\"K\n" +
 	"\fExactWinners\x12;\n" +
-	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xfa\x02\n" +
+	"\battempts\x18\x01 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xd3\x03\n" +
 	"\x11CommitJobResponse\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x03R\x05files\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
@@ -5015,7 +4973,20 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\fcommitted_by\x18\x06 \x01(\tR\vcommittedBy\x126\n" +
 	"\achanges\x18\a \x01(\v2\x1c.commitbridge.v1.FileChangesR\achanges\x12H\n" +
 	"\x0fpublished_paths\x18\b \x01(\v2\x1f.commitbridge.v1.PublishedPathsR\x0epublishedPaths\x125\n" +
-	"\x06report\x18\t \x01(\v2\x1d.commitbridge.v1.CommitReportR\x06report\"\x7f\n" +
+	"\x06report\x18\t \x01(\v2\x1d.commitbridge.v1.CommitReportR\x06report\x12W\n" +
+	"\x14published_partitions\x18\n" +
+	" \x01(\v2$.commitbridge.v1.PublishedPartitionsR\x13publishedPartitions\"Q\n" +
+	"\x13PublishedPartitions\x12:\n" +
+	"\n" +
+	"partitions\x18\x01 \x03(\v2\x1a.commitbridge.v1.PartitionR\n" +
+	"partitions\"b\n" +
+	"\tPartition\x12\x1c\n" +
+	"\tdirectory\x18\x01 \x01(\tR\tdirectory\x127\n" +
+	"\x06values\x18\x02 \x03(\v2\x1f.commitbridge.v1.PartitionValueR\x06values\"M\n" +
+	"\x0ePartitionValue\x12\x16\n" +
+	"\x06column\x18\x01 \x01(\tR\x06column\x12\x19\n" +
+	"\x05value\x18\x02 \x01(\tH\x00R\x05value\x88\x01\x01B\b\n" +
+	"\x06_value\"\x7f\n" +
 	"\fCommitReport\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12\x1e\n" +
 	"\bqueue_ms\x18\x02 \x01(\x03H\x00R\aqueueMs\x88\x01\x01\x12 \n" +
@@ -5033,13 +5004,14 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x1fCommitJobWithPendingsetsRequest\x12:\n" +
 	"\x06header\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batchB\t\n" +
-	"\amessage\"\xe9\x01\n" +
+	"\amessage\"\x9d\x02\n" +
 	"\x0fCommitJobHeader\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12)\n" +
 	"\x10pendingset_count\x18\x02 \x01(\x03R\x0fpendingsetCount\x123\n" +
 	"\bread_age\x18\x03 \x01(\v2\x18.commitbridge.v1.ReadAgeR\areadAge\x12%\n" +
 	"\x0enames_attempts\x18\x04 \x01(\bR\rnamesAttempts\x12\x1e\n" +
-	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRowsJ\x04\b\x06\x10\a\"l\n" +
+	"\vhas_no_rows\x18\x05 \x01(\bR\thasNoRows\x122\n" +
+	"\x06origin\x18\a \x01(\v2\x1a.commitbridge.v1.JobOriginR\x06originJ\x04\b\x06\x10\a\"l\n" +
 	"\vPendingsets\x12 \n" +
 	"\vpendingsets\x18\x01 \x03(\fR\vpendingsets\x12;\n" +
 	"\battempts\x18\x02 \x03(\v2\x1f.commitbridge.v1.TaskAttemptRefR\battempts\"\xbf\x02\n" +
@@ -5056,11 +5028,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x06header\x18\x01 \x01(\v2).commitbridge.v1.CommitJobWithReadsHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batch\x128\n" +
 	"\x05reads\x18\x03 \x01(\v2 .commitbridge.v1.ReadDirectoriesH\x00R\x05readsB\t\n" +
-	"\amessage\"X\n" +
-	"\x12CheckCommitRequest\x12B\n" +
-	"\x06commit\x18\x01 \x01(\v2*.commitbridge.v1.CommitJobWithReadsRequestR\x06commit\"7\n" +
-	"\x13CheckCommitResponse\x12 \n" +
-	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\xb8\x01\n" +
+	"\amessage\"\xb8\x01\n" +
 	"\x18CommitJobWithReadsHeader\x128\n" +
 	"\x06commit\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderR\x06commit\x12\x1d\n" +
 	"\n" +
@@ -5164,31 +5132,14 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\vknown_tasks\x18\x02 \x03(\tR\n" +
 	"knownTasks\"0\n" +
 	"\x18FindOmittedTasksResponse\x12\x14\n" +
-	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"\x90\x02\n" +
+	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"b\n" +
 	"\x19ListCommittedFilesRequest\x12 \n" +
 	"\vdirectories\x18\x01 \x03(\tR\vdirectories\x12#\n" +
-	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\x12\x1b\n" +
-	"\tfail_fast\x18\x03 \x01(\bR\bfailFast\x12,\n" +
-	"\x12listing_age_millis\x18\x04 \x01(\x03R\x10listingAgeMillis\x120\n" +
-	"\x14only_unfinished_jobs\x18\x05 \x01(\bR\x12onlyUnfinishedJobs\x12/\n" +
-	"\x13shallow_directories\x18\x06 \x03(\tR\x12shallowDirectories\"\xcb\x02\n" +
+	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\xa1\x01\n" +
 	"\x1aListCommittedFilesResponse\x124\n" +
 	"\x05files\x18\x01 \x03(\v2\x1e.commitbridge.v1.CommittedFileR\x05files\x121\n" +
 	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x1c\n" +
-	"\tunchanged\x18\x04 \x01(\bR\tunchanged\x12G\n" +
-	"\x0funfinished_jobs\x18\x05 \x03(\v2\x1e.commitbridge.v1.UnfinishedJobR\x0eunfinishedJobs\x12A\n" +
-	"\rstaging_roots\x18\x06 \x03(\v2\x1c.commitbridge.v1.StagingRootR\fstagingRoots\"\xd3\x01\n" +
-	"\rUnfinishedJob\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\x129\n" +
-	"\n" +
-	"renew_time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\trenewTime\x12%\n" +
-	"\x0epartly_visible\x18\x03 \x01(\bR\rpartlyVisible\x12#\n" +
-	"\rdeletes_files\x18\x04 \x01(\bR\fdeletesFiles\x12%\n" +
-	"\x0erepair_command\x18\x05 \x01(\tR\rrepairCommand\"3\n" +
-	"\vStagingRoot\x12\x12\n" +
-	"\x04root\x18\x01 \x01(\tR\x04root\x12\x10\n" +
-	"\x03uri\x18\x02 \x01(\tR\x03uri\"\x9d\x01\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x9d\x01\n" +
 	"\rCommittedFile\x12\x1c\n" +
 	"\tdirectory\x18\x01 \x01(\x05R\tdirectory\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1d\n" +
@@ -5233,7 +5184,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x16COMMIT_STEP_PUBLISHING\x10\x04\x12\x18\n" +
 	"\x14COMMIT_STEP_DELETING\x10\x05\x12\x19\n" +
 	"\x15COMMIT_STEP_FINISHING\x10\x06\x12\x1c\n" +
-	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xc4\x0f\n" +
+	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xe8\x0e\n" +
 	"\n" +
 	"JobService\x12O\n" +
 	"\bSetupJob\x12 .commitbridge.v1.SetupJobRequest\x1a!.commitbridge.v1.SetupJobResponse\x12R\n" +
@@ -5244,8 +5195,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tAbortTask\x12!.commitbridge.v1.AbortTaskRequest\x1a\".commitbridge.v1.AbortTaskResponse\x12R\n" +
 	"\tCommitJob\x12!.commitbridge.v1.CommitJobRequest\x1a\".commitbridge.v1.CommitJobResponse\x12\x81\x01\n" +
 	"\x18CommitJobWithPendingsets\x120.commitbridge.v1.CommitJobWithPendingsetsRequest\x1a1.commitbridge.v1.CommitJobWithPendingsetsResponse(\x01\x12o\n" +
-	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12Z\n" +
-	"\vCheckCommit\x12#.commitbridge.v1.CheckCommitRequest\x1a$.commitbridge.v1.CheckCommitResponse(\x01\x12d\n" +
+	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12d\n" +
 	"\x0fGetCommitStatus\x12'.commitbridge.v1.GetCommitStatusRequest\x1a(.commitbridge.v1.GetCommitStatusResponse\x12O\n" +
 	"\bAbortJob\x12 .commitbridge.v1.AbortJobRequest\x1a!.commitbridge.v1.AbortJobResponse\x12v\n" +
 	"\x15IsCommitJobRepeatable\x12-.commitbridge.v1.IsCommitJobRepeatableRequest\x1a..commitbridge.v1.IsCommitJobRepeatableResponse\x12p\n" +
@@ -5299,47 +5249,47 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*AbortTaskRequest)(nil),                 // 22: commitbridge.v1.AbortTaskRequest
 	(*AbortTaskResponse)(nil),                // 23: commitbridge.v1.AbortTaskResponse
 	(*CommitJobRequest)(nil),                 // 24: commitbridge.v1.CommitJobRequest
-	(*ExactWinners)(nil),                     // 25: commitbridge.v1.ExactWinners
-	(*CommitJobResponse)(nil),                // 26: commitbridge.v1.CommitJobResponse
-	(*CommitReport)(nil),                     // 27: commitbridge.v1.CommitReport
-	(*FileChanges)(nil),                      // 28: commitbridge.v1.FileChanges
-	(*PublishedPaths)(nil),                   // 29: commitbridge.v1.PublishedPaths
-	(*CommitJobWithPendingsetsRequest)(nil),  // 30: commitbridge.v1.CommitJobWithPendingsetsRequest
-	(*CommitJobHeader)(nil),                  // 31: commitbridge.v1.CommitJobHeader
-	(*Pendingsets)(nil),                      // 32: commitbridge.v1.Pendingsets
-	(*CommitJobWithPendingsetsResponse)(nil), // 33: commitbridge.v1.CommitJobWithPendingsetsResponse
-	(*CommitJobWithReadsRequest)(nil),        // 34: commitbridge.v1.CommitJobWithReadsRequest
-	(*CheckCommitRequest)(nil),               // 35: commitbridge.v1.CheckCommitRequest
-	(*CheckCommitResponse)(nil),              // 36: commitbridge.v1.CheckCommitResponse
-	(*CommitJobWithReadsHeader)(nil),         // 37: commitbridge.v1.CommitJobWithReadsHeader
-	(*ReadDirectories)(nil),                  // 38: commitbridge.v1.ReadDirectories
-	(*ReadDirectory)(nil),                    // 39: commitbridge.v1.ReadDirectory
-	(*ReadFile)(nil),                         // 40: commitbridge.v1.ReadFile
-	(*CommitJobWithReadsResponse)(nil),       // 41: commitbridge.v1.CommitJobWithReadsResponse
-	(*GetCommitStatusRequest)(nil),           // 42: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 43: commitbridge.v1.GetCommitStatusResponse
-	(*CommitProgress)(nil),                   // 44: commitbridge.v1.CommitProgress
-	(*AbortJobRequest)(nil),                  // 45: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 46: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 47: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 48: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 49: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 50: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 51: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 52: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 53: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 54: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 55: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 56: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 57: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 58: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 59: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 60: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 61: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 62: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 63: commitbridge.v1.ListCommittedFilesResponse
-	(*UnfinishedJob)(nil),                    // 64: commitbridge.v1.UnfinishedJob
-	(*StagingRoot)(nil),                      // 65: commitbridge.v1.StagingRoot
+	(*JobOrigin)(nil),                        // 25: commitbridge.v1.JobOrigin
+	(*ExactWinners)(nil),                     // 26: commitbridge.v1.ExactWinners
+	(*CommitJobResponse)(nil),                // 27: commitbridge.v1.CommitJobResponse
+	(*PublishedPartitions)(nil),              // 28: commitbridge.v1.PublishedPartitions
+	(*Partition)(nil),                        // 29: commitbridge.v1.Partition
+	(*PartitionValue)(nil),                   // 30: commitbridge.v1.PartitionValue
+	(*CommitReport)(nil),                     // 31: commitbridge.v1.CommitReport
+	(*FileChanges)(nil),                      // 32: commitbridge.v1.FileChanges
+	(*PublishedPaths)(nil),                   // 33: commitbridge.v1.PublishedPaths
+	(*CommitJobWithPendingsetsRequest)(nil),  // 34: commitbridge.v1.CommitJobWithPendingsetsRequest
+	(*CommitJobHeader)(nil),                  // 35: commitbridge.v1.CommitJobHeader
+	(*Pendingsets)(nil),                      // 36: commitbridge.v1.Pendingsets
+	(*CommitJobWithPendingsetsResponse)(nil), // 37: commitbridge.v1.CommitJobWithPendingsetsResponse
+	(*CommitJobWithReadsRequest)(nil),        // 38: commitbridge.v1.CommitJobWithReadsRequest
+	(*CommitJobWithReadsHeader)(nil),         // 39: commitbridge.v1.CommitJobWithReadsHeader
+	(*ReadDirectories)(nil),                  // 40: commitbridge.v1.ReadDirectories
+	(*ReadDirectory)(nil),                    // 41: commitbridge.v1.ReadDirectory
+	(*ReadFile)(nil),                         // 42: commitbridge.v1.ReadFile
+	(*CommitJobWithReadsResponse)(nil),       // 43: commitbridge.v1.CommitJobWithReadsResponse
+	(*GetCommitStatusRequest)(nil),           // 44: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 45: commitbridge.v1.GetCommitStatusResponse
+	(*CommitProgress)(nil),                   // 46: commitbridge.v1.CommitProgress
+	(*AbortJobRequest)(nil),                  // 47: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 48: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 49: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 50: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 51: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 52: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 53: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 54: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 55: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 56: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 57: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 58: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 59: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 60: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 61: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 62: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 63: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 64: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 65: commitbridge.v1.ListCommittedFilesResponse
 	(*CommittedFile)(nil),                    // 66: commitbridge.v1.CommittedFile
 	(*RepairDestinationRequest)(nil),         // 67: commitbridge.v1.RepairDestinationRequest
 	(*RepairDestinationResponse)(nil),        // 68: commitbridge.v1.RepairDestinationResponse
@@ -5362,110 +5312,110 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	6,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	10, // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	11, // 10: commitbridge.v1.SetupJobRequest.own_deletions:type_name -> commitbridge.v1.OwnDeletion
-	69, // 11: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 12: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	71, // 13: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	69, // 14: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 15: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	19, // 16: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
-	20, // 17: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	69, // 18: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	70, // 19: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	72, // 20: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	69, // 21: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 22: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	73, // 23: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	69, // 24: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
-	25, // 25: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
-	10, // 26: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
-	70, // 27: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	28, // 28: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
-	29, // 29: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
-	27, // 30: commitbridge.v1.CommitJobResponse.report:type_name -> commitbridge.v1.CommitReport
-	31, // 31: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
-	32, // 32: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	69, // 33: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
-	10, // 34: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
-	70, // 35: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
-	28, // 36: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
-	27, // 37: commitbridge.v1.CommitJobWithPendingsetsResponse.report:type_name -> commitbridge.v1.CommitReport
-	37, // 38: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
-	32, // 39: commitbridge.v1.CommitJobWithReadsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	38, // 40: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
-	34, // 41: commitbridge.v1.CheckCommitRequest.commit:type_name -> commitbridge.v1.CommitJobWithReadsRequest
-	31, // 42: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
-	39, // 43: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
-	3,  // 44: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
-	40, // 45: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
-	26, // 46: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
-	69, // 47: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	44, // 48: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
-	5,  // 49: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
-	69, // 50: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	4,  // 51: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	69, // 52: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 53: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 54: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 55: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	69, // 56: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	55, // 57: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	74, // 58: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	69, // 59: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 60: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 61: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 62: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	69, // 63: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 64: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	64, // 65: commitbridge.v1.ListCommittedFilesResponse.unfinished_jobs:type_name -> commitbridge.v1.UnfinishedJob
-	65, // 66: commitbridge.v1.ListCommittedFilesResponse.staging_roots:type_name -> commitbridge.v1.StagingRoot
-	74, // 67: commitbridge.v1.UnfinishedJob.renew_time:type_name -> google.protobuf.Timestamp
-	74, // 68: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	69, // 69: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 70: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	14, // 71: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	16, // 72: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	18, // 73: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	22, // 74: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	24, // 75: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	30, // 76: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	34, // 77: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
-	35, // 78: commitbridge.v1.JobService.CheckCommit:input_type -> commitbridge.v1.CheckCommitRequest
-	42, // 79: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	45, // 80: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	47, // 81: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	49, // 82: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	51, // 83: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	53, // 84: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	56, // 85: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	58, // 86: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	60, // 87: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	62, // 88: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	67, // 89: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	13, // 90: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	15, // 91: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	17, // 92: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	21, // 93: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	23, // 94: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	26, // 95: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	33, // 96: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	41, // 97: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
-	36, // 98: commitbridge.v1.JobService.CheckCommit:output_type -> commitbridge.v1.CheckCommitResponse
-	43, // 99: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	46, // 100: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	48, // 101: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	50, // 102: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	52, // 103: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	54, // 104: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	57, // 105: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	59, // 106: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	61, // 107: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	63, // 108: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	28, // 11: commitbridge.v1.SetupJobResponse.published_partitions:type_name -> commitbridge.v1.PublishedPartitions
+	69, // 12: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 13: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	71, // 14: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	69, // 15: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 16: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	19, // 17: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
+	20, // 18: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
+	69, // 19: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	70, // 20: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	72, // 21: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	69, // 22: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 23: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	73, // 24: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	69, // 25: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	26, // 26: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
+	10, // 27: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
+	25, // 28: commitbridge.v1.CommitJobRequest.origin:type_name -> commitbridge.v1.JobOrigin
+	70, // 29: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	32, // 30: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
+	33, // 31: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
+	31, // 32: commitbridge.v1.CommitJobResponse.report:type_name -> commitbridge.v1.CommitReport
+	28, // 33: commitbridge.v1.CommitJobResponse.published_partitions:type_name -> commitbridge.v1.PublishedPartitions
+	29, // 34: commitbridge.v1.PublishedPartitions.partitions:type_name -> commitbridge.v1.Partition
+	30, // 35: commitbridge.v1.Partition.values:type_name -> commitbridge.v1.PartitionValue
+	35, // 36: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
+	36, // 37: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	69, // 38: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	10, // 39: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
+	25, // 40: commitbridge.v1.CommitJobHeader.origin:type_name -> commitbridge.v1.JobOrigin
+	70, // 41: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	32, // 42: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
+	31, // 43: commitbridge.v1.CommitJobWithPendingsetsResponse.report:type_name -> commitbridge.v1.CommitReport
+	39, // 44: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
+	36, // 45: commitbridge.v1.CommitJobWithReadsRequest.batch:type_name -> commitbridge.v1.Pendingsets
+	40, // 46: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
+	35, // 47: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
+	41, // 48: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
+	3,  // 49: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
+	42, // 50: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
+	27, // 51: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
+	69, // 52: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	46, // 53: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
+	5,  // 54: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
+	69, // 55: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	4,  // 56: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	69, // 57: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 58: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 59: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 60: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	69, // 61: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	57, // 62: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	74, // 63: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	69, // 64: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	69, // 65: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 66: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 67: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	69, // 68: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	66, // 69: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	74, // 70: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	69, // 71: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 72: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	14, // 73: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	16, // 74: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	18, // 75: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	22, // 76: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	24, // 77: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	34, // 78: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	38, // 79: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
+	44, // 80: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	47, // 81: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	49, // 82: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	51, // 83: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	53, // 84: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	55, // 85: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	58, // 86: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	60, // 87: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	62, // 88: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	64, // 89: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	67, // 90: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	13, // 91: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	15, // 92: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	17, // 93: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	21, // 94: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	23, // 95: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	27, // 96: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	37, // 97: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	43, // 98: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
+	45, // 99: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	48, // 100: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	50, // 101: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	52, // 102: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	54, // 103: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	56, // 104: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	59, // 105: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	61, // 106: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	63, // 107: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	65, // 108: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
 	68, // 109: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	90, // [90:110] is the sub-list for method output_type
-	70, // [70:90] is the sub-list for method input_type
-	70, // [70:70] is the sub-list for extension type_name
-	70, // [70:70] is the sub-list for extension extendee
-	0,  // [0:70] is the sub-list for field type_name
+	91, // [91:110] is the sub-list for method output_type
+	72, // [72:91] is the sub-list for method input_type
+	72, // [72:72] is the sub-list for extension type_name
+	72, // [72:72] is the sub-list for extension extendee
+	0,  // [0:72] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -5479,18 +5429,19 @@ func file_commitbridge_v1_job_service_proto_init() {
 		(*CommitTaskRequest_Header)(nil),
 		(*CommitTaskRequest_Files)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[21].OneofWrappers = []any{}
-	file_commitbridge_v1_job_service_proto_msgTypes[24].OneofWrappers = []any{
+	file_commitbridge_v1_job_service_proto_msgTypes[24].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[25].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[28].OneofWrappers = []any{
 		(*CommitJobWithPendingsetsRequest_Header)(nil),
 		(*CommitJobWithPendingsetsRequest_Batch)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[28].OneofWrappers = []any{
+	file_commitbridge_v1_job_service_proto_msgTypes[32].OneofWrappers = []any{
 		(*CommitJobWithReadsRequest_Header)(nil),
 		(*CommitJobWithReadsRequest_Batch)(nil),
 		(*CommitJobWithReadsRequest_Reads)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[39].OneofWrappers = []any{}
-	file_commitbridge_v1_job_service_proto_msgTypes[40].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[41].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[42].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -28,6 +28,7 @@ import { reportResult } from '../support/store-errors.js';
 import { taskRecordsOf } from '../task-records/modes.js';
 import { makeExclusive } from './removals.js';
 import type { JobContext } from './context.js';
+import { partitionsOfFiles, partitionsOfJob, type Partitioned } from './published-partitions.js';
 import { pathsAmong, readPaths, type PublishedPaths } from './published-paths.js';
 import { refuseOtherWinners } from './refuse-other-winners.js';
 import { withAdvice } from './stuck-commit.js';
@@ -45,7 +46,7 @@ interface CommitReport {
   readonly windowMs?: number;
 }
 
-export interface CommitJobResult extends RerunAnswer {
+export interface CommitJobResult extends RerunAnswer, Partitioned {
   readonly files: number;
   readonly bytes: number;
   readonly tasks: number;
@@ -158,8 +159,12 @@ async function commit(ctx: JobContext, found: Job, named: AttendedRequest): Prom
   const ended = await publishInQueue(ctx, queued, named).catch(async (error: unknown) => {
     throw await withAdvice(ctx, found, 'commitJob', error);
   });
-  if ('committedBy' in ended)
-    return { files: 0, bytes: 0, tasks: 0, warnings: [], alreadyCommitted: true, ...ended };
+  const partitionsOf = (token: string): Promise<Partitioned> =>
+    partitionsOfJob(ctx, found, token, found.record.options.idempotencyKey);
+  if ('committedBy' in ended) {
+    const first = named.listPaths === true && (await partitionsOf(ended.committedBy));
+    return { files: 0, bytes: 0, tasks: 0, warnings: [], alreadyCommitted: true, ...ended, ...first };
+  }
   const { job, decision, isOwnPlan, warnings, added, kept } = ended;
   // Check after the publication, because the AbortJob that follows a refusal would roll the job back.
   if (!isOwnPlan) await refuseOtherWinners(job, decision, named);
@@ -168,7 +173,9 @@ async function commit(ctx: JobContext, found: Job, named: AttendedRequest): Prom
   const result = { files, bytes, tasks, warnings, ...(changes && { changes }), report: reportOf(ended) };
   if (named.listPaths !== true) return result;
   const publishedPaths = added === undefined ? await readPaths(job, decision) : pathsAmong(job, [added]);
-  return { ...result, ...(publishedPaths && { publishedPaths }) };
+  const rows = files === 0 || decision.hasNoRows === true ? [] : added;
+  const partitions = rows === undefined ? await partitionsOf(job.token) : partitionsOfFiles(job, rows);
+  return { ...result, ...(publishedPaths && { publishedPaths }), ...partitions };
 }
 
 function reportOf({ job, isOwnPlan, progress }: Published): CommitReport {

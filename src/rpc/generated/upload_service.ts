@@ -63,9 +63,12 @@ import type { OpenFileRequest as _commitbridge_v1_OpenFileRequest, OpenFileReque
 import type { OpenFileResponse as _commitbridge_v1_OpenFileResponse, OpenFileResponse__Output as _commitbridge_v1_OpenFileResponse__Output } from './commitbridge/v1/OpenFileResponse.js';
 import type { OwnDeletion as _commitbridge_v1_OwnDeletion, OwnDeletion__Output as _commitbridge_v1_OwnDeletion__Output } from './commitbridge/v1/OwnDeletion.js';
 import type { PartChecksum as _commitbridge_v1_PartChecksum, PartChecksum__Output as _commitbridge_v1_PartChecksum__Output } from './commitbridge/v1/PartChecksum.js';
+import type { Partition as _commitbridge_v1_Partition, Partition__Output as _commitbridge_v1_Partition__Output } from './commitbridge/v1/Partition.js';
+import type { PartitionValue as _commitbridge_v1_PartitionValue, PartitionValue__Output as _commitbridge_v1_PartitionValue__Output } from './commitbridge/v1/PartitionValue.js';
 import type { PendingFile as _commitbridge_v1_PendingFile, PendingFile__Output as _commitbridge_v1_PendingFile__Output } from './commitbridge/v1/PendingFile.js';
 import type { Pendingsets as _commitbridge_v1_Pendingsets, Pendingsets__Output as _commitbridge_v1_Pendingsets__Output } from './commitbridge/v1/Pendingsets.js';
 import type { Protection as _commitbridge_v1_Protection, Protection__Output as _commitbridge_v1_Protection__Output } from './commitbridge/v1/Protection.js';
+import type { PublishedPartitions as _commitbridge_v1_PublishedPartitions, PublishedPartitions__Output as _commitbridge_v1_PublishedPartitions__Output } from './commitbridge/v1/PublishedPartitions.js';
 import type { PublishedPaths as _commitbridge_v1_PublishedPaths, PublishedPaths__Output as _commitbridge_v1_PublishedPaths__Output } from './commitbridge/v1/PublishedPaths.js';
 import type { ReadAge as _commitbridge_v1_ReadAge, ReadAge__Output as _commitbridge_v1_ReadAge__Output } from './commitbridge/v1/ReadAge.js';
 import type { ReadDirectories as _commitbridge_v1_ReadDirectories, ReadDirectories__Output as _commitbridge_v1_ReadDirectories__Output } from './commitbridge/v1/ReadDirectories.js';
@@ -167,9 +170,12 @@ export interface ProtoGrpcType {
       OpenFileResponse: MessageTypeDefinition<_commitbridge_v1_OpenFileResponse, _commitbridge_v1_OpenFileResponse__Output>
       OwnDeletion: MessageTypeDefinition<_commitbridge_v1_OwnDeletion, _commitbridge_v1_OwnDeletion__Output>
       PartChecksum: MessageTypeDefinition<_commitbridge_v1_PartChecksum, _commitbridge_v1_PartChecksum__Output>
+      Partition: MessageTypeDefinition<_commitbridge_v1_Partition, _commitbridge_v1_Partition__Output>
+      PartitionValue: MessageTypeDefinition<_commitbridge_v1_PartitionValue, _commitbridge_v1_PartitionValue__Output>
       PendingFile: MessageTypeDefinition<_commitbridge_v1_PendingFile, _commitbridge_v1_PendingFile__Output>
       Pendingsets: MessageTypeDefinition<_commitbridge_v1_Pendingsets, _commitbridge_v1_Pendingsets__Output>
       Protection: MessageTypeDefinition<_commitbridge_v1_Protection, _commitbridge_v1_Protection__Output>
+      PublishedPartitions: MessageTypeDefinition<_commitbridge_v1_PublishedPartitions, _commitbridge_v1_PublishedPartitions__Output>
       PublishedPaths: MessageTypeDefinition<_commitbridge_v1_PublishedPaths, _commitbridge_v1_PublishedPaths__Output>
       ReadAge: MessageTypeDefinition<_commitbridge_v1_ReadAge, _commitbridge_v1_ReadAge__Output>
       ReadDirectories: MessageTypeDefinition<_commitbridge_v1_ReadDirectories, _commitbridge_v1_ReadDirectories__Output>

@@ -170,7 +170,11 @@ describe('CommitJobWithPendingsets', () => {
     expect(answers).toEqual([pendingsetsReply(totals), pendingsetsReply(totals)]);
     await expectEnd({ a: 'a' });
     expect(await job.submit(set)).toEqual(pendingsetsReply(totals));
-    expect(await job.commit()).toEqual({ ...pendingsetsReply(totals), publishedPaths: null });
+    expect(await job.commit()).toEqual({
+      ...pendingsetsReply(totals),
+      publishedPaths: null,
+      publishedPartitions: null,
+    });
     await expectEnd({ a: 'a' });
   });
 

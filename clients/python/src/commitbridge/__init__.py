@@ -18,7 +18,7 @@ from commitbridge._file import OutputFile
 from commitbridge._files import files
 from commitbridge._job import Job, job
 from commitbridge._layers import TextOutputFile
-from commitbridge._outcome import FileChanges, Published
+from commitbridge._outcome import FileChanges, Partition, Published
 from commitbridge._task import Receipt, Task
 
 __all__ = [
@@ -30,6 +30,7 @@ __all__ = [
     "FileChanges",
     "Job",
     "OutputFile",
+    "Partition",
     "Published",
     "Receipt",
     "Task",

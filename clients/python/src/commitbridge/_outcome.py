@@ -14,7 +14,7 @@ from commitbridge._errors import CommitbridgeError
 from commitbridge._table.read_check import NamedReads
 from commitbridge._table.unchecked import refusal
 from commitbridge.v1.common_pb2 import TaskAttemptRef
-from commitbridge.v1.job_service_pb2 import CommitJobResponse
+from commitbridge.v1.job_service_pb2 import CommitJobResponse, SetupJobResponse
 
 Outcome = Literal["published", "not published", "unknown"]
 
@@ -45,6 +45,15 @@ class FileChanges(_Changes):
     """
 
 
+class Partition(NamedTuple):
+    """A `name=value` directory that got data."""
+
+    directory: str
+    """Its URI, or its path on a disk."""
+    values: dict[str, str | None]
+    """The decoded values by column, from the outermost. Hive's default partition is None."""
+
+
 class _Totals(NamedTuple):
     files: int
     bytes: int
@@ -62,6 +71,11 @@ class Published(_Totals):
     """The sorted URIs of the published files, or their paths on a disk.
 
     None if the daemon did not send the names, for example because they exceed 16 MiB.
+    """
+    partitions: list[Partition] | None = None
+    """The partitions that got data. A repeated run has those of the first run.
+
+    None if the daemon did not send them.
     """
 
     @property
@@ -81,14 +95,34 @@ def _published(answer: CommitJobResponse, destination: str) -> Published:
         result.changes = FileChanges(changes.added, changes.replaced, changes.deleted)
         result.changes.kept = changes.kept
     if answer.HasField("published_paths"):
-        base = destination.removeprefix("file://").removeprefix("localhost")
+        base = _for_readers(destination)
         result.paths = sorted(f"{base}/{path}" for path in answer.published_paths.paths)
+    result.partitions = _partitions(answer, destination)
     return result
 
 
-def _nothing_published() -> Published:
+def _for_readers(destination: str) -> str:
+    return destination.removeprefix("file://").removeprefix("localhost")
+
+
+def _partitions(
+    answer: CommitJobResponse | SetupJobResponse, destination: str
+) -> list[Partition] | None:
+    if not answer.HasField("published_partitions"):
+        return None
+    return [
+        Partition(
+            f"{_for_readers(destination)}/{partition.directory}".removesuffix("/"),
+            {it.column: it.value if it.HasField("value") else None for it in partition.values},
+        )
+        for partition in answer.published_partitions.partitions
+    ]
+
+
+def _nothing_published(partitions: list[Partition] | None) -> Published:
     result = AlreadyCommitted(0, 0, 0)
     result.changes, result.paths = FileChanges(0, 0, 0), []
+    result.partitions = partitions
     return result
 
 
@@ -103,9 +137,11 @@ class Ending:
         self._token = token
         self._destination = destination
         self._last_note = ""
+        self._first_partitions: list[Partition] | None = None
 
-    def mark_repeated(self, committed_by: str) -> None:
-        self.outcome, self.committed_by = "published", committed_by
+    def mark_repeated(self, answer: CommitJobResponse | SetupJobResponse) -> None:
+        self.outcome, self.committed_by = "published", answer.committed_by
+        self._first_partitions = _partitions(answer, self._destination)
         _log.warning("%s", self._describe())
 
     def commit(
@@ -128,8 +164,8 @@ class Ending:
                 ) from None
             raise
         if answer.already_committed:
-            self.mark_repeated(answer.committed_by)
-            return _nothing_published()
+            self.mark_repeated(answer)
+            return _nothing_published(self._first_partitions)
         self._learn("published")
         return _published(answer, self._destination)
 
@@ -159,7 +195,7 @@ class Ending:
             self.abort(f"already committed by job {self.committed_by}")
         except CommitbridgeError as error:
             _log.warning("Job %s stays open until gc aborts it: %s", self._token, error)
-        return _nothing_published()
+        return _nothing_published(self._first_partitions)
 
     def abort(self, reason: str) -> bool:
         """Returns False if this job was published before."""

@@ -33,6 +33,17 @@ def test_an_overwrite_reports_its_changes_and_paths(
     assert published.paths == [f"{table}/{name}" for name in ("a", "p=é/z", "y")]
 
 
+def test_a_job_and_its_repeated_run_report_the_partitions(destination: str) -> None:
+    names = "day=1/city=K%C3%B6ln/a day=1/city=K%C3%B6ln/b day=2/city=__HIVE_DEFAULT_PARTITION__/c"
+    expected = [
+        (f"{destination}/day=1/city=K%C3%B6ln", {"day": "1", "city": "Köln"}),
+        (f"{destination}/day=2/city=__HIVE_DEFAULT_PARTITION__", {"day": "2", "city": None}),
+    ]
+    assert write(destination, names, idempotency_key="k").partitions == expected
+    assert write(destination, "day=9/city=x/a", idempotency_key="k").partitions == expected
+    assert write(destination, "unpartitioned").partitions == []
+
+
 def test_the_result_is_still_a_tuple_of_three_numbers(destination: str) -> None:
     published = write(destination, "a")
     assert tuple(published) == (1, 1, 1)

@@ -171,7 +171,7 @@ class OwnDeletion(_message.Message):
     def __init__(self, directory: _Optional[str] = ..., age_millis: _Optional[int] = ..., by_other_session: bool = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite", "replaces_blindly")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite", "list_partitions")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
@@ -185,7 +185,7 @@ class SetupJobRequest(_message.Message):
     DESTINATION_WAS_ABSENT_FIELD_NUMBER: _ClassVar[int]
     SKIPPED_TASK_PREFIX_FIELD_NUMBER: _ClassVar[int]
     ALLOW_WIDE_OVERWRITE_FIELD_NUMBER: _ClassVar[int]
-    REPLACES_BLINDLY_FIELD_NUMBER: _ClassVar[int]
+    LIST_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
     options: JobOptions
@@ -199,22 +199,24 @@ class SetupJobRequest(_message.Message):
     destination_was_absent: bool
     skipped_task_prefix: str
     allow_wide_overwrite: bool
-    replaces_blindly: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ..., replaces_blindly: bool = ...) -> None: ...
+    list_partitions: bool
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ..., list_partitions: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
-    __slots__ = ("token", "warnings", "already_committed", "committed_by", "recovered_skipped_tasks")
+    __slots__ = ("token", "warnings", "already_committed", "committed_by", "recovered_skipped_tasks", "published_partitions")
     TOKEN_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     ALREADY_COMMITTED_FIELD_NUMBER: _ClassVar[int]
     COMMITTED_BY_FIELD_NUMBER: _ClassVar[int]
     RECOVERED_SKIPPED_TASKS_FIELD_NUMBER: _ClassVar[int]
+    PUBLISHED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     token: str
     warnings: _containers.RepeatedScalarFieldContainer[str]
     already_committed: bool
     committed_by: str
     recovered_skipped_tasks: bool
-    def __init__(self, token: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., recovered_skipped_tasks: bool = ...) -> None: ...
+    published_partitions: PublishedPartitions
+    def __init__(self, token: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., recovered_skipped_tasks: bool = ..., published_partitions: _Optional[_Union[PublishedPartitions, _Mapping]] = ...) -> None: ...
 
 class SetupTaskRequest(_message.Message):
     __slots__ = ("job", "attempt")
@@ -303,18 +305,28 @@ class AbortTaskResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class CommitJobRequest(_message.Message):
-    __slots__ = ("job", "exact_winners", "read_age", "list_paths", "has_no_rows")
+    __slots__ = ("job", "exact_winners", "read_age", "list_paths", "has_no_rows", "origin")
     JOB_FIELD_NUMBER: _ClassVar[int]
     EXACT_WINNERS_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
     LIST_PATHS_FIELD_NUMBER: _ClassVar[int]
     HAS_NO_ROWS_FIELD_NUMBER: _ClassVar[int]
+    ORIGIN_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     exact_winners: ExactWinners
     read_age: ReadAge
     list_paths: bool
     has_no_rows: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., list_paths: bool = ..., has_no_rows: bool = ...) -> None: ...
+    origin: JobOrigin
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., exact_winners: _Optional[_Union[ExactWinners, _Mapping]] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., list_paths: bool = ..., has_no_rows: bool = ..., origin: _Optional[_Union[JobOrigin, _Mapping]] = ...) -> None: ...
+
+class JobOrigin(_message.Message):
+    __slots__ = ("application_id", "follows_deletion")
+    APPLICATION_ID_FIELD_NUMBER: _ClassVar[int]
+    FOLLOWS_DELETION_FIELD_NUMBER: _ClassVar[int]
+    application_id: str
+    follows_deletion: bool
+    def __init__(self, application_id: _Optional[str] = ..., follows_deletion: bool = ...) -> None: ...
 
 class ExactWinners(_message.Message):
     __slots__ = ("attempts",)
@@ -323,7 +335,7 @@ class ExactWinners(_message.Message):
     def __init__(self, attempts: _Optional[_Iterable[_Union[_common_pb2.TaskAttemptRef, _Mapping]]] = ...) -> None: ...
 
 class CommitJobResponse(_message.Message):
-    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by", "changes", "published_paths", "report")
+    __slots__ = ("files", "bytes", "tasks", "warnings", "already_committed", "committed_by", "changes", "published_paths", "report", "published_partitions")
     FILES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
     TASKS_FIELD_NUMBER: _ClassVar[int]
@@ -333,6 +345,7 @@ class CommitJobResponse(_message.Message):
     CHANGES_FIELD_NUMBER: _ClassVar[int]
     PUBLISHED_PATHS_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
+    PUBLISHED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     files: int
     bytes: int
     tasks: int
@@ -342,7 +355,30 @@ class CommitJobResponse(_message.Message):
     changes: FileChanges
     published_paths: PublishedPaths
     report: CommitReport
-    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., changes: _Optional[_Union[FileChanges, _Mapping]] = ..., published_paths: _Optional[_Union[PublishedPaths, _Mapping]] = ..., report: _Optional[_Union[CommitReport, _Mapping]] = ...) -> None: ...
+    published_partitions: PublishedPartitions
+    def __init__(self, files: _Optional[int] = ..., bytes: _Optional[int] = ..., tasks: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ..., already_committed: bool = ..., committed_by: _Optional[str] = ..., changes: _Optional[_Union[FileChanges, _Mapping]] = ..., published_paths: _Optional[_Union[PublishedPaths, _Mapping]] = ..., report: _Optional[_Union[CommitReport, _Mapping]] = ..., published_partitions: _Optional[_Union[PublishedPartitions, _Mapping]] = ...) -> None: ...
+
+class PublishedPartitions(_message.Message):
+    __slots__ = ("partitions",)
+    PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    partitions: _containers.RepeatedCompositeFieldContainer[Partition]
+    def __init__(self, partitions: _Optional[_Iterable[_Union[Partition, _Mapping]]] = ...) -> None: ...
+
+class Partition(_message.Message):
+    __slots__ = ("directory", "values")
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    VALUES_FIELD_NUMBER: _ClassVar[int]
+    directory: str
+    values: _containers.RepeatedCompositeFieldContainer[PartitionValue]
+    def __init__(self, directory: _Optional[str] = ..., values: _Optional[_Iterable[_Union[PartitionValue, _Mapping]]] = ...) -> None: ...
+
+class PartitionValue(_message.Message):
+    __slots__ = ("column", "value")
+    COLUMN_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    column: str
+    value: str
+    def __init__(self, column: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
 
 class CommitReport(_message.Message):
     __slots__ = ("mode", "queue_ms", "window_ms")
@@ -381,18 +417,20 @@ class CommitJobWithPendingsetsRequest(_message.Message):
     def __init__(self, header: _Optional[_Union[CommitJobHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ...) -> None: ...
 
 class CommitJobHeader(_message.Message):
-    __slots__ = ("job", "pendingset_count", "read_age", "names_attempts", "has_no_rows")
+    __slots__ = ("job", "pendingset_count", "read_age", "names_attempts", "has_no_rows", "origin")
     JOB_FIELD_NUMBER: _ClassVar[int]
     PENDINGSET_COUNT_FIELD_NUMBER: _ClassVar[int]
     READ_AGE_FIELD_NUMBER: _ClassVar[int]
     NAMES_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     HAS_NO_ROWS_FIELD_NUMBER: _ClassVar[int]
+    ORIGIN_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     pendingset_count: int
     read_age: ReadAge
     names_attempts: bool
     has_no_rows: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., names_attempts: bool = ..., has_no_rows: bool = ...) -> None: ...
+    origin: JobOrigin
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., pendingset_count: _Optional[int] = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., names_attempts: bool = ..., has_no_rows: bool = ..., origin: _Optional[_Union[JobOrigin, _Mapping]] = ...) -> None: ...
 
 class Pendingsets(_message.Message):
     __slots__ = ("pendingsets", "attempts")
@@ -431,18 +469,6 @@ class CommitJobWithReadsRequest(_message.Message):
     batch: Pendingsets
     reads: ReadDirectories
     def __init__(self, header: _Optional[_Union[CommitJobWithReadsHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ..., reads: _Optional[_Union[ReadDirectories, _Mapping]] = ...) -> None: ...
-
-class CheckCommitRequest(_message.Message):
-    __slots__ = ("commit",)
-    COMMIT_FIELD_NUMBER: _ClassVar[int]
-    commit: CommitJobWithReadsRequest
-    def __init__(self, commit: _Optional[_Union[CommitJobWithReadsRequest, _Mapping]] = ...) -> None: ...
-
-class CheckCommitResponse(_message.Message):
-    __slots__ = ("directories",)
-    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
-    directories: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitJobWithReadsHeader(_message.Message):
     __slots__ = ("commit", "read_count", "keep_new_files", "list_paths")
@@ -669,58 +695,22 @@ class FindOmittedTasksResponse(_message.Message):
     def __init__(self, tasks: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ListCommittedFilesRequest(_message.Message):
-    __slots__ = ("directories", "skip_unserved", "fail_fast", "listing_age_millis", "only_unfinished_jobs", "shallow_directories")
+    __slots__ = ("directories", "skip_unserved")
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     SKIP_UNSERVED_FIELD_NUMBER: _ClassVar[int]
-    FAIL_FAST_FIELD_NUMBER: _ClassVar[int]
-    LISTING_AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
-    ONLY_UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
-    SHALLOW_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     directories: _containers.RepeatedScalarFieldContainer[str]
     skip_unserved: bool
-    fail_fast: bool
-    listing_age_millis: int
-    only_unfinished_jobs: bool
-    shallow_directories: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ..., fail_fast: bool = ..., listing_age_millis: _Optional[int] = ..., only_unfinished_jobs: bool = ..., shallow_directories: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ...) -> None: ...
 
 class ListCommittedFilesResponse(_message.Message):
-    __slots__ = ("files", "unserved_directories", "warnings", "unchanged", "unfinished_jobs", "staging_roots")
+    __slots__ = ("files", "unserved_directories", "warnings")
     FILES_FIELD_NUMBER: _ClassVar[int]
     UNSERVED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
-    UNCHANGED_FIELD_NUMBER: _ClassVar[int]
-    UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
-    STAGING_ROOTS_FIELD_NUMBER: _ClassVar[int]
     files: _containers.RepeatedCompositeFieldContainer[CommittedFile]
     unserved_directories: _containers.RepeatedScalarFieldContainer[int]
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    unchanged: bool
-    unfinished_jobs: _containers.RepeatedCompositeFieldContainer[UnfinishedJob]
-    staging_roots: _containers.RepeatedCompositeFieldContainer[StagingRoot]
-    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ..., unchanged: bool = ..., unfinished_jobs: _Optional[_Iterable[_Union[UnfinishedJob, _Mapping]]] = ..., staging_roots: _Optional[_Iterable[_Union[StagingRoot, _Mapping]]] = ...) -> None: ...
-
-class UnfinishedJob(_message.Message):
-    __slots__ = ("token", "renew_time", "partly_visible", "deletes_files", "repair_command")
-    TOKEN_FIELD_NUMBER: _ClassVar[int]
-    RENEW_TIME_FIELD_NUMBER: _ClassVar[int]
-    PARTLY_VISIBLE_FIELD_NUMBER: _ClassVar[int]
-    DELETES_FILES_FIELD_NUMBER: _ClassVar[int]
-    REPAIR_COMMAND_FIELD_NUMBER: _ClassVar[int]
-    token: str
-    renew_time: _timestamp_pb2.Timestamp
-    partly_visible: bool
-    deletes_files: bool
-    repair_command: str
-    def __init__(self, token: _Optional[str] = ..., renew_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., partly_visible: bool = ..., deletes_files: bool = ..., repair_command: _Optional[str] = ...) -> None: ...
-
-class StagingRoot(_message.Message):
-    __slots__ = ("root", "uri")
-    ROOT_FIELD_NUMBER: _ClassVar[int]
-    URI_FIELD_NUMBER: _ClassVar[int]
-    root: str
-    uri: str
-    def __init__(self, root: _Optional[str] = ..., uri: _Optional[str] = ...) -> None: ...
+    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommittedFile(_message.Message):
     __slots__ = ("directory", "path", "size_bytes", "modify_time")

@@ -3,6 +3,7 @@
 import type { FileChanges as _commitbridge_v1_FileChanges, FileChanges__Output as _commitbridge_v1_FileChanges__Output } from '../../commitbridge/v1/FileChanges.js';
 import type { PublishedPaths as _commitbridge_v1_PublishedPaths, PublishedPaths__Output as _commitbridge_v1_PublishedPaths__Output } from '../../commitbridge/v1/PublishedPaths.js';
 import type { CommitReport as _commitbridge_v1_CommitReport, CommitReport__Output as _commitbridge_v1_CommitReport__Output } from '../../commitbridge/v1/CommitReport.js';
+import type { PublishedPartitions as _commitbridge_v1_PublishedPartitions, PublishedPartitions__Output as _commitbridge_v1_PublishedPartitions__Output } from '../../commitbridge/v1/PublishedPartitions.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CommitJobResponse {
@@ -15,6 +16,7 @@ export interface CommitJobResponse {
   'changes'?: (_commitbridge_v1_FileChanges | null);
   'publishedPaths'?: (_commitbridge_v1_PublishedPaths | null);
   'report'?: (_commitbridge_v1_CommitReport | null);
+  'publishedPartitions'?: (_commitbridge_v1_PublishedPartitions | null);
 }
 
 export interface CommitJobResponse__Output {
@@ -27,4 +29,5 @@ export interface CommitJobResponse__Output {
   'changes': (_commitbridge_v1_FileChanges__Output | null);
   'publishedPaths': (_commitbridge_v1_PublishedPaths__Output | null);
   'report': (_commitbridge_v1_CommitReport__Output | null);
+  'publishedPartitions': (_commitbridge_v1_PublishedPartitions__Output | null);
 }

@@ -20,6 +20,7 @@ export interface SetupJobRequest {
   'skippedTaskPrefix'?: (string);
   'allowWideOverwrite'?: (boolean);
   'replacesBlindly'?: (boolean);
+  'listPartitions'?: (boolean);
 }
 
 export interface SetupJobRequest__Output {
@@ -37,4 +38,5 @@ export interface SetupJobRequest__Output {
   'skippedTaskPrefix': (string);
   'allowWideOverwrite': (boolean);
   'replacesBlindly': (boolean);
+  'listPartitions': (boolean);
 }

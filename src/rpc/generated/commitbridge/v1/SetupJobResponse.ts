@@ -1,5 +1,6 @@
 // Original file: proto/commitbridge/v1/job_service.proto
 
+import type { PublishedPartitions as _commitbridge_v1_PublishedPartitions, PublishedPartitions__Output as _commitbridge_v1_PublishedPartitions__Output } from '../../commitbridge/v1/PublishedPartitions.js';
 
 export interface SetupJobResponse {
   'token'?: (string);
@@ -7,6 +8,7 @@ export interface SetupJobResponse {
   'alreadyCommitted'?: (boolean);
   'committedBy'?: (string);
   'recoveredSkippedTasks'?: (boolean);
+  'publishedPartitions'?: (_commitbridge_v1_PublishedPartitions | null);
 }
 
 export interface SetupJobResponse__Output {
@@ -15,4 +17,5 @@ export interface SetupJobResponse__Output {
   'alreadyCommitted': (boolean);
   'committedBy': (string);
   'recoveredSkippedTasks': (boolean);
+  'publishedPartitions': (_commitbridge_v1_PublishedPartitions__Output | null);
 }
