@@ -2,6 +2,7 @@ import type { JobRef } from '../app/records/job-directory.js';
 import type { AttemptRef } from '../app/requests/attempt-ref.js';
 import type { FileRef } from '../app/requests/file-ref.js';
 import type { ClosedFileRef } from '../app/task/commit-task.js';
+import type { Partition } from '../core/destination/partition-values.js';
 import type { Partitions } from '../core/destination/partitions.js';
 import type { FileChanges } from '../core/job/file-changes.js';
 import type { JobOptions } from '../core/records/job-record.js';
@@ -51,6 +52,7 @@ export interface JobAnswer {
   readonly warnings: readonly string[];
   /** The token of another run with the same idempotency key, if that run was published. */
   readonly committedBy?: string | undefined;
+  readonly publishedPartitions?: { readonly partitions: readonly Partition[] } | null | undefined;
 }
 
 export interface Committed extends JobAnswer, Totals {
@@ -70,6 +72,7 @@ export interface JobSetup {
   readonly description: string;
   readonly protocolVersion: number;
   readonly allowWideOverwrite?: boolean;
+  readonly listPartitions?: boolean;
 }
 
 export interface TaskRef {

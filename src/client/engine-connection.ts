@@ -5,6 +5,7 @@ import { abortJob } from '../app/job/abort-job.js';
 import { commitJob } from '../app/job/commit-job.js';
 import { getCommitStatus } from '../app/job/commit-status.js';
 import { listFiles } from '../app/job/list-files.js';
+import { withFirstPartitions } from '../app/job/published-partitions.js';
 import { repairDestination } from '../app/job/repair-destination.js';
 import { previewSetup, setupJob } from '../app/job/setup-job.js';
 import { serverInfo } from '../app/server-info.js';
@@ -42,7 +43,9 @@ export function connectToEngine(
     limits: (destination) => call(destination, async () => serverInfo(ctx, destination, principal).limits),
     setupJob: (job, setup, signal) =>
       call(job.destination, () =>
-        setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal),
+        setupJob(ctx, { job, ...setup, isCancelled: () => signal?.aborted === true }, principal).then(
+          (answer) => withFirstPartitions(ctx, { job, ...setup }, answer),
+        ),
       ),
     commitJob: (job, exactWinners, listPaths) =>
       call(job.destination, () => commitJob(ctx, { job, exactWinners, listPaths }, principal)),

@@ -83,7 +83,7 @@ async function run(parsed: ParsedCommand, deps: CommandDeps): Promise<void> {
       const published = await publish(connection, guarded, inventory, deps);
       const { committedBy, changes } = published;
       output(
-        { dryRun: false, ...published, skipped, ...changes },
+        { dryRun: false, ...published, skipped, ...changes, partitions: published.partitions },
         committedBy === undefined ? `Published ${amount}` : alreadyCommitted(destination, committedBy),
       );
       if (changes !== undefined && !asksForJson(parsed, io)) noteChanges(io, changes);
@@ -226,6 +226,7 @@ async function publish(
       client: 'publish',
       // `parseRequest` has refused such a destination, unless the command has `--force`.
       allowWideOverwrite: true,
+      listPaths: true,
       onWait,
       options: { ...options, signal: stop },
       refuseExistingPartitions: () => checkChanges(connection, source, options),

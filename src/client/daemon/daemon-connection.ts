@@ -91,6 +91,7 @@ function answerOf(response: JobAnswer & { readonly alreadyCommitted: boolean }):
   return {
     warnings: response.warnings,
     committedBy: response.alreadyCommitted ? response.committedBy : undefined,
+    publishedPartitions: response.publishedPartitions,
   };
 }
 

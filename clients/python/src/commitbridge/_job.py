@@ -283,10 +283,11 @@ class Job(OpensFiles):
                 options=options,
                 description=description,
                 protocol_version=PROTOCOL_VERSION,
+                list_partitions=True,
             )
         )
         if answer.already_committed:
-            self._ending.mark_repeated(answer.committed_by)
+            self._ending.mark_repeated(answer)
             self._existing.is_repeated_run = True
         elif self._existing.deletions.replaces_all and not ignore_other_writers:
             self._existing.watch.add_directory("")
