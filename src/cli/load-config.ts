@@ -1,4 +1,4 @@
-import { sourcesLike, withCommandOptions } from '../config/command-options.js';
+import { settingsToRepeat, sourcesLike, withCommandOptions } from '../config/command-options.js';
 import { ConfigError } from '../config/config.js';
 import { deriveKeys } from '../config/destination/derive.js';
 import { type ConfigSources, type LoadedConfig, loadConfig } from '../config/load.js';
@@ -32,7 +32,8 @@ export function loadCommandConfig(parsed: ParsedCommand, { io: { env } }: Comman
     // one.
     const isPrivate =
       env[file === undefined ? '_COMMITBRIDGE_DRIVER_PID' : '_COMMITBRIDGE_TEMPORARY_CONFIG'] !== undefined;
-    const sources = isPrivate ? sourcesLike(loaded.config) : { file, endpoint, staging };
+    const settings = settingsToRepeat(loaded, flags);
+    const sources = isPrivate ? sourcesLike(loaded.config) : { file, endpoint, staging, settings };
     return { ...loaded, config: withCommandOptions(loaded.config, sources) };
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;

@@ -30,6 +30,7 @@ export interface ConfigFlag {
 export interface LoadedConfig {
   readonly config: Config;
   readonly effective: readonly Effective[];
+  readonly secretFiles: ReadonlyMap<string, string>;
   /** True if the roots came from `derive`. */
   readonly isDerived: boolean;
 }
@@ -65,7 +66,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const config = validate(values, problems, sources.env ?? {});
   refuseContradictions(effective, problems);
   if (problems.length > 0) throw new ConfigError(problems);
-  return { config, effective, isDerived: derived !== undefined };
+  return { config, effective, secretFiles: settings.secretFiles, isDerived: derived !== undefined };
 }
 
 function readConfigFile(path: string): string {

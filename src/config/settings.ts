@@ -23,6 +23,8 @@ export class Settings {
   readonly #settings = new Map<string, Setting>();
   readonly #blank = new Map<string, Pick<Setting, 'path' | 'originOf'>>();
   #missingSecrets = 0;
+  /** The files from which secrets were read, by the key that named them. */
+  readonly secretFiles = new Map<string, string>();
 
   constructor(private readonly problems: string[]) {}
 
@@ -156,6 +158,7 @@ export class Settings {
             );
           }
           this.put(path, text, file.rank, () => origin);
+          this.secretFiles.set(fileKey, file.raw);
         } catch (error) {
           this.#missingSecrets++;
           const { message, code = message } = error as NodeJS.ErrnoException;
