@@ -19,6 +19,8 @@ export interface Seen {
 export class Board {
   #scan: { readonly sinceMs: number; readonly over: Promise<void> } | undefined;
   #nextMs = -Infinity;
+  /** When the next scan may begin if the last one is known to be outdated. */
+  #earliestMs = -Infinity;
 
   constructor(
     private readonly watch: Pick<JobWatch, 'look' | 'seen'>,
@@ -26,7 +28,9 @@ export class Board {
   ) {}
 
   async read(): Promise<Seen> {
-    if (this.#scan === undefined && this.clock.monotonicMs() >= this.#nextMs) this.#begin();
+    const isOutdated = this.watch.seen().some(({ jobs }) => jobs.some((job) => job.isOutdated));
+    const dueMs = isOutdated ? this.#earliestMs : this.#nextMs;
+    if (this.#scan === undefined && this.clock.monotonicMs() >= dueMs) this.#begin();
     if (this.#scan !== undefined) await this.#wait(this.#scan.over);
     const roots = this.watch.seen();
     return this.#scan === undefined ? { roots } : { roots, readingSinceMs: this.#scan.sinceMs };
@@ -39,7 +43,8 @@ export class Board {
       this.#scan = undefined;
       // Pause for at least as long as the scan took, so that a very large staging root is scanned at most
       // half of the time.
-      this.#nextMs = nowMs + Math.max(freshMs, nowMs - startedMs);
+      this.#earliestMs = nowMs + (nowMs - startedMs);
+      this.#nextMs = Math.max(nowMs + freshMs, this.#earliestMs);
     });
     this.#scan = { sinceMs: this.clock.nowMs(), over };
   }

@@ -37,8 +37,11 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Invisible and bidirectional control characters. They could make one name look like another. */
-const invisible = /[\p{Control}\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/gu;
+/**
+ * Invisible characters, and those that reorder text. They could make one name look like another. Line breaks,
+ * and the joiners and marks that Persian, Arabic and emoji need, are ordinary text.
+ */
+const invisible = /(?![\t\n\r])[\p{Control}\u200b\u202a-\u202e\u2060-\u2069\ufeff]/gu;
 
 function escape(text: string): string {
   return text

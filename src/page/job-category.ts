@@ -1,4 +1,5 @@
 import type { WatchedJob } from '../app/operator/job-watch.js';
+import { showDirectories } from '../core/history/changes.js';
 import { showAge, showShortAge } from '../core/text/amounts.js';
 import { rerunAdvice } from '../core/text/job-command.js';
 
@@ -33,6 +34,10 @@ export function classifyJob(job: WatchedJob, nowMs: number, stuckAfterMs: number
   if (job.committedBy !== undefined) {
     const why = `This repeated run published nothing, because job ${job.committedBy} has used its idempotency key.`;
     return { standing: 'done', why, next: [] };
+  }
+  if (job.isOutdated === true) {
+    const why = 'This daemon has just ended its work on the commit. Refresh the page to see the result.';
+    return { standing: 'committing', why, next: [] };
   }
   const silentMs = Math.max(0, nowMs - job.lastSignMs);
   switch (job.state) {
@@ -125,15 +130,23 @@ const phases: Readonly<Record<'publishing' | 'published' | 'rolling-back', Phase
   },
 };
 
-function phaseOf({ deletions, halfPublished }: WatchedJob, state: keyof typeof phases): Phase {
+function phaseOf({ deletions, destination, stored }: WatchedJob, state: keyof typeof phases): Phase {
   if (state === 'published' && deletions === 0)
     return { doing: 'cleaning up', left: 'All of the job’s files are visible, and it replaces none' };
   const { doing, left } = phases[state];
-  if (halfPublished === undefined) return { doing, left };
-  if (halfPublished.length === 0) return { doing, left: 'No directory is half published' };
-  const more = halfPublished.length - shownDirectories;
-  const names = halfPublished.slice(0, shownDirectories).join(', ') + (more > 0 ? ` and ${more} more` : '');
-  return { doing, left: `A plain listing shows a part of the job in ${names}` };
+  const { halfPublished, fullyPublished = [], unpublished = [] } = stored ?? {};
+  if (halfPublished === undefined) return { doing, left: `${left} in ${destination}` };
+  const shows = (what: string, uris: readonly string[], table: string): string[] =>
+    uris.length === 0 ? [] : [`${what} in ${showDirectories(uris, table, shownDirectories)}`];
+  const seen = [
+    ...shows('a part of the job', halfPublished, ''),
+    ...shows('all of its changes', fullyPublished, destination),
+    ...shows('none of its changes', unpublished, destination),
+  ];
+  return {
+    doing,
+    left: seen.length === 0 ? 'No directory is half published' : `A plain listing shows ${seen.join('; ')}`,
+  };
 }
 
 const shownDirectories = 5;

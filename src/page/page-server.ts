@@ -4,9 +4,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { JobWatch } from '../app/operator/job-watch.js';
+import type { RecordsContext } from '../app/records/context.js';
 import { formatListen } from '../config/addresses.js';
 import type { PageConfig } from '../config/config.js';
 import { printable } from '../core/text/printable.js';
+import { formatUri } from '../core/uri.js';
 import type { RecentErrors } from '../observability/recent-errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -14,6 +16,7 @@ import { BoundedLog } from '../rpc/server/bounded-log.js';
 import type { Identity } from '../rpc/server/server.js';
 import type { TlsFiles } from '../rpc/server/tls-files.js';
 import { Board } from './board.js';
+import { historyOf } from './history.js';
 import { refreshSeconds, renderPage } from './render.js';
 import { style } from './style.js';
 import { type PageView, viewOf } from './view.js';
@@ -21,9 +24,10 @@ import { type Refusal, refusalOf } from './visitor.js';
 
 export interface PageDeps {
   readonly config: PageConfig;
-  /** The path of the configuration file, for the `--config` option of the suggested commands. */
-  readonly configFile: string | undefined;
-  /** The options that locate a job if there is no configuration file. */
+  readonly engine: RecordsContext;
+  /** Whether {@link commandOptions} name the roots. */
+  readonly hasOwnRoots: boolean;
+  /** The options with which a suggested command reaches the same stores. */
   readonly commandOptions?: readonly string[] | undefined;
   readonly version: string;
   readonly identity: Identity;
@@ -41,10 +45,10 @@ export interface PageServer {
 
 const styleHash = createHash('sha256').update(style.markup).digest('base64');
 
-/** Security headers that forbid scripts, forms, external resources, framing and caching. */
+/** Security headers that forbid scripts, external resources, framing and caching. */
 const headers = {
   'content-security-policy':
-    `default-src 'none'; style-src 'sha256-${styleHash}'; img-src data:; base-uri 'none'; form-action 'none'; ` +
+    `default-src 'none'; style-src 'sha256-${styleHash}'; img-src data:; base-uri 'none'; form-action 'self'; ` +
     "frame-ancestors 'none'",
   'cache-control': 'no-store',
   'cross-origin-opener-policy': 'same-origin',
@@ -61,18 +65,25 @@ export async function startPageServer(deps: PageDeps): Promise<PageServer> {
   const policy = identity.policyFor(config.listen);
   const refusals = new BoundedLog(logger, clock);
 
-  const view = async (): Promise<PageView> => {
-    const seen = await board.read();
-    return viewOf({
+  const view = async (table: string): Promise<PageView> => {
+    const { engine, commandOptions = [] } = deps;
+    const [seen, history] = await Promise.all([
+      board.read(),
+      table === '' ? undefined : historyOf(engine, table, commandOptions),
+    ]);
+    const overview = viewOf({
       ...seen,
       nowMs: clock.nowMs(),
       errors: deps.errors.all,
       isServing: deps.isServing(),
       version: deps.version,
       stuckAfterMs: config.stuckAfterMs,
-      configFile: deps.configFile,
-      commandOptions: deps.commandOptions,
+      ttlMs: engine.options.retention?.ttlMs,
+      hasOwnRoots: deps.hasOwnRoots,
+      rootUris: engine.roots.all.map(({ uri }) => formatUri(uri)),
+      commandOptions,
     });
+    return { ...overview, ...(history && { history }) };
   };
 
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -87,14 +98,21 @@ export async function startPageServer(deps: PageDeps): Promise<PageServer> {
       refuse(response, refusal, policy.tokens !== undefined);
       return;
     }
-    const [path, query] = (request.url ?? '/').split('?', 2);
+    const [path, search] = (request.url ?? '/').split('?', 2);
+    const query = new URLSearchParams(search);
+    const table = query.get('table')?.trim() ?? '';
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.setHeader('allow', 'GET, HEAD');
       send(response, 405, 'This page is read-only and supports only GET and HEAD.\n');
     } else if (path === '/') {
-      send(response, 200, renderPage(await view(), query === `refresh=${refreshSeconds}`), 'text/html');
+      send(
+        response,
+        200,
+        renderPage(await view(table), query.get('refresh') === String(refreshSeconds)),
+        'text/html',
+      );
     } else if (path === '/overview.json') {
-      send(response, 200, `${printable(JSON.stringify(await view()))}\n`, 'application/json');
+      send(response, 200, `${printable(JSON.stringify(await view(table)))}\n`, 'application/json');
     } else {
       send(response, 404, 'Not found. This server has / and /overview.json.\n');
     }

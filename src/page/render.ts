@@ -1,5 +1,8 @@
 import { shownState } from '../app/operator/job-summary.js';
+import { showDirectories } from '../core/history/changes.js';
+import { withoutPartitions } from '../core/history/layout.js';
 import { showShortAge, showSize } from '../core/text/amounts.js';
+import type { HistoryView } from './history.js';
 import { type Html, html } from './html.js';
 import type { JobCategory } from './job-category.js';
 import { style } from './style.js';
@@ -8,20 +11,17 @@ import type { ErrorView, Group, JobCard, NextStep, PageView } from './view.js';
 interface Words {
   readonly title: string;
   readonly none: string;
-  /** The `--state` value for the `jobs list` command that shows the jobs omitted from the page. */
-  readonly states: string;
 }
 
 const words: Readonly<Record<JobCategory, Words>> = {
   stuck: {
     title: 'Stuck',
-    none: 'No job is stuck.',
-    states: 'damaged,blocked,undecided,publishing,published,rolling-back',
+    none: 'No job is stuck',
   },
-  failed: { title: 'Recently failed', none: 'No job has failed.', states: 'aborted,rolled-back,left' },
-  committing: { title: 'Committing', none: 'No job is being committed.', states: 'publishing,published' },
-  running: { title: 'Running', none: 'No job is running.', states: 'undecided' },
-  done: { title: 'Recently done', none: 'No job has finished.', states: 'done,repeated' },
+  failed: { title: 'Recently failed', none: 'No job has failed' },
+  committing: { title: 'Committing', none: 'No job is being committed' },
+  running: { title: 'Running', none: 'No job is running' },
+  done: { title: 'Recently done', none: 'No job has finished' },
 };
 
 const tableLabels = { damaged: 'Damaged table: ', blocked: 'Blocked table: ' } as const;
@@ -42,12 +42,18 @@ export function renderPage(view: PageView, isRefreshing: boolean): string {
   const stuckCount = view.jobs.find(({ standing }) => standing === 'stuck')?.count ?? 0;
   const isHealthy = stuckCount === 0 && view.problems.length === 0;
   const seconds = view.isReading ? soonSeconds : isRefreshing ? refreshSeconds : undefined;
+  const table = view.history?.table;
+  // A browser only scrolls if the URL to refresh has a fragment, so the page names its URL without one.
+  const refresh = html`<meta
+    http-equiv="refresh"
+    content="${seconds}; url=${pathOf(table, isRefreshing)}"
+  />`;
   const page = html`<!doctype html>
     <html lang="en">
       <head>
         <meta charset="utf-8" />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
-        ${seconds === undefined ? undefined : html`<meta http-equiv="refresh" content="${seconds}" />`}
+        ${seconds === undefined ? undefined : refresh}
         <title>${stuckCount > 0 ? `${stuckCount} stuck – ` : ''}Commitbridge</title>
         <link rel="icon" href="${iconOf(isHealthy)}" />
         ${styleElement}
@@ -55,13 +61,13 @@ export function renderPage(view: PageView, isRefreshing: boolean): string {
       <body>
         <header>
           <h1>Commitbridge</h1>
-          <p>Version ${view.version}, as of ${timeOf(view.at)}</p>
+          <p>Version ${view.version}, as of ${timeOf(view.jobsAt)}</p>
           <p>
             ${
               isRefreshing
-                ? html`Refreshes every ${refreshSeconds} s: <a href="/">stop</a>`
-                : html`<a href="/">Refresh</a>, or
-                    <a href="/?refresh=${refreshSeconds}">every ${refreshSeconds} s</a>`
+                ? html`Refreshes every ${refreshSeconds} s: <a href="${pathOf(table, false)}">stop</a>`
+                : html`<a href="${pathOf(table, false)}">Refresh</a>, or
+                    <a href="${pathOf(table, true)}">every ${refreshSeconds} s</a>`
             }
           </p>
         </header>
@@ -70,10 +76,68 @@ export function renderPage(view: PageView, isRefreshing: boolean): string {
             ${parts.map(({ link }) => link)}
           </ul>
         </nav>
-        <main>${problems(view.problems)} ${sections.map(({ section }) => section)}</main>
+        ${tableForm(view)}
+        <main>
+          ${problems(view.problems)} ${view.history && historySection(view.history, view.at)}
+          ${sections.map(({ section }) => section)}
+        </main>
       </body>
     </html> `;
   return page.markup;
+}
+
+function pathOf(table: string | undefined, isRefreshing: boolean): string {
+  const query = new URLSearchParams({
+    ...(table !== undefined && { table }),
+    ...(isRefreshing && { refresh: String(refreshSeconds) }),
+  });
+  return query.size === 0 ? '/' : `/?${query.toString()}`;
+}
+
+function tableForm({ history, tables }: PageView): Html {
+  return html`<form action="/" role="search">
+    <label for="table">History of a table</label>
+    <input id="table" name="table" list="tables" value="${history?.table}" placeholder="s3://bucket/table" />
+    <datalist id="tables">${tables.map((table) => html`<option value="${table}"></option>`)}</datalist>
+    <button>Show</button>
+  </form>`;
+}
+
+function historySection({ table, jobs, problems: unread, more }: HistoryView, at: string): Html {
+  return html`<section id="history" class="done" aria-labelledby="history-title">
+    <h2 id="history-title"><b>History</b> of <bdi>${table}</bdi></h2>
+    <p class="quiet">
+      It covers 30 days, and lacks the writes of other programs and the jobs of older daemons.
+    </p>
+    ${problems(unread)}
+    ${jobs.length + unread.length === 0 ? html`<p>No job has changed this table in that time.</p>` : undefined}
+    <ul>
+      ${jobs.map((job) => pastCardOf(job, at))}
+    </ul>
+    ${more && html`<p class="quiet">Older jobs: <code>${more}</code></p>`}
+  </section>`;
+}
+
+function pastCardOf(job: HistoryView['jobs'][number], at: string): Html {
+  const named = (name: string, uris: readonly string[]): Html | undefined =>
+    uris.length === 0 ? undefined : detail(name, showDirectories(uris, job.destination, 10));
+  return html`<li class="card ${job.result === 'committed' ? '' : 'failed'}">
+    <h3>${job.mode}, ${job.result} ${ago(job.endedAt, at)}</h3>
+    ${text(job.description, 'quiet')} ${text(job.reason)}
+    <dl>
+      ${detail('Token', html`<code>${job.token}</code>`)} ${detail('Principal', job.principal)}
+      ${job.applicationId && detail('Application', job.applicationId)}
+      ${detail('Destination', job.destination)} ${countDetail('Added', job.added)}
+      ${countDetail('Replaced', job.replaced)} ${countDetail('Deleted', job.deleted)}
+      ${named('Written', job.written)} ${named('Emptied', job.emptied)}
+    </dl>
+    ${steps(job.next)}
+  </li>`;
+}
+
+/** A paragraph that may have line breaks, and text in either direction. */
+function text(content = '', classes = ''): Html | undefined {
+  return content === '' ? undefined : html`<p class="text ${classes}">${content}</p>`;
 }
 
 interface Part {
@@ -126,19 +190,22 @@ function problems(messages: readonly string[]): Html | undefined {
   </div>`;
 }
 
-function sectionOf({ standing, count, jobs }: Group, { at, isComplete }: PageView): Html {
-  const { title, none, states } = words[standing];
+function sectionOf({ standing, count, jobs, more }: Group, { at, isComplete, period }: PageView): Html {
+  const { title, none } = words[standing];
+  const isOfPast = period !== undefined && (standing === 'failed' || standing === 'done');
   const left = count - jobs.length;
   return html`<section id="${standing}" class="${standing}" aria-labelledby="${standing}-title">
     <h2 id="${standing}-title"><b>${title}</b> (${count})</h2>
     ${
       count === 0
-        ? html`<p class="quiet">${isComplete ? none : 'None found so far.'}</p>`
+        ? html`<p class="quiet">
+            ${isComplete ? `${none}${isOfPast ? ` in the last ${period}` : ''}.` : 'None found so far.'}
+          </p>`
         : html`<ul>
             ${jobs.map((job) => cardOf(job, at))}
           </ul>`
     }
-    ${left === 0 ? undefined : html`<p class="quiet">${left} more: <code>commitbridge jobs list --state ${states}</code></p>`}
+    ${left === 0 ? undefined : html`<p class="quiet">${left} more: ${more.map((command) => html`<code>${command}</code> `)}</p>`}
   </section> `;
 }
 
@@ -150,16 +217,19 @@ function cardOf(job: JobCard, at: string): Html {
   const { token, jobAttempt, destination, description, why, lastError, files, bytes, tasks } = job;
   const label = job.table ? tableLabels[job.table] : job.isStalled && 'Stalled commit: ';
   return html`<li class="card">
-    <h3>${label}<bdi>${destination === '' ? token : destination}</bdi></h3>
-    ${description === '' ? undefined : html`<p class="quiet"><bdi>${description}</bdi></p>`}
-    ${why === '' ? undefined : html`<p>${why}</p>`}
-    ${lastError === undefined ? undefined : html`<p>Last error on this daemon: ${lastError}</p>`}
+    <h3>
+      ${label}<bdi
+        >${destination === '' ? token : html`<a href="${pathOf(withoutPartitions(destination), false)}">${destination}</a>`}</bdi
+      >
+    </h3>
+    ${job.asOf && html`<p><b>This is old data, from ${timeOf(job.asOf)}. The job may have moved on since.</b></p>`}
+    ${text(description, 'quiet')} ${text(why)} ${text(lastError && `Last error on this daemon: ${lastError}`)}
     <dl>
       ${detail('Token', html`<code>${token}</code>${jobAttempt === 0 ? '' : `, attempt ${jobAttempt}`}`)}
-      ${detail('State', shownState(job))} ${job.mode && detail('Mode', job.mode)}
-      ${job.progress && detail('Progress', job.progress)} ${countDetail('Files', files)}
-      ${countDetail('Added', job.added)} ${countDetail('Replaced', job.replaced)}
-      ${countDetail('Deleted', job.deleted)}
+      ${job.principal && detail('Principal', job.principal)} ${detail('State', shownState(job))}
+      ${job.mode && detail('Mode', job.mode)} ${job.progress && detail('Progress', job.progress)}
+      ${countDetail('Files', files)} ${countDetail('Added', job.added)}
+      ${countDetail('Replaced', job.replaced)} ${countDetail('Deleted', job.deleted)}
       ${bytes === undefined ? undefined : detail('Size', showSize(bytes))}
       ${countDetail('Tasks committed', tasks)}
       ${job.setUpAt === undefined ? undefined : detail('Set up', ago(job.setUpAt, at))}
@@ -191,8 +261,7 @@ function errorCard(
     <p class="quiet">
       ${ago(happenedAt, at)}${times === 1 ? '' : `, ${times.toLocaleString('en-US')} times`}
     </p>
-    ${why === '' ? undefined : html`<p>${why}</p>`}
-    ${advice === undefined ? undefined : html`<p>${advice}</p>`} ${steps(next)}
+    ${text(why)} ${advice === undefined ? undefined : html`<p>${advice}</p>`} ${steps(next)}
   </li> `;
 }
 

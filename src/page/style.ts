@@ -114,6 +114,26 @@ export const style = css`
   .card p {
     margin-top: 0.3rem;
   }
+  .text {
+    white-space: pre-line;
+    unicode-bidi: plaintext;
+  }
+  form {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem;
+    align-items: baseline;
+    margin-top: 0.75rem;
+  }
+  input,
+  button {
+    padding: 0.3rem 0.6rem;
+    font: inherit;
+  }
+  input {
+    flex: 1 1 12rem;
+    min-width: 0;
+  }
   .stuck {
     --tone: var(--stuck);
   }

@@ -1,9 +1,12 @@
 import type { WatchedJob, WatchedRoot } from '../app/operator/job-watch.js';
 import type { TableState } from '../core/errors.js';
+import { withoutPartitions } from '../core/history/layout.js';
 import { isoTime } from '../core/text/iso-time.js';
-import { jobCommand } from '../core/text/job-command.js';
+import { showAge } from '../core/text/amounts.js';
+import { commandLine, jobCommand } from '../core/text/job-command.js';
 import type { RecentError } from '../observability/recent-errors.js';
 import { adviceOn } from './advice.js';
+import type { HistoryView } from './history.js';
 import {
   classifyJob,
   type Classification,
@@ -25,6 +28,14 @@ export interface PageView {
   readonly isComplete: boolean;
   readonly jobs: readonly Group[];
   readonly errors: readonly ErrorView[];
+  /** When the oldest part of the job list was read. */
+  readonly jobsAt: string;
+  /** For how long the staging roots keep an ended job. */
+  readonly period?: string;
+  /** The tables of the known jobs. */
+  readonly tables: readonly string[];
+  /** Set if the request has named a table. */
+  readonly history?: HistoryView;
 }
 
 export interface Group {
@@ -32,6 +43,8 @@ export interface Group {
   /** The total number of jobs in this category, including those omitted from `jobs`. */
   readonly count: number;
   readonly jobs: readonly JobCard[];
+  /** The commands that list the omitted jobs. */
+  readonly more: readonly string[];
 }
 
 export interface JobCard {
@@ -49,6 +62,9 @@ export interface JobCard {
   readonly destination: string;
   /** The description that the client sent, usually its application name and user. */
   readonly description: string;
+  readonly principal?: string;
+  /** Set if the card is from a scan that could not be repeated. */
+  readonly asOf?: string;
   readonly why: string;
   /** The latest error that this daemon logged for the job, unless `why` already includes it. */
   readonly lastError?: string;
@@ -90,9 +106,11 @@ export interface Sources {
   readonly readingSinceMs?: number | undefined;
   readonly errors: readonly RecentError[];
   readonly stuckAfterMs: number;
-  /** `undefined` if the daemon was started without a configuration file. */
-  readonly configFile: string | undefined;
-  /** The options that locate a job if there is no configuration file. */
+  readonly ttlMs?: number | undefined;
+  /** False if the daemon has derived its root from an argument, which a command must then repeat. */
+  readonly hasOwnRoots: boolean;
+  readonly rootUris: readonly string[];
+  /** The options with which a command reaches the same stores. */
   readonly commandOptions?: readonly string[] | undefined;
 }
 
@@ -109,25 +127,56 @@ const shown: Readonly<Record<JobCategory, number>> = {
 };
 const shownErrors = 30;
 
+/** The `--state` of the `jobs list` command that shows a category. */
+const states: Readonly<Record<JobCategory, string>> = {
+  stuck: 'damaged,blocked,undecided,publishing,published,rolling-back',
+  failed: 'aborted,rolled-back,left',
+  committing: 'publishing,published',
+  running: 'undecided',
+  done: 'done,repeated',
+};
+
+/** A scan that is older than this has failed or is slow. */
+const oldAfterMs = 15_000;
+
 export function viewOf(sources: Sources): PageView {
   const { nowMs, version, roots, errors, readingSinceMs } = sources;
+  const isOld = ({ listedAtMs = nowMs, problem }: WatchedRoot): boolean =>
+    problem !== undefined || nowMs - listedAtMs > oldAfterMs;
   const classified = roots
-    .flatMap(({ jobs }) => jobs)
-    .map((job) => ({ job, ...classifyJob(job, nowMs, sources.stuckAfterMs) }))
+    .flatMap((root) =>
+      root.jobs.map((job) => {
+        // Time that has passed since the scan says nothing about a job, unless this daemon is committing it.
+        const asOfMs = job.committingSinceMs === undefined && isOld(root) ? root.listedAtMs : undefined;
+        return { job, asOfMs, ...classifyJob(job, asOfMs ?? nowMs, sources.stuckAfterMs) };
+      }),
+    )
     .sort((a, b) => urgencyOf(b.job, b) - urgencyOf(a.job, a) || b.job.lastSignMs - a.job.lastSignMs);
   return {
     at: isoTime(nowMs),
     version,
     problems: problemsOf(sources),
     isReading: readingSinceMs !== undefined,
-    isComplete: roots.every((root) => root.listedAtMs !== undefined && root.unread === 0),
+    isComplete: roots.every((root) => root.listedAtMs !== undefined && root.unread === 0 && !isOld(root)),
+    jobsAt: isoTime(Math.min(nowMs, ...roots.filter(isOld).map(({ listedAtMs = nowMs }) => listedAtMs))),
+    ...(sources.ttlMs !== undefined && { period: showAge(sources.ttlMs).replace(/ 0[hm]$/, '') }),
     jobs: jobCategories.map((standing) => {
       const group = classified.filter((each) => each.standing === standing);
       const jobs = group
         .slice(0, shown[standing])
         .map(({ job, ...classification }) => cardOf(job, classification, sources));
-      return { standing, count: group.length, jobs };
+      const omitted = roots.map((root) =>
+        standing === 'done' || standing === 'failed' ? (root.omitted?.[standing] ?? 0) : 0,
+      );
+      const count = omitted.reduce((sum, each) => sum + each, group.length);
+      const more = (count === jobs.length ? [] : placesOf(sources, sources.rootUris)).map((where) =>
+        commandLine('jobs', 'list', ...where, '--state', states[standing]),
+      );
+      return { standing, count, jobs, more };
     }),
+    tables: [...new Set(classified.map(({ job }) => withoutPartitions(job.destination)))]
+      .filter(Boolean)
+      .sort(),
     errors: errors.slice(0, shownErrors).map((error) => errorView(error, sources)),
   };
 }
@@ -164,7 +213,12 @@ function problemsOf({ nowMs, isServing, roots, readingSinceMs }: Sources): strin
 
 function cardOf(
   job: WatchedJob,
-  { why, next, isStalled }: Omit<Classification, 'standing'>,
+  {
+    why,
+    next,
+    isStalled,
+    asOfMs,
+  }: Omit<Classification, 'standing'> & { readonly asOfMs: number | undefined },
   sources: Sources,
 ): JobCard {
   const { token, jobAttempt, state, destination, description, createdAt, files, bytes } = job;
@@ -179,6 +233,9 @@ function cardOf(
     jobAttempt,
     state,
     ...(job.mode && { mode: job.mode }),
+    ...(job.principal !== undefined && { principal: job.principal }),
+    ...(asOfMs !== undefined && { asOf: isoTime(asOfMs) }),
+    ...(job.stored && { progress: `stopped while ${job.stored.progress}` }),
     ...(job.progress && { progress: job.progress.description, progressAt: isoTime(job.progress.atMs) }),
     ...(isStalled === true && { isStalled }),
     ...(job.committedBy === undefined ? {} : { committedBy: job.committedBy }),
@@ -228,11 +285,16 @@ function errorView({ message, about, why, job, times, atMs }: RecentError, sourc
 function nextStep(
   { action, flag, does }: Step,
   { token, destination }: WatchedJob,
-  { configFile, commandOptions = [] }: Sources,
+  sources: Sources,
 ): NextStep {
-  const where =
-    configFile === undefined
-      ? [destination, ...commandOptions].filter((word) => word !== '')
-      : ['--config', configFile];
+  const [where = []] = placesOf(sources, destination === '' ? sources.rootUris : [destination]);
   return { does, command: jobCommand(action, token, flag === undefined ? where : [...where, flag]) };
+}
+
+/** The arguments with which commands reach these places. A configuration with roots reaches them all. */
+function placesOf(
+  { commandOptions = [], hasOwnRoots }: Sources,
+  uris: readonly string[],
+): (readonly string[])[] {
+  return hasOwnRoots ? [commandOptions] : uris.map((uri) => [uri, ...commandOptions]);
 }

@@ -8,7 +8,7 @@ import type { PageServer } from '../../src/page/page-server.js';
 import { startDouble } from '../protocol/s3-scene.js';
 import { addTroubles, startWatchfulDaemon } from '../support/daemon/troubled-lake.js';
 import { closeAllDaemons } from '../support/memory-daemon/index.js';
-import { startScene, startStalledScene } from './scene.js';
+import { flags, startScene, startStalledScene } from './scene.js';
 
 const sizes = { phone: { width: 360, height: 740 }, desktop: { width: 1_280, height: 900 } };
 
@@ -21,18 +21,6 @@ const names =
         long: 'x'.repeat(300),
       }
     : { markup: '', long: 'returns' };
-
-const flags = [
-  '--headless',
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  // Chromium's sandbox does not work as root.
-  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-];
 
 let dir: string;
 let server: PageServer | undefined;
@@ -84,7 +72,7 @@ describe.each(Object.entries(sizes))('on a %s', (name, size) => {
       const overflow = 'document.documentElement.scrollWidth - document.documentElement.clientWidth';
       expect(await page.evaluate(overflow)).toBe(0);
       expect(await page.title()).toBe('2 stuck – Commitbridge');
-      expect(await page.locator('img, script, iframe, form').count()).toBe(0);
+      expect(await page.locator('img, script, iframe').count()).toBe(0);
       expect(requests.filter((url) => !url.startsWith('data:'))).toEqual([server!.url]);
       expect(complaints).toEqual([]);
       if (pictures !== undefined)

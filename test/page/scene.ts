@@ -17,6 +17,19 @@ import { silent } from '../support/silent.js';
 const hour = 3_600_000;
 const mebibyte = 1024 ** 2;
 
+/** For Chromium. */
+export const flags = [
+  '--headless',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+  // Chromium's sandbox does not work as root.
+  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+];
+
 export interface Names {
   /** Text to insert into every field that a client controls, such as descriptions and abort reasons. */
   readonly markup: string;
@@ -25,7 +38,7 @@ export interface Names {
 }
 
 /** A clock with an adjustable offset, to create jobs in the past. */
-class MovedClock extends SystemClock {
+export class MovedClock extends SystemClock {
   movedMs = 0;
   /** This time has passed on the monotonic clock too. */
   skippedMs = 0;
@@ -118,10 +131,15 @@ export async function startStalledScene(): Promise<{ server: PageServer; finish:
   return { server: await startPage(daemon, new RecentErrors(silent, () => clock.nowMs())), finish };
 }
 
-function startPage(watcher: MemoryDaemon, errors: RecentErrors): Promise<PageServer> {
+export function startPage(
+  watcher: MemoryDaemon,
+  errors = new RecentErrors(silent, Date.now),
+): Promise<PageServer> {
   return startPageServer({
     config: { listen: { kind: 'tcp', host: '127.0.0.1', port: 0 }, principals: [], stuckAfterMs: hour },
-    configFile: '/etc/commitbridge/config.yaml',
+    engine: watcher.app.context,
+    hasOwnRoots: true,
+    commandOptions: ['--config', '/etc/commitbridge/config.yaml'],
     version: '0.1.0',
     isServing: () => true,
     identity: watcher.identity,

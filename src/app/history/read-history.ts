@@ -1,7 +1,13 @@
 import { directoriesAbove } from '../../core/destination/directories.js';
 import { CommitterError } from '../../core/errors.js';
 import { uriIn } from '../../core/history/changes.js';
-import { historyOfTable, historyPrefix, parseHistoryKey, tableOf } from '../../core/history/layout.js';
+import {
+  historyKey,
+  historyOfTable,
+  historyPrefix,
+  parseHistoryKey,
+  tableOf,
+} from '../../core/history/layout.js';
 import {
   decodeChangedFiles,
   decodePastJob,
@@ -11,6 +17,7 @@ import {
 import { recordedUri } from '../../core/queue/spellings.js';
 import { formatUri, isKeyWithin, type StoreUri } from '../../core/uri.js';
 import type { RecordsContext } from '../records/context.js';
+import type { JobAttempt } from '../records/job-attempt.js';
 import type { Root } from '../records/roots.js';
 import { stagingRoots } from '../records/staging-roots.js';
 import { listPages, listPrefixes } from '../support/list-all.js';
@@ -135,6 +142,21 @@ export async function findInHistory(
     const record = entry.token === token ? await readHistory(entry, directory) : undefined;
     if (record !== undefined) return record;
     later?.push(entry);
+  }
+  return undefined;
+}
+
+/** Reads the record of a job whose state is known, without a listing. */
+export async function readOwnRecord(
+  { root, token, number }: JobAttempt,
+  destination: StoreUri,
+  decidedAt: string,
+): Promise<PastJob | undefined> {
+  for (const isDeep of [false, true]) {
+    const name = { token, jobAttempt: number, decidedMs: Date.parse(decidedAt) };
+    const key = historyKey(historyOfTable(root.staging.key, tableOf(destination), isDeep), name);
+    const record = await readHistory({ root, key, ...name }, destination);
+    if (record !== undefined) return record.job;
   }
   return undefined;
 }

@@ -40,10 +40,11 @@ import {
 } from './job-summary.js';
 import { damageOf, describeTable, otherLeftJobs, withTable } from './job-tables.js';
 import { readUntilFound, type JobSearch, type ListedRoot } from './newest-jobs.js';
+import { pastChanges, type PastChanges } from './past-changes.js';
 import { storedProgress, type StoredProgress } from './stored-progress.js';
 
 export interface JobDetails
-  extends JobSummary, Readonly<RecordCounts>, Partial<DamagedFiles>, Partial<StoredProgress> {
+  extends JobSummary, Readonly<RecordCounts>, Partial<DamagedFiles>, Partial<StoredProgress>, PastChanges {
   readonly jobAttempts: readonly number[];
   readonly principal: string;
   readonly idempotencyKey?: string;
@@ -117,10 +118,11 @@ export class JobAdmin {
     return {
       ...(await describeTable(this.ctx, attempt.root, summary, queue)),
       ...stored,
+      ...(await pastChanges(deciding, summary.destination, state)),
       ...(withProgress && summary.isStopped && { progress: describeStop(summary, stored, listedAtMs) }),
       ...(blocker && !summary.isStopped && { waitsFor: blocker.token }),
       jobAttempts: attempts.map(({ number }) => number),
-      principal: record?.principal ?? '',
+      principal: summary.principal ?? '',
       ...(record === undefined ? {} : { conflictMode: record.options.conflictMode }),
       ...(record?.options.idempotencyKey !== undefined && { idempotencyKey: record.options.idempotencyKey }),
       ...(await countRecords(attempt, record, state)),

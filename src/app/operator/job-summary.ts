@@ -22,10 +22,11 @@ export interface JobSummary extends Partial<FileChanges> {
   readonly jobAttempt: number;
   readonly destination: string;
   readonly description: string;
+  readonly principal?: string;
   readonly createdAt: string;
   /** A `left` job was neither finished nor rolled back. A `copy` belongs in another staging root. */
   readonly state: JobState['state'] | 'left' | 'copy' | 'unreadable';
-  readonly mode?: WriteMode;
+  readonly mode?: WriteMode | 'undo';
   /** Set while the job's table needs an operator. `advice` then says what to do. */
   readonly table?: TableState;
   readonly advice?: string;
@@ -101,7 +102,10 @@ export function summaryOf(attempt: JobAttempt, job: JobRecord | undefined, state
   return {
     ...factsOf(attempt, job),
     state: isLeft ? 'left' : state.state,
-    ...(job && { mode: writeModeOf(job.options) }),
+    ...(job && {
+      mode: job.undo ? 'undo' : writeModeOf(job.options),
+      principal: job.undo?.by ?? job.principal,
+    }),
     ...sizeOf(state),
     ...(state.state === 'done' && !isLeft && state.decision.changes),
     ...(state.state === 'published' && { deletions: state.decision.deletions }),

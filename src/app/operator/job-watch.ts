@@ -22,7 +22,7 @@ import { stagingRoots } from '../records/staging-roots.js';
 import { eachLimit, mapLimit } from '../support/map-limit.js';
 import { toError } from '../support/store-errors.js';
 import { otherLeftJobs, withTable } from './job-tables.js';
-import { storedProgress } from './stored-progress.js';
+import { storedProgress, type StoredProgress } from './stored-progress.js';
 
 export interface WatchedJob extends JobSummary {
   /** The number of task records in the staging root. */
@@ -33,8 +33,10 @@ export interface WatchedJob extends JobSummary {
   readonly committingSinceMs?: number;
   /** How far this daemon is with that commit, and when it last advanced. */
   readonly progress?: { readonly description: string; readonly atMs: number };
-  /** The directories that a stopped commit has left half published, if they are known. */
-  readonly halfPublished?: readonly string[] | undefined;
+  /** What a stopped commit has left in the store. */
+  readonly stored?: StoredProgress | undefined;
+  /** This daemon's commit of the job has ended since the job was read. */
+  readonly isOutdated?: true;
 }
 
 /** What is known of the jobs of a staging root. */
@@ -46,11 +48,15 @@ export interface WatchedRoot {
   readonly jobs: readonly WatchedJob[];
   /** The number of jobs that have not been read yet. The next refresh continues with them. */
   readonly unread: number;
+  /** How many older ended jobs were left out. */
+  readonly omitted?: Readonly<Record<Ending, number>>;
   /** Why the last refresh failed. */
   readonly problem?: string;
 }
 
-/** The maximum number of ended jobs shown per staging root. */
+type Ending = 'done' | 'failed';
+
+/** The most jobs shown per staging root and ending, so that no other jobs push a failure off the page. */
 const shownEnded = 100;
 /** The maximum number of jobs read per refresh. Each costs up to three requests. */
 const maxReads = 1_000;
@@ -81,19 +87,25 @@ export class JobWatch {
     const epochMs = clock.nowMs() - clock.monotonicMs();
     const [committing, calls] = [commits.since(), jobs.lastCalls()];
     const progressByToken = commits.callers.progressByToken();
-    const withSigns = (job: WatchedJob): WatchedJob => {
+    const withSigns = (job: WatchedJob, listedMs: number): WatchedJob => {
+      const hasJustEnded =
+        !committing.has(job.token) && (commits.endedMs.get(job.token) ?? -Infinity) > listedMs;
       const [sinceMs, calledMs = -Infinity] = [committing.get(job.token), calls.get(job.token)];
       const progress = progressByToken.get(job.token);
       return {
         ...job,
         lastSignMs: Math.max(job.lastSignMs, epochMs + calledMs),
+        ...(hasJustEnded && !isOver(job) && { isOutdated: true }),
         ...(sinceMs === undefined ? {} : { committingSinceMs: epochMs + sinceMs }),
         ...(progress && {
           progress: { description: progress.description, atMs: epochMs + progress.advancedMs },
         }),
       };
     };
-    return this.#roots.map(({ seen }) => ({ ...seen, jobs: seen.jobs.map(withSigns) }));
+    return this.#roots.map(({ seen, listedMs }) => ({
+      ...seen,
+      jobs: seen.jobs.map((job) => withSigns(job, listedMs)),
+    }));
   }
 }
 
@@ -103,11 +115,13 @@ interface Known {
   readonly summary: JobSummary;
   readonly attempts: JobAttempts;
   /** A stopped commit changes no file, so its files are checked once for each last heartbeat. */
-  checked?: Pick<WatchedJob, 'lastHeartbeatAt' | 'halfPublished'>;
+  checked?: Pick<WatchedJob, 'lastHeartbeatAt' | 'stored'>;
 }
 
 class WatchedStaging {
   seen: WatchedRoot;
+  /** When the listing behind {@link seen} began, on the monotonic clock. */
+  listedMs = -Infinity;
   #known = new Map<JobToken, Known>();
 
   constructor(
@@ -120,10 +134,11 @@ class WatchedStaging {
   async look(): Promise<void> {
     const { name } = this.seen;
     try {
-      const listedAtMs = this.ctx.clock.nowMs();
+      const [listedAtMs, listedMs] = [this.ctx.clock.nowMs(), this.ctx.clock.monotonicMs()];
+      const omitted = { done: 0, failed: 0 };
       const queue = await listQueue(this.root, { withinMs: patienceMs });
       const troubles = await findTroubles(this.ctx, this.root, queue, listedAtMs);
-      const staged = await this.#list(new Set(troubles.map(({ token }) => token)));
+      const staged = await this.#list(new Set(troubles.map(({ token }) => token)), omitted);
       await this.#read(staged);
       const read = await this.#withQueue(
         staged.flatMap((job) => this.#watched(job)),
@@ -138,21 +153,28 @@ class WatchedStaging {
           lastSignMs: listedAtMs,
         })),
       ];
-      this.seen = { name, listedAtMs, jobs: withoutOldEnds(jobs), unread: staged.length - read.length };
+      const unread = staged.length - read.length;
+      this.seen = { name, listedAtMs, jobs: withoutOldEnds(jobs, omitted), unread, omitted };
+      this.listedMs = listedMs;
     } catch (error) {
       this.seen = { ...this.seen, problem: toError(error, name).message };
     }
   }
 
   /** Lists all jobs that may be running or whose table is in trouble, and the most recent ended ones. */
-  async #list(troubled: ReadonlySet<JobToken>): Promise<StagedJob[]> {
+  async #list(troubled: ReadonlySet<JobToken>, omitted: Record<Ending, number>): Promise<StagedJob[]> {
     const open: StagedJob[] = [];
-    let ended: StagedJob[] = [];
+    const ended: Record<Ending, StagedJob[]> = { done: [], failed: [] };
+    const trim = (ending: Ending): StagedJob[] => {
+      omitted[ending] += ended[ending].sort((a, b) => b.newestMs - a.newestMs).splice(shownEnded).length;
+      return ended[ending];
+    };
     for await (const job of stagedJobs(this.root, undefined, { withinMs: patienceMs })) {
+      const ending = job.hasDoneAttempt === true ? 'done' : 'failed';
       if (!hasOutcome(job) || troubled.has(job.token)) open.push(job);
-      else if (ended.push(job) >= 2 * shownEnded) ended = newest(ended);
+      else if (ended[ending].push(job) >= 2 * shownEnded) trim(ending);
     }
-    pushAll(open, newest(ended));
+    pushAll(open, [...trim('done'), ...trim('failed')]);
     return open;
   }
 
@@ -190,16 +212,16 @@ class WatchedStaging {
         ...beating,
         lastSignMs: Math.max(job.lastSignMs, queued.renewedMs),
         ...(blocker && { waitsFor: blocker.token }),
-        ...(beating.isStopped && { halfPublished: await this.#halfPublished(beating) }),
+        ...(beating.isStopped && { stored: await this.#storedProgress(beating) }),
       };
     });
   }
 
-  async #halfPublished({
+  async #storedProgress({
     token,
     state,
     lastHeartbeatAt = '',
-  }: JobSummary): Promise<WatchedJob['halfPublished']> {
+  }: JobSummary): Promise<StoredProgress | undefined> {
     const known = this.#known.get(token);
     if (known === undefined || state === 'unreadable') return undefined;
     if (known.checked?.lastHeartbeatAt !== lastHeartbeatAt) {
@@ -207,9 +229,9 @@ class WatchedStaging {
       const now = await stateOf(attempt, record);
       const deciding = attempt.at(record?.adopts ?? attempt.number);
       const stored = isOpenCommit(now) ? await storedProgress(this.ctx, deciding, now) : undefined;
-      known.checked = { lastHeartbeatAt, halfPublished: stored?.halfPublished };
+      known.checked = { lastHeartbeatAt, stored };
     }
-    return known.checked.halfPublished;
+    return known.checked.stored;
   }
 
   #attemptsOf({ token, jobAttempts }: StagedJob): JobAttempts {
@@ -234,18 +256,17 @@ function factsOf({ jobAttempts, facts }: StagedJob): string {
   return JSON.stringify([jobAttempts, ...facts]);
 }
 
-function newest(jobs: readonly StagedJob[]): StagedJob[] {
-  return [...jobs].sort((a, b) => b.newestMs - a.newestMs).slice(0, shownEnded);
-}
-
-function withoutOldEnds(jobs: readonly WatchedJob[]): WatchedJob[] {
-  const ended = jobs
-    .filter((job) => isOver(job) && job.table === undefined)
-    .sort((a, b) => b.lastSignMs - a.lastSignMs);
-  // A scheduler may repeat a run every minute, which must not push a failure off the page.
-  const left = new Set([
-    ...ended.filter(({ committedBy }) => committedBy === undefined).slice(shownEnded),
-    ...ended.filter(({ committedBy }) => committedBy !== undefined).slice(shownEnded),
-  ]);
-  return jobs.filter((job) => !left.has(job));
+function withoutOldEnds(jobs: readonly WatchedJob[], omitted: Record<Ending, number>): WatchedJob[] {
+  const counts = { done: 0, failed: 0, repeated: 0 };
+  return jobs
+    .toSorted((a, b) => b.lastSignMs - a.lastSignMs)
+    .filter((job) => {
+      if (!isOver(job) || job.table !== undefined) return true;
+      const isRepeated = job.committedBy !== undefined;
+      const ending = isRepeated || job.state === 'done' || job.state === 'copy' ? 'done' : 'failed';
+      // A scheduler may repeat a run every minute, so those runs are counted apart too.
+      if (++counts[isRepeated ? 'repeated' : ending] <= shownEnded) return true;
+      omitted[ending]++;
+      return false;
+    });
 }

@@ -26,6 +26,8 @@ interface End {
   readonly wasPublished?: boolean;
   /** The URIs of the planned deletions that were skipped. */
   readonly kept?: ReadonlySet<string>;
+  /** How many visible files a rollback has removed, by the URI of their directory. */
+  readonly removed?: ReadonlyMap<string, number>;
   /** These are read from the store if the caller does not have them. */
   readonly record?: JobRecord | undefined;
   readonly plan?: Plan;
@@ -62,6 +64,12 @@ export async function auditEnd(ctx: RecordsContext, attempt: JobAttempt, end: En
         record?.destination ?? '',
         end.kept?.size,
       ))),
+    ...(end.removed !== undefined &&
+      end.removed.size > 0 && {
+        files_rolled_back: [...end.removed.values()].reduce((sum, files) => sum + files),
+        rolled_back_paths: [...end.removed.keys()].sort().slice(0, maxPaths),
+        visible_since: decision?.decidedAt,
+      }),
     reason,
   });
 }

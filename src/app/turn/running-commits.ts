@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { JobToken } from '../../core/ids.js';
 import type { Wait } from '../../core/queue/wait.js';
 import type { Decision } from '../../core/records/decision.js';
@@ -11,6 +12,8 @@ import { Callers } from './callers.js';
  */
 export class RunningCommits {
   readonly #running = new Set<{ readonly token: JobToken; readonly sinceMs: number }>();
+  /** When this daemon's last call for each recent commit ended, on the monotonic clock. */
+  readonly endedMs = new LRUCache<JobToken, number>({ max: 1_000 });
   /** What each waiting job waits for, by root and token. */
   readonly waits = new Map<string, Wait>();
   /** The names of the job attempts whose last repair by this daemon has failed. */
@@ -34,6 +37,7 @@ export class RunningCommits {
       return await work();
     } finally {
       this.#running.delete(commit);
+      this.endedMs.set(token, this.clock.monotonicMs());
     }
   }
 

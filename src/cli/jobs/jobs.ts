@@ -127,7 +127,7 @@ async function runAction(
       if (typeof view['advice'] === 'string') printNotice(io, `${printable(view['advice'])}.`);
       const unreadable = view['unreadable'];
       if (Array.isArray(unreadable)) printNotice(io, unreadableRecordsWarning(unreadable));
-      printView(io, view, isJson, cleanupCounts);
+      printView(io, view, isJson);
       return exitCodes.ok;
     }
   }
@@ -194,14 +194,12 @@ function unreadableRecordsWarning(unreadable: readonly unknown[]): string {
   );
 }
 
-/**
- * Counts of records that only cleanup still needs. They say nothing about the table of a job that has ended.
- */
+/** Counts of records that only cleanup needs. They say nothing about the table, so only `--json` has them. */
 const cleanupCounts = ['ledgerSegments', 'closedFiles', 'claims'];
 
-function printView(io: CliIo, view: JobView, isJson: boolean, onlyInJson: readonly string[] = []): void {
+function printView(io: CliIo, view: JobView, isJson: boolean): void {
   const fields = Object.entries({ ...view, state: shownState(view) }).filter(
-    ([key]) => !onlyInJson.includes(key),
+    ([key]) => !cleanupCounts.includes(key),
   );
   if (isJson) printJson(io, view);
   else print(io, table(fields.map(([key, value]) => [key, showValue(shortened(key, value))])));
@@ -211,7 +209,11 @@ const shownFiles = 20;
 
 /** A table can have very many files and directories. */
 function shortened(key: string, value: unknown): unknown {
-  if (!/Files$|^halfPublished$/.test(key) || !Array.isArray(value) || value.length <= shownFiles)
+  if (
+    !/Files$|Published$|^(?:unpublished|written|emptied)$/.test(key) ||
+    !Array.isArray(value) ||
+    value.length <= shownFiles
+  )
     return value;
   return `${JSON.stringify(value.slice(0, shownFiles))} and ${value.length - shownFiles} more (see --json)`;
 }

@@ -58,7 +58,7 @@ export async function runServe(given: ParsedCommand, deps: CommandDeps): Promise
     };
   };
   try {
-    await serve(config, logger, deps, onServing, { configFile: parsed.configFile, errors });
+    await serve(config, logger, deps, onServing, { isDerived: parsed.root !== undefined, errors });
     logger.info('stopped');
     return exitCodes.ok;
   } finally {
@@ -72,7 +72,7 @@ async function serve(
   logger: Logger,
   deps: CommandDeps,
   onServing: (server: RunningServer) => void,
-  forPage: Pick<StartPageDeps, 'configFile' | 'errors'>,
+  forPage: Pick<StartPageDeps, 'isDerived' | 'errors'>,
 ): Promise<void> {
   const stop = new StopSignals(deps, logger);
   const metrics = new PrometheusMetrics(logger);

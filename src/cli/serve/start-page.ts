@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { Config } from '../../config/config.js';
 import type { RecentErrors } from '../../observability/recent-errors.js';
 import type { PageServer } from '../../page/page-server.js';
@@ -9,7 +8,8 @@ import type { App } from '../app.js';
 
 export interface StartPageDeps {
   readonly config: Config;
-  readonly configFile: string | undefined;
+  /** Whether the root comes from the command's argument. */
+  readonly isDerived: boolean;
   readonly version: string;
   readonly app: App;
   readonly server: RunningServer;
@@ -20,7 +20,7 @@ export interface StartPageDeps {
 
 /** Starts the status page if it is configured. Throws a `StartError` if it cannot listen on its address. */
 export async function startPage(deps: StartPageDeps): Promise<PageServer | undefined> {
-  const { config, configFile, version, app, server, errors, logger } = deps;
+  const { config, isDerived, version, app, server, errors, logger } = deps;
   const { page } = config;
   if (page === undefined || errors === undefined) return undefined;
   // Import lazily, so that a daemon without a status page does not load this code.
@@ -34,7 +34,9 @@ export async function startPage(deps: StartPageDeps): Promise<PageServer | undef
     clock: app.clock,
     errors,
     logger,
-    configFile: configFile === undefined ? undefined : resolve(configFile),
+    engine: app.engine,
+    hasOwnRoots:
+      !isDerived && config.commandOptions?.some((each) => /^(?:--config$|roots=)/.test(each)) === true,
     commandOptions: config.commandOptions,
   }).catch((error: unknown) => {
     throw bindError(error, page.listen, 'page.listen');

@@ -3,13 +3,28 @@ export class HalfPublished {
   /** Whether each directory has a change that is made, and one that is not, at any depth. */
   readonly #directories = new Map<string, { hasMade: boolean; hasPending: boolean }>();
 
+  /** The directories that hold a changed file themselves. */
+  readonly #holding = new Set<string | undefined>();
+
   /** Notes a file that the job adds or deletes. */
   note(uri: string, isMade: boolean): void {
+    this.#holding.add(parentOf(uri));
     for (let directory = parentOf(uri); directory !== undefined; directory = parentOf(directory)) {
       const changes = this.#directories.get(directory) ?? { hasMade: false, hasPending: false };
       changes[isMade ? 'hasMade' : 'hasPending'] = true;
       this.#directories.set(directory, changes);
     }
+  }
+
+  /** The directories that have all of their changes, or else none of them. */
+  unmixed(isMade: boolean): string[] {
+    return [...this.#directories]
+      .filter(
+        ([uri, { hasMade, hasPending }]) =>
+          this.#holding.has(uri) && hasMade === isMade && hasPending !== isMade,
+      )
+      .map(([uri]) => uri)
+      .sort();
   }
 
   /** The innermost directories that have some of their changes but not all. */

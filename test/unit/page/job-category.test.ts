@@ -32,7 +32,7 @@ it.each<[WatchedJob['state'], Partial<WatchedJob>, string, string[], string]>([
   ['publishing', stopped, 'stuck', ['show', 'repair'], 'for 26s. The job may be only partly published'],
   [
     'publishing',
-    { ...stopped, halfPublished: ['s3://b/t/p=1'] },
+    { ...stopped, stored: { progress: 'publishing files', halfPublished: ['s3://b/t/p=1'] } },
     'stuck',
     ['show', 'repair'],
     'a part of the job in s3://b/t/p=1.',

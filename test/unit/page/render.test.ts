@@ -32,7 +32,7 @@ describe('the status page', () => {
           ],
           {
             errors: [{ message: text, about: text, why: text, job: text, times: 2, atMs: nowMs }],
-            configFile: `/etc/${text}`,
+            commandOptions: ['--config', `/etc/${text}`],
             roots: [
               {
                 name: text,
@@ -69,7 +69,10 @@ describe('the status page', () => {
       job('lost', 'undecided', { lastSignMs: nowMs - 3 * hour }),
       job('busy', 'undecided', { taskRecords: 7 }),
     ];
-    const page = renderPage(viewWith(jobs, { configFile: "/etc/the daemon's.yaml" }), false);
+    const page = renderPage(
+      viewWith(jobs, { hasOwnRoots: true, commandOptions: ['--config', "/etc/the daemon's.yaml"] }),
+      false,
+    );
     const places = ['lost', 'broken', 'busy', 'fine'].map((token) => page.indexOf(`<code>${token}</code>`));
     expect(places).toEqual(places.toSorted((a, b) => a - b));
     expect(places[0]).toBeGreaterThan(0);
@@ -102,7 +105,7 @@ describe('the status page', () => {
     const jobs = Array.from({ length: 1_000 }, (_, i) => job(`job-${i}`, 'undecided'));
     const page = renderPage(viewWith(jobs), false);
     expect(page.match(/class="card"/g)).toHaveLength(50);
-    expect(page).toContain('950 more: <code>commitbridge jobs list --state undecided</code>');
+    expect(page).toContain('950 more: <code>commitbridge jobs list s3://lake --state undecided</code>');
   });
 
   it('the status page of a daemon without a configuration file names the destination and the endpoint in its commands', () => {
@@ -157,7 +160,7 @@ describe('the status page', () => {
   });
 
   it('the status page auto-refreshes only if the user asks for it', () => {
-    expect(renderPage(viewWith([]), true)).toContain('http-equiv="refresh" content="30"');
+    expect(renderPage(viewWith([]), true)).toContain('http-equiv="refresh" content="30; url=/?refresh=30"');
     expect(renderPage(viewWith([]), false)).not.toContain('http-equiv');
   });
 
@@ -168,7 +171,7 @@ describe('the status page', () => {
     expect(page).toContain('None found so far.');
     expect(page).not.toContain('No job is stuck.');
     expect(page).not.toContain('The data below');
-    expect(page).toContain('http-equiv="refresh" content="3"');
+    expect(page).toContain('http-equiv="refresh" content="3; url=/"');
   });
 
   it('the status page warns about a shutdown, a slow job scan, an unreachable store and jobs not yet read', () => {

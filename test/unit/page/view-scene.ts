@@ -27,7 +27,8 @@ export function viewWith(jobs: readonly WatchedJob[], more: Partial<Sources> = {
     isServing: true,
     errors: [],
     stuckAfterMs: hour,
-    configFile: undefined,
+    hasOwnRoots: false,
+    rootUris: ['s3://lake'],
     roots: [{ name: 'lake/.commitbridge/jobs', listedAtMs: nowMs, jobs, unread: 0 }],
     ...more,
   });
