@@ -989,7 +989,7 @@ type SetupJobRequest struct {
 	// 1,024 bytes.
 	Description string `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
 	// OPTIONAL. The protocol version that the client uses. The current version is
-	// 4. A daemon rejects a version above its own, because it would silently drop
+	// 5. A daemon rejects a version above its own, because it would silently drop
 	// the fields that it does not know.
 	ProtocolVersion int32 `protobuf:"varint,5,opt,name=protocol_version,json=protocolVersion,proto3" json:"protocol_version,omitempty"`
 	// OPTIONAL, with TASK_RECORDS_CLIENT. If true, the daemon may write the
@@ -1038,9 +1038,14 @@ type SetupJobRequest struct {
 	// more, because such a destination usually comes from an unset variable for
 	// the table's name.
 	AllowWideOverwrite bool `protobuf:"varint,14,opt,name=allow_wide_overwrite,json=allowWideOverwrite,proto3" json:"allow_wide_overwrite,omitempty"`
+	// OPTIONAL. The framework's own committer would have deleted the old data by
+	// now, and the commit will name no reads. If the job replaces its whole
+	// destination, SetupJob then removes the old success marker, unless an option
+	// can keep the job from publishing. Otherwise the marker stays until the commit.
+	ReplacesBlindly bool `protobuf:"varint,15,opt,name=replaces_blindly,json=replacesBlindly,proto3" json:"replaces_blindly,omitempty"`
 	// OPTIONAL. Asks for `published_partitions`. The caller MUST then accept a
 	// response of 32 MiB.
-	ListPartitions bool `protobuf:"varint,15,opt,name=list_partitions,json=listPartitions,proto3" json:"list_partitions,omitempty"`
+	ListPartitions bool `protobuf:"varint,16,opt,name=list_partitions,json=listPartitions,proto3" json:"list_partitions,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1162,6 +1167,13 @@ func (x *SetupJobRequest) GetSkippedTaskPrefix() string {
 func (x *SetupJobRequest) GetAllowWideOverwrite() bool {
 	if x != nil {
 		return x.AllowWideOverwrite
+	}
+	return false
+}
+
+func (x *SetupJobRequest) GetReplacesBlindly() bool {
+	if x != nil {
+		return x.ReplacesBlindly
 	}
 	return false
 }
@@ -3023,6 +3035,99 @@ func (*CommitJobWithReadsRequest_Batch) isCommitJobWithReadsRequest_Message() {}
 
 func (*CommitJobWithReadsRequest_Reads) isCommitJobWithReadsRequest_Message() {}
 
+// One message of CheckCommit.
+type CheckCommitRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// REQUIRED. The message that the commit would send.
+	Commit        *CommitJobWithReadsRequest `protobuf:"bytes,1,opt,name=commit,proto3" json:"commit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckCommitRequest) Reset() {
+	*x = CheckCommitRequest{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckCommitRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckCommitRequest) ProtoMessage() {}
+
+func (x *CheckCommitRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckCommitRequest.ProtoReflect.Descriptor instead.
+func (*CheckCommitRequest) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *CheckCommitRequest) GetCommit() *CommitJobWithReadsRequest {
+	if x != nil {
+		return x.Commit
+	}
+	return nil
+}
+
+// The response of CheckCommit.
+type CheckCommitResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The directories below the destination that would get data files, relative to
+	// the destination and without a slash at either end.
+	Directories   []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckCommitResponse) Reset() {
+	*x = CheckCommitResponse{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckCommitResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckCommitResponse) ProtoMessage() {}
+
+func (x *CheckCommitResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckCommitResponse.ProtoReflect.Descriptor instead.
+func (*CheckCommitResponse) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *CheckCommitResponse) GetDirectories() []string {
+	if x != nil {
+		return x.Directories
+	}
+	return nil
+}
+
 // The first message of CommitJobWithReads.
 type CommitJobWithReadsHeader struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3048,7 +3153,7 @@ type CommitJobWithReadsHeader struct {
 
 func (x *CommitJobWithReadsHeader) Reset() {
 	*x = CommitJobWithReadsHeader{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3060,7 +3165,7 @@ func (x *CommitJobWithReadsHeader) String() string {
 func (*CommitJobWithReadsHeader) ProtoMessage() {}
 
 func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[33]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3073,7 +3178,7 @@ func (x *CommitJobWithReadsHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsHeader.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsHeader) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{33}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *CommitJobWithReadsHeader) GetCommit() *CommitJobHeader {
@@ -3119,7 +3224,7 @@ type ReadDirectories struct {
 
 func (x *ReadDirectories) Reset() {
 	*x = ReadDirectories{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3131,7 +3236,7 @@ func (x *ReadDirectories) String() string {
 func (*ReadDirectories) ProtoMessage() {}
 
 func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[34]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3144,7 +3249,7 @@ func (x *ReadDirectories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectories.ProtoReflect.Descriptor instead.
 func (*ReadDirectories) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{34}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadDirectories) GetDirectories() []*ReadDirectory {
@@ -3181,7 +3286,7 @@ type ReadDirectory struct {
 
 func (x *ReadDirectory) Reset() {
 	*x = ReadDirectory{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3193,7 +3298,7 @@ func (x *ReadDirectory) String() string {
 func (*ReadDirectory) ProtoMessage() {}
 
 func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[35]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3206,7 +3311,7 @@ func (x *ReadDirectory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDirectory.ProtoReflect.Descriptor instead.
 func (*ReadDirectory) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{35}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReadDirectory) GetBase() string {
@@ -3254,7 +3359,7 @@ type ReadFile struct {
 
 func (x *ReadFile) Reset() {
 	*x = ReadFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3266,7 +3371,7 @@ func (x *ReadFile) String() string {
 func (*ReadFile) ProtoMessage() {}
 
 func (x *ReadFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[36]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3279,7 +3384,7 @@ func (x *ReadFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadFile.ProtoReflect.Descriptor instead.
 func (*ReadFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{36}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReadFile) GetName() string {
@@ -3314,7 +3419,7 @@ type CommitJobWithReadsResponse struct {
 
 func (x *CommitJobWithReadsResponse) Reset() {
 	*x = CommitJobWithReadsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3326,7 +3431,7 @@ func (x *CommitJobWithReadsResponse) String() string {
 func (*CommitJobWithReadsResponse) ProtoMessage() {}
 
 func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[37]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3339,7 +3444,7 @@ func (x *CommitJobWithReadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitJobWithReadsResponse.ProtoReflect.Descriptor instead.
 func (*CommitJobWithReadsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{37}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *CommitJobWithReadsResponse) GetCommit() *CommitJobResponse {
@@ -3360,7 +3465,7 @@ type GetCommitStatusRequest struct {
 
 func (x *GetCommitStatusRequest) Reset() {
 	*x = GetCommitStatusRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3372,7 +3477,7 @@ func (x *GetCommitStatusRequest) String() string {
 func (*GetCommitStatusRequest) ProtoMessage() {}
 
 func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[38]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3385,7 +3490,7 @@ func (x *GetCommitStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusRequest.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{38}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetCommitStatusRequest) GetJob() *JobRef {
@@ -3413,7 +3518,7 @@ type GetCommitStatusResponse struct {
 
 func (x *GetCommitStatusResponse) Reset() {
 	*x = GetCommitStatusResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3425,7 +3530,7 @@ func (x *GetCommitStatusResponse) String() string {
 func (*GetCommitStatusResponse) ProtoMessage() {}
 
 func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[39]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3438,7 +3543,7 @@ func (x *GetCommitStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetCommitStatusResponse.ProtoReflect.Descriptor instead.
 func (*GetCommitStatusResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{39}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *GetCommitStatusResponse) GetWaitsFor() string {
@@ -3481,7 +3586,7 @@ type CommitProgress struct {
 
 func (x *CommitProgress) Reset() {
 	*x = CommitProgress{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3493,7 +3598,7 @@ func (x *CommitProgress) String() string {
 func (*CommitProgress) ProtoMessage() {}
 
 func (x *CommitProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[40]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3506,7 +3611,7 @@ func (x *CommitProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitProgress.ProtoReflect.Descriptor instead.
 func (*CommitProgress) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{40}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *CommitProgress) GetStep() CommitStep {
@@ -3561,7 +3666,7 @@ type AbortJobRequest struct {
 
 func (x *AbortJobRequest) Reset() {
 	*x = AbortJobRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3573,7 +3678,7 @@ func (x *AbortJobRequest) String() string {
 func (*AbortJobRequest) ProtoMessage() {}
 
 func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[41]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3586,7 +3691,7 @@ func (x *AbortJobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobRequest.ProtoReflect.Descriptor instead.
 func (*AbortJobRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{41}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *AbortJobRequest) GetJob() *JobRef {
@@ -3638,7 +3743,7 @@ type AbortJobResponse struct {
 
 func (x *AbortJobResponse) Reset() {
 	*x = AbortJobResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3650,7 +3755,7 @@ func (x *AbortJobResponse) String() string {
 func (*AbortJobResponse) ProtoMessage() {}
 
 func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[42]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3663,7 +3768,7 @@ func (x *AbortJobResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortJobResponse.ProtoReflect.Descriptor instead.
 func (*AbortJobResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{42}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *AbortJobResponse) GetPublished() bool {
@@ -3691,7 +3796,7 @@ type IsCommitJobRepeatableRequest struct {
 
 func (x *IsCommitJobRepeatableRequest) Reset() {
 	*x = IsCommitJobRepeatableRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3703,7 +3808,7 @@ func (x *IsCommitJobRepeatableRequest) String() string {
 func (*IsCommitJobRepeatableRequest) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[43]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3716,7 +3821,7 @@ func (x *IsCommitJobRepeatableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableRequest.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{43}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *IsCommitJobRepeatableRequest) GetJob() *JobRef {
@@ -3737,7 +3842,7 @@ type IsCommitJobRepeatableResponse struct {
 
 func (x *IsCommitJobRepeatableResponse) Reset() {
 	*x = IsCommitJobRepeatableResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3749,7 +3854,7 @@ func (x *IsCommitJobRepeatableResponse) String() string {
 func (*IsCommitJobRepeatableResponse) ProtoMessage() {}
 
 func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[44]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3762,7 +3867,7 @@ func (x *IsCommitJobRepeatableResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsCommitJobRepeatableResponse.ProtoReflect.Descriptor instead.
 func (*IsCommitJobRepeatableResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{44}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *IsCommitJobRepeatableResponse) GetRepeatable() bool {
@@ -3785,7 +3890,7 @@ type IsRecoverySupportedRequest struct {
 
 func (x *IsRecoverySupportedRequest) Reset() {
 	*x = IsRecoverySupportedRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3797,7 +3902,7 @@ func (x *IsRecoverySupportedRequest) String() string {
 func (*IsRecoverySupportedRequest) ProtoMessage() {}
 
 func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[45]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3810,7 +3915,7 @@ func (x *IsRecoverySupportedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedRequest.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{45}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *IsRecoverySupportedRequest) GetJob() *JobRef {
@@ -3841,7 +3946,7 @@ type IsRecoverySupportedResponse struct {
 
 func (x *IsRecoverySupportedResponse) Reset() {
 	*x = IsRecoverySupportedResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3853,7 +3958,7 @@ func (x *IsRecoverySupportedResponse) String() string {
 func (*IsRecoverySupportedResponse) ProtoMessage() {}
 
 func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[46]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3866,7 +3971,7 @@ func (x *IsRecoverySupportedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IsRecoverySupportedResponse.ProtoReflect.Descriptor instead.
 func (*IsRecoverySupportedResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{46}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *IsRecoverySupportedResponse) GetSupported() bool {
@@ -3899,7 +4004,7 @@ type RecoverTaskRequest struct {
 
 func (x *RecoverTaskRequest) Reset() {
 	*x = RecoverTaskRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3911,7 +4016,7 @@ func (x *RecoverTaskRequest) String() string {
 func (*RecoverTaskRequest) ProtoMessage() {}
 
 func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[47]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3924,7 +4029,7 @@ func (x *RecoverTaskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskRequest.ProtoReflect.Descriptor instead.
 func (*RecoverTaskRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{47}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RecoverTaskRequest) GetJob() *JobRef {
@@ -3957,7 +4062,7 @@ type RecoverTaskResponse struct {
 
 func (x *RecoverTaskResponse) Reset() {
 	*x = RecoverTaskResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3969,7 +4074,7 @@ func (x *RecoverTaskResponse) String() string {
 func (*RecoverTaskResponse) ProtoMessage() {}
 
 func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[48]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3982,7 +4087,7 @@ func (x *RecoverTaskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoverTaskResponse.ProtoReflect.Descriptor instead.
 func (*RecoverTaskResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{48}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
 }
 
 // The request of ListFiles.
@@ -4007,7 +4112,7 @@ type ListFilesRequest struct {
 
 func (x *ListFilesRequest) Reset() {
 	*x = ListFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4019,7 +4124,7 @@ func (x *ListFilesRequest) String() string {
 func (*ListFilesRequest) ProtoMessage() {}
 
 func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[49]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4032,7 +4137,7 @@ func (x *ListFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{49}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ListFilesRequest) GetJob() *JobRef {
@@ -4084,7 +4189,7 @@ type ListFilesResponse struct {
 
 func (x *ListFilesResponse) Reset() {
 	*x = ListFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4096,7 +4201,7 @@ func (x *ListFilesResponse) String() string {
 func (*ListFilesResponse) ProtoMessage() {}
 
 func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[50]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4109,7 +4214,7 @@ func (x *ListFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{50}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ListFilesResponse) GetFiles() []*ListedFile {
@@ -4148,7 +4253,7 @@ type ListedFile struct {
 
 func (x *ListedFile) Reset() {
 	*x = ListedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4160,7 +4265,7 @@ func (x *ListedFile) String() string {
 func (*ListedFile) ProtoMessage() {}
 
 func (x *ListedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[51]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4173,7 +4278,7 @@ func (x *ListedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedFile.ProtoReflect.Descriptor instead.
 func (*ListedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{51}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListedFile) GetPath() string {
@@ -4234,7 +4339,7 @@ type AddRemovalsRequest struct {
 
 func (x *AddRemovalsRequest) Reset() {
 	*x = AddRemovalsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4246,7 +4351,7 @@ func (x *AddRemovalsRequest) String() string {
 func (*AddRemovalsRequest) ProtoMessage() {}
 
 func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[52]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4259,7 +4364,7 @@ func (x *AddRemovalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsRequest.ProtoReflect.Descriptor instead.
 func (*AddRemovalsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{52}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *AddRemovalsRequest) GetJob() *JobRef {
@@ -4299,7 +4404,7 @@ type AddRemovalsResponse struct {
 
 func (x *AddRemovalsResponse) Reset() {
 	*x = AddRemovalsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4311,7 +4416,7 @@ func (x *AddRemovalsResponse) String() string {
 func (*AddRemovalsResponse) ProtoMessage() {}
 
 func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[53]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4324,7 +4429,7 @@ func (x *AddRemovalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRemovalsResponse.ProtoReflect.Descriptor instead.
 func (*AddRemovalsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{53}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
 }
 
 // The request of DescribeDeletions.
@@ -4338,7 +4443,7 @@ type DescribeDeletionsRequest struct {
 
 func (x *DescribeDeletionsRequest) Reset() {
 	*x = DescribeDeletionsRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4350,7 +4455,7 @@ func (x *DescribeDeletionsRequest) String() string {
 func (*DescribeDeletionsRequest) ProtoMessage() {}
 
 func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[54]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4363,7 +4468,7 @@ func (x *DescribeDeletionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsRequest.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{54}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *DescribeDeletionsRequest) GetJob() *JobRef {
@@ -4390,7 +4495,7 @@ type DescribeDeletionsResponse struct {
 
 func (x *DescribeDeletionsResponse) Reset() {
 	*x = DescribeDeletionsResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4402,7 +4507,7 @@ func (x *DescribeDeletionsResponse) String() string {
 func (*DescribeDeletionsResponse) ProtoMessage() {}
 
 func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[55]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4415,7 +4520,7 @@ func (x *DescribeDeletionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeDeletionsResponse.ProtoReflect.Descriptor instead.
 func (*DescribeDeletionsResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{55}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *DescribeDeletionsResponse) GetConflictMode() ConflictMode {
@@ -4459,7 +4564,7 @@ type FindOmittedTasksRequest struct {
 
 func (x *FindOmittedTasksRequest) Reset() {
 	*x = FindOmittedTasksRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4471,7 +4576,7 @@ func (x *FindOmittedTasksRequest) String() string {
 func (*FindOmittedTasksRequest) ProtoMessage() {}
 
 func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[56]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4484,7 +4589,7 @@ func (x *FindOmittedTasksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksRequest.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{56}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *FindOmittedTasksRequest) GetJob() *JobRef {
@@ -4512,7 +4617,7 @@ type FindOmittedTasksResponse struct {
 
 func (x *FindOmittedTasksResponse) Reset() {
 	*x = FindOmittedTasksResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4524,7 +4629,7 @@ func (x *FindOmittedTasksResponse) String() string {
 func (*FindOmittedTasksResponse) ProtoMessage() {}
 
 func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[57]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4537,7 +4642,7 @@ func (x *FindOmittedTasksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindOmittedTasksResponse.ProtoReflect.Descriptor instead.
 func (*FindOmittedTasksResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{57}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *FindOmittedTasksResponse) GetTasks() []string {
@@ -4562,7 +4667,7 @@ type ListCommittedFilesRequest struct {
 
 func (x *ListCommittedFilesRequest) Reset() {
 	*x = ListCommittedFilesRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4574,7 +4679,7 @@ func (x *ListCommittedFilesRequest) String() string {
 func (*ListCommittedFilesRequest) ProtoMessage() {}
 
 func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[58]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4587,7 +4692,7 @@ func (x *ListCommittedFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesRequest.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{58}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListCommittedFilesRequest) GetDirectories() []string {
@@ -4623,7 +4728,7 @@ type ListCommittedFilesResponse struct {
 
 func (x *ListCommittedFilesResponse) Reset() {
 	*x = ListCommittedFilesResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4635,7 +4740,7 @@ func (x *ListCommittedFilesResponse) String() string {
 func (*ListCommittedFilesResponse) ProtoMessage() {}
 
 func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[59]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4648,7 +4753,7 @@ func (x *ListCommittedFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCommittedFilesResponse.ProtoReflect.Descriptor instead.
 func (*ListCommittedFilesResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{59}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ListCommittedFilesResponse) GetFiles() []*CommittedFile {
@@ -4690,7 +4795,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4702,7 +4807,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[60]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4715,7 +4820,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{60}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -4758,7 +4863,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4770,7 +4875,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[61]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4783,7 +4888,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{61}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -4802,7 +4907,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4814,7 +4919,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4827,7 +4932,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{62}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{64}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -4889,7 +4994,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tdirectory\x18\x01 \x01(\tR\tdirectory\x12\x1d\n" +
 	"\n" +
 	"age_millis\x18\x02 \x01(\x03R\tageMillis\x12(\n" +
-	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\x9d\x05\n" +
+	"\x10by_other_session\x18\a \x01(\bR\x0ebyOtherSessionJ\x04\b\x03\x10\a\"\xc8\x05\n" +
 	"\x0fSetupJobRequest\x12)\n" +
 	"\x03job\x18\x01 \x01(\v2\x17.commitbridge.v1.JobRefR\x03job\x12\x19\n" +
 	"\bsetup_id\x18\x02 \x01(\tR\asetupId\x125\n" +
@@ -4905,8 +5010,9 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	" \x01(\bR\x15refuseOverlappingRuns\x124\n" +
 	"\x16destination_was_absent\x18\v \x01(\bR\x14destinationWasAbsent\x12.\n" +
 	"\x13skipped_task_prefix\x18\f \x01(\tR\x11skippedTaskPrefix\x120\n" +
-	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwrite\x12'\n" +
-	"\x0flist_partitions\x18\x0f \x01(\bR\x0elistPartitionsJ\x04\b\r\x10\x0e\"\xb7\x02\n" +
+	"\x14allow_wide_overwrite\x18\x0e \x01(\bR\x12allowWideOverwrite\x12)\n" +
+	"\x10replaces_blindly\x18\x0f \x01(\bR\x0freplacesBlindly\x12'\n" +
+	"\x0flist_partitions\x18\x10 \x01(\bR\x0elistPartitionsJ\x04\b\r\x10\x0e\"\xb7\x02\n" +
 	"\x10SetupJobResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1a\n" +
 	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12+\n" +
@@ -5028,7 +5134,11 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x06header\x18\x01 \x01(\v2).commitbridge.v1.CommitJobWithReadsHeaderH\x00R\x06header\x124\n" +
 	"\x05batch\x18\x02 \x01(\v2\x1c.commitbridge.v1.PendingsetsH\x00R\x05batch\x128\n" +
 	"\x05reads\x18\x03 \x01(\v2 .commitbridge.v1.ReadDirectoriesH\x00R\x05readsB\t\n" +
-	"\amessage\"\xb8\x01\n" +
+	"\amessage\"X\n" +
+	"\x12CheckCommitRequest\x12B\n" +
+	"\x06commit\x18\x01 \x01(\v2*.commitbridge.v1.CommitJobWithReadsRequestR\x06commit\"7\n" +
+	"\x13CheckCommitResponse\x12 \n" +
+	"\vdirectories\x18\x01 \x03(\tR\vdirectories\"\xb8\x01\n" +
 	"\x18CommitJobWithReadsHeader\x128\n" +
 	"\x06commit\x18\x01 \x01(\v2 .commitbridge.v1.CommitJobHeaderR\x06commit\x12\x1d\n" +
 	"\n" +
@@ -5184,7 +5294,7 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\x16COMMIT_STEP_PUBLISHING\x10\x04\x12\x18\n" +
 	"\x14COMMIT_STEP_DELETING\x10\x05\x12\x19\n" +
 	"\x15COMMIT_STEP_FINISHING\x10\x06\x12\x1c\n" +
-	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xe8\x0e\n" +
+	"\x18COMMIT_STEP_ROLLING_BACK\x10\a2\xc4\x0f\n" +
 	"\n" +
 	"JobService\x12O\n" +
 	"\bSetupJob\x12 .commitbridge.v1.SetupJobRequest\x1a!.commitbridge.v1.SetupJobResponse\x12R\n" +
@@ -5195,7 +5305,8 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\tAbortTask\x12!.commitbridge.v1.AbortTaskRequest\x1a\".commitbridge.v1.AbortTaskResponse\x12R\n" +
 	"\tCommitJob\x12!.commitbridge.v1.CommitJobRequest\x1a\".commitbridge.v1.CommitJobResponse\x12\x81\x01\n" +
 	"\x18CommitJobWithPendingsets\x120.commitbridge.v1.CommitJobWithPendingsetsRequest\x1a1.commitbridge.v1.CommitJobWithPendingsetsResponse(\x01\x12o\n" +
-	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12d\n" +
+	"\x12CommitJobWithReads\x12*.commitbridge.v1.CommitJobWithReadsRequest\x1a+.commitbridge.v1.CommitJobWithReadsResponse(\x01\x12Z\n" +
+	"\vCheckCommit\x12#.commitbridge.v1.CheckCommitRequest\x1a$.commitbridge.v1.CheckCommitResponse(\x01\x12d\n" +
 	"\x0fGetCommitStatus\x12'.commitbridge.v1.GetCommitStatusRequest\x1a(.commitbridge.v1.GetCommitStatusResponse\x12O\n" +
 	"\bAbortJob\x12 .commitbridge.v1.AbortJobRequest\x1a!.commitbridge.v1.AbortJobResponse\x12v\n" +
 	"\x15IsCommitJobRepeatable\x12-.commitbridge.v1.IsCommitJobRepeatableRequest\x1a..commitbridge.v1.IsCommitJobRepeatableResponse\x12p\n" +
@@ -5222,7 +5333,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -5263,42 +5374,44 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*Pendingsets)(nil),                      // 36: commitbridge.v1.Pendingsets
 	(*CommitJobWithPendingsetsResponse)(nil), // 37: commitbridge.v1.CommitJobWithPendingsetsResponse
 	(*CommitJobWithReadsRequest)(nil),        // 38: commitbridge.v1.CommitJobWithReadsRequest
-	(*CommitJobWithReadsHeader)(nil),         // 39: commitbridge.v1.CommitJobWithReadsHeader
-	(*ReadDirectories)(nil),                  // 40: commitbridge.v1.ReadDirectories
-	(*ReadDirectory)(nil),                    // 41: commitbridge.v1.ReadDirectory
-	(*ReadFile)(nil),                         // 42: commitbridge.v1.ReadFile
-	(*CommitJobWithReadsResponse)(nil),       // 43: commitbridge.v1.CommitJobWithReadsResponse
-	(*GetCommitStatusRequest)(nil),           // 44: commitbridge.v1.GetCommitStatusRequest
-	(*GetCommitStatusResponse)(nil),          // 45: commitbridge.v1.GetCommitStatusResponse
-	(*CommitProgress)(nil),                   // 46: commitbridge.v1.CommitProgress
-	(*AbortJobRequest)(nil),                  // 47: commitbridge.v1.AbortJobRequest
-	(*AbortJobResponse)(nil),                 // 48: commitbridge.v1.AbortJobResponse
-	(*IsCommitJobRepeatableRequest)(nil),     // 49: commitbridge.v1.IsCommitJobRepeatableRequest
-	(*IsCommitJobRepeatableResponse)(nil),    // 50: commitbridge.v1.IsCommitJobRepeatableResponse
-	(*IsRecoverySupportedRequest)(nil),       // 51: commitbridge.v1.IsRecoverySupportedRequest
-	(*IsRecoverySupportedResponse)(nil),      // 52: commitbridge.v1.IsRecoverySupportedResponse
-	(*RecoverTaskRequest)(nil),               // 53: commitbridge.v1.RecoverTaskRequest
-	(*RecoverTaskResponse)(nil),              // 54: commitbridge.v1.RecoverTaskResponse
-	(*ListFilesRequest)(nil),                 // 55: commitbridge.v1.ListFilesRequest
-	(*ListFilesResponse)(nil),                // 56: commitbridge.v1.ListFilesResponse
-	(*ListedFile)(nil),                       // 57: commitbridge.v1.ListedFile
-	(*AddRemovalsRequest)(nil),               // 58: commitbridge.v1.AddRemovalsRequest
-	(*AddRemovalsResponse)(nil),              // 59: commitbridge.v1.AddRemovalsResponse
-	(*DescribeDeletionsRequest)(nil),         // 60: commitbridge.v1.DescribeDeletionsRequest
-	(*DescribeDeletionsResponse)(nil),        // 61: commitbridge.v1.DescribeDeletionsResponse
-	(*FindOmittedTasksRequest)(nil),          // 62: commitbridge.v1.FindOmittedTasksRequest
-	(*FindOmittedTasksResponse)(nil),         // 63: commitbridge.v1.FindOmittedTasksResponse
-	(*ListCommittedFilesRequest)(nil),        // 64: commitbridge.v1.ListCommittedFilesRequest
-	(*ListCommittedFilesResponse)(nil),       // 65: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 66: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 67: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 68: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 69: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 70: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 71: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 72: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 73: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 74: google.protobuf.Timestamp
+	(*CheckCommitRequest)(nil),               // 39: commitbridge.v1.CheckCommitRequest
+	(*CheckCommitResponse)(nil),              // 40: commitbridge.v1.CheckCommitResponse
+	(*CommitJobWithReadsHeader)(nil),         // 41: commitbridge.v1.CommitJobWithReadsHeader
+	(*ReadDirectories)(nil),                  // 42: commitbridge.v1.ReadDirectories
+	(*ReadDirectory)(nil),                    // 43: commitbridge.v1.ReadDirectory
+	(*ReadFile)(nil),                         // 44: commitbridge.v1.ReadFile
+	(*CommitJobWithReadsResponse)(nil),       // 45: commitbridge.v1.CommitJobWithReadsResponse
+	(*GetCommitStatusRequest)(nil),           // 46: commitbridge.v1.GetCommitStatusRequest
+	(*GetCommitStatusResponse)(nil),          // 47: commitbridge.v1.GetCommitStatusResponse
+	(*CommitProgress)(nil),                   // 48: commitbridge.v1.CommitProgress
+	(*AbortJobRequest)(nil),                  // 49: commitbridge.v1.AbortJobRequest
+	(*AbortJobResponse)(nil),                 // 50: commitbridge.v1.AbortJobResponse
+	(*IsCommitJobRepeatableRequest)(nil),     // 51: commitbridge.v1.IsCommitJobRepeatableRequest
+	(*IsCommitJobRepeatableResponse)(nil),    // 52: commitbridge.v1.IsCommitJobRepeatableResponse
+	(*IsRecoverySupportedRequest)(nil),       // 53: commitbridge.v1.IsRecoverySupportedRequest
+	(*IsRecoverySupportedResponse)(nil),      // 54: commitbridge.v1.IsRecoverySupportedResponse
+	(*RecoverTaskRequest)(nil),               // 55: commitbridge.v1.RecoverTaskRequest
+	(*RecoverTaskResponse)(nil),              // 56: commitbridge.v1.RecoverTaskResponse
+	(*ListFilesRequest)(nil),                 // 57: commitbridge.v1.ListFilesRequest
+	(*ListFilesResponse)(nil),                // 58: commitbridge.v1.ListFilesResponse
+	(*ListedFile)(nil),                       // 59: commitbridge.v1.ListedFile
+	(*AddRemovalsRequest)(nil),               // 60: commitbridge.v1.AddRemovalsRequest
+	(*AddRemovalsResponse)(nil),              // 61: commitbridge.v1.AddRemovalsResponse
+	(*DescribeDeletionsRequest)(nil),         // 62: commitbridge.v1.DescribeDeletionsRequest
+	(*DescribeDeletionsResponse)(nil),        // 63: commitbridge.v1.DescribeDeletionsResponse
+	(*FindOmittedTasksRequest)(nil),          // 64: commitbridge.v1.FindOmittedTasksRequest
+	(*FindOmittedTasksResponse)(nil),         // 65: commitbridge.v1.FindOmittedTasksResponse
+	(*ListCommittedFilesRequest)(nil),        // 66: commitbridge.v1.ListCommittedFilesRequest
+	(*ListCommittedFilesResponse)(nil),       // 67: commitbridge.v1.ListCommittedFilesResponse
+	(*CommittedFile)(nil),                    // 68: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 69: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 70: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 71: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 72: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 73: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 74: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 75: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 76: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -5308,29 +5421,29 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	7,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
 	9,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	9,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	69, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	71, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	6,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	10, // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	11, // 10: commitbridge.v1.SetupJobRequest.own_deletions:type_name -> commitbridge.v1.OwnDeletion
 	28, // 11: commitbridge.v1.SetupJobResponse.published_partitions:type_name -> commitbridge.v1.PublishedPartitions
-	69, // 12: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 13: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	71, // 14: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	69, // 15: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 16: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	71, // 12: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	72, // 13: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	73, // 14: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	71, // 15: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	72, // 16: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	19, // 17: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
 	20, // 18: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	69, // 19: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	70, // 20: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	72, // 21: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	69, // 22: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 23: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	73, // 24: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	69, // 25: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	71, // 19: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	72, // 20: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	74, // 21: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	71, // 22: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	72, // 23: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	75, // 24: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	71, // 25: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
 	26, // 26: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
 	10, // 27: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	25, // 28: commitbridge.v1.CommitJobRequest.origin:type_name -> commitbridge.v1.JobOrigin
-	70, // 29: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	72, // 29: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	32, // 30: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
 	33, // 31: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
 	31, // 32: commitbridge.v1.CommitJobResponse.report:type_name -> commitbridge.v1.CommitReport
@@ -5339,83 +5452,86 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	30, // 35: commitbridge.v1.Partition.values:type_name -> commitbridge.v1.PartitionValue
 	35, // 36: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
 	36, // 37: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	69, // 38: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	71, // 38: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
 	10, // 39: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
 	25, // 40: commitbridge.v1.CommitJobHeader.origin:type_name -> commitbridge.v1.JobOrigin
-	70, // 41: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	72, // 41: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	32, // 42: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
 	31, // 43: commitbridge.v1.CommitJobWithPendingsetsResponse.report:type_name -> commitbridge.v1.CommitReport
-	39, // 44: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
+	41, // 44: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
 	36, // 45: commitbridge.v1.CommitJobWithReadsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	40, // 46: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
-	35, // 47: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
-	41, // 48: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
-	3,  // 49: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
-	42, // 50: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
-	27, // 51: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
-	69, // 52: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
-	46, // 53: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
-	5,  // 54: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
-	69, // 55: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
-	4,  // 56: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	69, // 57: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 58: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 59: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	70, // 60: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	69, // 61: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
-	57, // 62: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	74, // 63: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	69, // 64: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	69, // 65: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
-	0,  // 66: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
-	1,  // 67: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	69, // 68: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	66, // 69: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	74, // 70: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	69, // 71: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 72: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	14, // 73: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	16, // 74: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	18, // 75: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	22, // 76: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	24, // 77: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	34, // 78: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	38, // 79: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
-	44, // 80: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	47, // 81: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	49, // 82: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	51, // 83: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	53, // 84: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	55, // 85: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	58, // 86: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	60, // 87: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	62, // 88: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	64, // 89: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	67, // 90: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	13, // 91: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	15, // 92: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	17, // 93: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	21, // 94: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	23, // 95: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	27, // 96: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	37, // 97: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	43, // 98: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
-	45, // 99: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	48, // 100: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	50, // 101: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	52, // 102: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	54, // 103: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	56, // 104: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	59, // 105: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	61, // 106: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	63, // 107: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	65, // 108: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	68, // 109: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	91, // [91:110] is the sub-list for method output_type
-	72, // [72:91] is the sub-list for method input_type
-	72, // [72:72] is the sub-list for extension type_name
-	72, // [72:72] is the sub-list for extension extendee
-	0,  // [0:72] is the sub-list for field type_name
+	42, // 46: commitbridge.v1.CommitJobWithReadsRequest.reads:type_name -> commitbridge.v1.ReadDirectories
+	38, // 47: commitbridge.v1.CheckCommitRequest.commit:type_name -> commitbridge.v1.CommitJobWithReadsRequest
+	35, // 48: commitbridge.v1.CommitJobWithReadsHeader.commit:type_name -> commitbridge.v1.CommitJobHeader
+	43, // 49: commitbridge.v1.ReadDirectories.directories:type_name -> commitbridge.v1.ReadDirectory
+	3,  // 50: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
+	44, // 51: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
+	27, // 52: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
+	71, // 53: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	48, // 54: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
+	5,  // 55: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
+	71, // 56: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	4,  // 57: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
+	71, // 58: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	71, // 59: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	71, // 60: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	72, // 61: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	71, // 62: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	59, // 63: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
+	76, // 64: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	71, // 65: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	71, // 66: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	0,  // 67: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
+	1,  // 68: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
+	71, // 69: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	68, // 70: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	76, // 71: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	71, // 72: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 73: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	14, // 74: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	16, // 75: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	18, // 76: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	22, // 77: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	24, // 78: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	34, // 79: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	38, // 80: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
+	39, // 81: commitbridge.v1.JobService.CheckCommit:input_type -> commitbridge.v1.CheckCommitRequest
+	46, // 82: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	49, // 83: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	51, // 84: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	53, // 85: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	55, // 86: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	57, // 87: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	60, // 88: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	62, // 89: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	64, // 90: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	66, // 91: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	69, // 92: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	13, // 93: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	15, // 94: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	17, // 95: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	21, // 96: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	23, // 97: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	27, // 98: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	37, // 99: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	45, // 100: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
+	40, // 101: commitbridge.v1.JobService.CheckCommit:output_type -> commitbridge.v1.CheckCommitResponse
+	47, // 102: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	50, // 103: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	52, // 104: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	54, // 105: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	56, // 106: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	58, // 107: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	61, // 108: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	63, // 109: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	65, // 110: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	67, // 111: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	70, // 112: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	93, // [93:113] is the sub-list for method output_type
+	73, // [73:93] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -5440,15 +5556,15 @@ func file_commitbridge_v1_job_service_proto_init() {
 		(*CommitJobWithReadsRequest_Batch)(nil),
 		(*CommitJobWithReadsRequest_Reads)(nil),
 	}
-	file_commitbridge_v1_job_service_proto_msgTypes[41].OneofWrappers = []any{}
-	file_commitbridge_v1_job_service_proto_msgTypes[42].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[43].OneofWrappers = []any{}
+	file_commitbridge_v1_job_service_proto_msgTypes[44].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   63,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

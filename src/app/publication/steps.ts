@@ -111,7 +111,7 @@ async function finish(commit: Commit, expiredChanges: readonly string[]): Promis
     writeMarker(commit, isResumed, earlyMarker),
     // After the decision, or it could abort the winners of another call's plan.
     abortLosers(ctx, job, leniently(ctx.logger, tolerance), sets.uploads, commit.records).catch(ignoring()),
-    // After deleteReplaced, which may keep a file. Before writeDone, or a crash could lose the record.
+    // After deleteReplaced, because that may keep a file. Before writeDone, or a crash loses the record.
     recordCommitted(commit),
   );
   // If another call wrote an outcome first, a rollback may still need the job's records.

@@ -88,8 +88,8 @@ export const endingMutations: readonly Mutation[] = [
       ),
       edit(
         'app/publication/rollback.ts',
-        'await this.removeOutputs(winners, (file, fate) =>\n',
-        'void Array.of((file: OutputFile, fate: KeyFate) =>\n',
+        'if (!keepsFiles) {\n      await this.removeOutputs(winners, (file, fate) =>',
+        'if (!keepsFiles) {\n      void Array.of((file: OutputFile, fate: KeyFate) =>',
       ),
     ],
     tryFirst: ['abortJob right after the decision'],

@@ -171,7 +171,7 @@ class OwnDeletion(_message.Message):
     def __init__(self, directory: _Optional[str] = ..., age_millis: _Optional[int] = ..., by_other_session: bool = ...) -> None: ...
 
 class SetupJobRequest(_message.Message):
-    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite", "list_partitions")
+    __slots__ = ("job", "setup_id", "options", "description", "protocol_version", "may_group_records", "read_age", "write_name", "own_deletions", "refuse_overlapping_runs", "destination_was_absent", "skipped_task_prefix", "allow_wide_overwrite", "replaces_blindly", "list_partitions")
     JOB_FIELD_NUMBER: _ClassVar[int]
     SETUP_ID_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
@@ -185,6 +185,7 @@ class SetupJobRequest(_message.Message):
     DESTINATION_WAS_ABSENT_FIELD_NUMBER: _ClassVar[int]
     SKIPPED_TASK_PREFIX_FIELD_NUMBER: _ClassVar[int]
     ALLOW_WIDE_OVERWRITE_FIELD_NUMBER: _ClassVar[int]
+    REPLACES_BLINDLY_FIELD_NUMBER: _ClassVar[int]
     LIST_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     job: _common_pb2.JobRef
     setup_id: str
@@ -199,8 +200,9 @@ class SetupJobRequest(_message.Message):
     destination_was_absent: bool
     skipped_task_prefix: str
     allow_wide_overwrite: bool
+    replaces_blindly: bool
     list_partitions: bool
-    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ..., list_partitions: bool = ...) -> None: ...
+    def __init__(self, job: _Optional[_Union[_common_pb2.JobRef, _Mapping]] = ..., setup_id: _Optional[str] = ..., options: _Optional[_Union[JobOptions, _Mapping]] = ..., description: _Optional[str] = ..., protocol_version: _Optional[int] = ..., may_group_records: bool = ..., read_age: _Optional[_Union[ReadAge, _Mapping]] = ..., write_name: _Optional[str] = ..., own_deletions: _Optional[_Iterable[_Union[OwnDeletion, _Mapping]]] = ..., refuse_overlapping_runs: bool = ..., destination_was_absent: bool = ..., skipped_task_prefix: _Optional[str] = ..., allow_wide_overwrite: bool = ..., replaces_blindly: bool = ..., list_partitions: bool = ...) -> None: ...
 
 class SetupJobResponse(_message.Message):
     __slots__ = ("token", "warnings", "already_committed", "committed_by", "recovered_skipped_tasks", "published_partitions")
@@ -469,6 +471,18 @@ class CommitJobWithReadsRequest(_message.Message):
     batch: Pendingsets
     reads: ReadDirectories
     def __init__(self, header: _Optional[_Union[CommitJobWithReadsHeader, _Mapping]] = ..., batch: _Optional[_Union[Pendingsets, _Mapping]] = ..., reads: _Optional[_Union[ReadDirectories, _Mapping]] = ...) -> None: ...
+
+class CheckCommitRequest(_message.Message):
+    __slots__ = ("commit",)
+    COMMIT_FIELD_NUMBER: _ClassVar[int]
+    commit: CommitJobWithReadsRequest
+    def __init__(self, commit: _Optional[_Union[CommitJobWithReadsRequest, _Mapping]] = ...) -> None: ...
+
+class CheckCommitResponse(_message.Message):
+    __slots__ = ("directories",)
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitJobWithReadsHeader(_message.Message):
     __slots__ = ("commit", "read_count", "keep_new_files", "list_paths")
