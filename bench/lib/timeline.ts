@@ -12,6 +12,7 @@ const subjects: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\/claims\//, 'claim'],
   [/\/\.queue\//, 'queue'],
   [/\/\.changes\//, 'change record'],
+  [/\/~history\//, 'history'],
   [/\/plan-/, 'plan'],
   [/\/job\.json$/, 'job'],
   [/\/decision\.json$/, 'decision'],

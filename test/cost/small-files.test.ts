@@ -31,9 +31,9 @@ const constantBounds = {
    * PUTs: job.json, the plan, the decision, and the outcome twice. GETs: job.json, the decision and the
    * outcome, before and after each write-once record. LISTs: the task records and the ledger. One batch
    * delete removes the records. The commit queue adds three PUTs and four LISTs, one of them at setup. The
-   * change record adds one PUT, and at most one LIST for expired ones.
+   * change record adds one PUT, and at most one LIST for expired ones. The history adds one PUT.
    */
-  staging: { put: 9, get: 12, list: 10, head: 0, delete_many: 1 },
+  staging: { put: 10, get: 12, list: 10, head: 0, delete_many: 1 },
 } satisfies Record<string, RequestCounts>;
 /**
  * Extra requests with driver-held task records: a PUT and a GET of the claim, and the ledger's reads after

@@ -171,7 +171,7 @@ describe('writers on a disk', () => {
   let table: string;
   const run = (...args: string[]): Promise<Result> => succeeded(startCommand(args, disk.env).result);
   const jobsIn = (directory: string): string[] =>
-    existsSync(directory) ? readdirSync(directory).filter((name) => !name.startsWith('.')) : [];
+    existsSync(directory) ? readdirSync(directory).filter((name) => !/^[.~]/.test(name)) : [];
 
   function configWith(...roots: object[]): string {
     const file = join(disk.directoryWith({}), 'config.json');

@@ -16,7 +16,7 @@ function classOf(key: string): string {
   const [top = '', attempt = '', name = ''] = key.slice(stagingKey.length + 1).split('/');
   const record = /[a-z]+/.exec(name)?.[0];
   if (top === queueDirectory) return record ?? top;
-  if (top.startsWith('.')) return /^\.[a-z]*/.exec(top)![0];
+  if (/^[.~]/.test(top)) return /^.[a-z]*/.exec(top)![0];
   if (name === 'opened' && key.includes('-tasks-')) return 'group';
   return record ?? (top === '' ? 'jobs' : attempt === '' ? 'attempts' : 'records');
 }

@@ -155,7 +155,7 @@ export function directoryRules(current: () => Lake): void {
     await lake.gc(-Infinity);
     const left = lake
       .tree(staging)
-      .filter((name) => name.endsWith('/') && !/\.(uploads|metadata)\/$/.test(name));
+      .filter((name) => name.endsWith('/') && !/\.(uploads|metadata)\/$|\/~history\//.test(name));
     expect(left).toEqual([`${staging}/`, `${staging}/orders/`, `${staging}/orders/2024/`]);
   });
 

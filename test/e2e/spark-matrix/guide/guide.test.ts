@@ -76,6 +76,16 @@ it.each(pipVersions())(
   },
 );
 
+const refills = `
+spark.sql("CREATE DATABASE db LOCATION 's3a://my-bucket/db'")
+spark.sql("CREATE TABLE db.t (id INT) USING parquet")
+spark.sql("INSERT INTO db.t VALUES (1)")
+spark.sql("TRUNCATE TABLE db.t")
+spark.sql("INSERT INTO db.t VALUES (2)")
+spark.sql("INSERT INTO db.t VALUES (3)")
+spark.sql("SELECT 'a' AS name").write.mode("overwrite").saveAsTable("db.t")
+`;
+
 it.each(pipVersions())(
   "the guide's undo brings every row back on a versioned MinIO, on PySpark %s",
   { timeout: 900_000 },
@@ -94,10 +104,16 @@ it.each(pipVersions())(
       /build:plugin|spark\.plugins|SPARK_CONF_DIR|^alias/.test(text),
     );
     const story = stepsOf(undoStory.exec(guide)![0]);
+    // The same application also writes another table, which saves starting Spark again.
+    story[0]!.text += refills;
     for (const step of [...needed, ...story.slice(0, -1)]) await follow(step);
     expect((await bucket.parquetRows('visits/')).rows).toBe(100);
     await follow(story.at(-1)!);
     expect((await bucket.parquetRows('visits/')).rows).toBe(300);
+    const facts = '"followsDeletion":true\\|"mode"';
+    const text = `commitbridge history s3://my-bucket/db/t --json | grep -o '${facts}' | cut -c2 | tr -d '\\n'`;
+    // Each job prints an `m`, and then an `f` if it follows a deletion. The newest job comes first.
+    await follow({ do: 'run', text, output: 'mfmmfm' });
   },
 );
 
