@@ -216,12 +216,10 @@ function countDetail(name: string, count: number | undefined): Html | undefined 
 function cardOf(job: JobCard, at: string): Html {
   const { token, jobAttempt, destination, description, why, lastError, files, bytes, tasks } = job;
   const label = job.table ? tableLabels[job.table] : job.isStalled && 'Stalled commit: ';
+  const history = pathOf(withoutPartitions(destination), false);
+  const name = destination === '' ? token : html`<a href="${history}">${destination}</a>`;
   return html`<li class="card">
-    <h3>
-      ${label}<bdi
-        >${destination === '' ? token : html`<a href="${pathOf(withoutPartitions(destination), false)}">${destination}</a>`}</bdi
-      >
-    </h3>
+    <h3>${label}<bdi>${name}</bdi></h3>
     ${job.asOf && html`<p><b>This is old data, from ${timeOf(job.asOf)}. The job may have moved on since.</b></p>`}
     ${text(description, 'quiet')} ${text(why)} ${text(lastError && `Last error on this daemon: ${lastError}`)}
     <dl>

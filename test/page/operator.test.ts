@@ -43,7 +43,11 @@ async function newLake() {
     token: string,
     table: string,
     paths: readonly string[],
-    { on = daemon, description = '', options = {} as JobOptions } = {},
+    {
+      on = daemon,
+      description = '',
+      options = {},
+    }: { on?: MemoryDaemon; description?: string; options?: JobOptions } = {},
   ): Promise<TestJob> => {
     const job = new TestJob(on.client, memory, { token, destination: `s3a://${bucket}/${table}` });
     await job.setup(options, { description });

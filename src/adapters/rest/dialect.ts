@@ -57,7 +57,7 @@ export function creationHeaders(dialect: Dialect, options: InitiateOptions & Put
     const own = Object.entries(options.metadata ?? {}).map(
       ([name, value]) => [metadata(name), value] as const,
     );
-    return { ...options.like, ...Object.fromEntries(own) };
+    return Object.assign({}, options.like, Object.fromEntries(own));
   }
   return Object.assign(
     attributeHeaders({ standardPrefix: '', tags: `${prefix}tagging`, metadata }, options),

@@ -49,8 +49,8 @@ const jobConcurrency = 8;
  * Runs one garbage collection:
  * - ends abandoned jobs;
  * - cleans up records that arrived after their job ended;
- * - deletes the state of jobs that ended long ago, old receipts, notes and history, the leftovers of probes and
- *   unneeded metadata;
+ * - deletes the state of jobs that ended long ago, old receipts, notes and history, the leftovers of
+ *   probes and unneeded metadata;
  * - with a prefix, aborts old uploads under it.
  *
  * Runs can overlap with each other and with running jobs, because the write-once decision and outcome settle

@@ -107,8 +107,17 @@ async function write(
   const { decidedAt, applicationId, followsDeletion, byHand } = decision;
   const body = encodeHistory(
     {
-      ...{ token, jobAttempt, destination, principal, description, createdAt, undo },
-      ...{ decidedAt, applicationId, followsDeletion, byHand },
+      token,
+      jobAttempt,
+      destination,
+      principal,
+      description,
+      createdAt,
+      undo,
+      decidedAt,
+      applicationId,
+      followsDeletion,
+      byHand,
       ...end,
       mode: undo === undefined ? writeModeOf(options) : 'undo',
       idempotencyKey: options.idempotencyKey,

@@ -35,7 +35,9 @@ export async function pastChanges(
     left: `since ${decidedAt}`,
   };
   return {
-    ...{ endedAt, endedBy, window: windows[result] },
+    endedAt,
+    endedBy,
+    window: windows[result],
     ...(result === 'committed' && { written, emptied }),
     ...(wereVisible && { wereVisible }),
   };

@@ -31,18 +31,14 @@ it(
     await s3.send(new PutObjectCommand({ Bucket, Key: 't/day=1/before versioning+é%20', Body: 'old' }));
     await s3.send(new PutBucketVersioningCommand({ Bucket, VersioningConfiguration: { Status: 'Enabled' } }));
     const attributes = {
-      ...{
-        ContentType: 'text/csv',
-        CacheControl: 'no-cache',
-        ContentDisposition: 'inline',
-        Metadata: { team: 'sales' },
-      },
-      ...({
-        Tagging: 'class=private%20data',
-        ServerSideEncryption: 'aws:kms',
-        SSEKMSKeyId: 'orders-key',
-      } as const),
-    };
+      ContentType: 'text/csv',
+      CacheControl: 'no-cache',
+      ContentDisposition: 'inline',
+      Metadata: { team: 'sales' },
+      Tagging: 'class=private%20data',
+      ServerSideEncryption: 'aws:kms',
+      SSEKMSKeyId: 'orders-key',
+    } as const;
     await s3.send(new PutObjectCommand({ Bucket, Key: 't/replaced', Body: 'secret', ...attributes }));
     await s3.send(new PutObjectCommand({ Bucket, Key: 't/day=2/deleted', Body: 'secret', ...attributes }));
     await s3.send(new PutObjectCommand({ Bucket, Key: 't/day=2/empty', Body: '' }));

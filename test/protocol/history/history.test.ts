@@ -22,8 +22,15 @@ it('says who changed which files and partitions, newest first', async () => {
   await scene.write('nothing', {});
   expect(await scene.history()).toMatchObject([
     {
-      ...{ token: 'oops', mode: 'overwrite', result: 'committed', added: 1, replaced: 1, deleted: 1 },
-      ...{ principal: 'local', description: 'oops.py (ada)', applicationId: 'app-7' },
+      token: 'oops',
+      mode: 'overwrite',
+      result: 'committed',
+      added: 1,
+      replaced: 1,
+      deleted: 1,
+      principal: 'local',
+      description: 'oops.py (ada)',
+      applicationId: 'app-7',
       written: [`${table}/day=2`, `${table}/day=3`],
       emptied: [`${table}/day=1`],
     },

@@ -35,7 +35,7 @@ it('`jobs show`, `jobs list` and the status page report a commit that has died w
 
   const watch = new JobWatch(context);
   expect(await card(table, watch)).toMatch(
-    /^stuck: .* heartbeat for \d+s\. .* part of the job in \S+\/p=0\.$/,
+    /^stuck: .* heartbeat for \d+s\. .* part of the job in \S+\/p=0; none of its changes in p=1\.$/,
   );
   table.daemon.faults.watch();
   expect(await card(table, watch)).toContain('/p=0');

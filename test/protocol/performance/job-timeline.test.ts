@@ -33,7 +33,7 @@ beforeEach(async () => {
 afterEach(closeAllDaemons);
 
 const knownNames =
-  /_SUCCESS|job\.json|decision|outcome|plan|ticket|closing|changes|claims|tasks|absent|queue(?=\/$)|(?:old|new)$/;
+  /_SUCCESS|job\.json|decision|outcome|plan|ticket|closing|changes|history|claims|tasks|absent|queue(?=\/$)|(?:old|new)$/;
 
 function nameOf({ op, key }: StoreCall): string {
   const state = key.includes('/.queue/') ? 'intent' : 'job';
@@ -69,7 +69,7 @@ it('an append waits for these rounds', async () => {
       "get outcome",
       "delete _SUCCESS",
       "complete new",
-      "list job, put closing, put outcome",
+      "list job, put closing, put history, put outcome",
       "list queue",
       "put _SUCCESS",
       "put outcome",
@@ -93,7 +93,7 @@ it('an overwrite waits for these rounds', async () => {
       "complete new",
       "put outcome",
       "delete old",
-      "list job, put _SUCCESS",
+      "list job, put _SUCCESS, put history",
       "put outcome",
     ]
   `);
@@ -115,7 +115,7 @@ it('an append of an inline file with grouped records, as from Spark, waits for t
       "delete _SUCCESS",
       "get outcome",
       "put new",
-      "list job, put closing, put outcome",
+      "list job, put closing, put history, put outcome",
       "list queue",
       "put _SUCCESS",
       "put outcome",

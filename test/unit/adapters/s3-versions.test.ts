@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import type { HttpAnswer } from '../../../src/adapters/http/lean-transport.js';
 import type { Dialect } from '../../../src/adapters/rest/dialect.js';
 import { S3Versions } from '../../../src/adapters/s3/s3-versions.js';
 
@@ -11,7 +10,7 @@ const grant = (grantee: string, permission: string): string =>
 function answering(xml: string): S3Versions {
   return new S3Versions({ prefix: 'x-amz-' } as Dialect, async ({ query = {} }) => {
     const body = Buffer.from('tagging' in query ? '<Tagging><TagSet/></Tagging>' : xml);
-    return { status: 200, headers: {}, body } as HttpAnswer;
+    return { status: 200, headers: {}, body };
   });
 }
 

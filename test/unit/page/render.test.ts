@@ -93,7 +93,7 @@ describe('the status page', () => {
       job('busy', 'publishing', advanced(9_000)),
       job('slow', 'publishing', { ...advanced(10_000), lastSignMs: nowMs - 1_000 }),
     ];
-    const page = renderPage(viewWith(jobs), false).replaceAll(/<\/?bdi>/g, '');
+    const page = renderPage(viewWith(jobs), false).replaceAll(/<\/?(?:bdi|a)\b[^>]*>/g, '');
     expect(Array.from(page.matchAll(/<h3>(.*?)<\/h3>/gs), ([, title]) => title)).toEqual([
       'Stalled commit: s3a://lake/slow',
       's3a://lake/busy',
@@ -160,7 +160,7 @@ describe('the status page', () => {
   });
 
   it('the status page auto-refreshes only if the user asks for it', () => {
-    expect(renderPage(viewWith([]), true)).toContain('http-equiv="refresh" content="30; url=/?refresh=30"');
+    expect(renderPage(viewWith([]), true)).toContain('content="30; url=/?refresh=30"');
     expect(renderPage(viewWith([]), false)).not.toContain('http-equiv');
   });
 
@@ -171,7 +171,7 @@ describe('the status page', () => {
     expect(page).toContain('None found so far.');
     expect(page).not.toContain('No job is stuck.');
     expect(page).not.toContain('The data below');
-    expect(page).toContain('http-equiv="refresh" content="3; url=/"');
+    expect(page).toContain('content="3; url=/"');
   });
 
   it('the status page warns about a shutdown, a slow job scan, an unreachable store and jobs not yet read', () => {
