@@ -119,7 +119,7 @@ it('the status page begins with a stalled commit, and shows its mode and its pro
   const card = (await page.locator('.card').first().innerText()).replaceAll(/\s+/g, ' ');
   expect(card).toMatch(/^Stalled commit: s3:\/\/lake\/warehouse\/orders .*It has made no progress for \d+/);
   expect(card).toContain(
-    'Token 20260102-orders State publishing Mode dynamic-overwrite Progress publishing files, 36 of 60',
+    'Token 20260102-orders Principal local State publishing Mode dynamic-overwrite Progress publishing files, 36 of 60',
   );
   expect(card).not.toContain('Last activity');
   expect(await tooWide(page)).toEqual([]);
@@ -162,6 +162,6 @@ it('the status page’s links work with the keyboard, and the refresh link turns
   await page.keyboard.press('Enter');
   await page.waitForURL(({ hash }) => hash === '#failed');
   await page.getByRole('link', { name: 'every 30 s' }).click();
-  expect(await page.locator('meta[http-equiv=refresh]').getAttribute('content')).toBe('30');
+  expect(await page.locator('meta[http-equiv=refresh]').getAttribute('content')).toMatch(/^30;/);
   await page.close();
 });

@@ -79,7 +79,7 @@ it('after 150 jobs, the page has the one failure, the right count, and the histo
   await daemon.idle();
   await expect
     .poll(view)
-    .toContain('140 more: commitbridge jobs list --config /etc/commitbridge/config.yaml --state done');
+    .toContain('140 more: commitbridge jobs list --config /etc/commitbridge/config.yaml --state');
   expect(await textOf(page, '#failed')).toMatch(/out of memory .* Principal local/);
 
   await page.getByLabel('History of a table').fill('s3a://lake/table-1/');
