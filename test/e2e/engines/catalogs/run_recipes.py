@@ -17,7 +17,7 @@ found: dict[str, dict[str, list[str]]] = {}
 
 with moto.mock_aws():
     awswrangler.catalog.create_database("lake")
-    awswrangler.catalog.create_csv_table("lake", "events", table, {"id": "int"}, keys)
+    awswrangler.catalog.create_csv_table("lake", "events", table, {"id": "int"}, partitions_types=keys)
     for _ in range(2):
         glue.register(load(table))
     found["glue"] = awswrangler.catalog.get_partitions("lake", "events")
