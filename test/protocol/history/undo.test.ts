@@ -188,6 +188,7 @@ describe('beside another writer', () => {
     expect(undone.status).toBe(succeeds ? 'fulfilled' : 'rejected');
     expect(scene.files()).toEqual({ ...(succeeds ? first : second), [path]: 'later' });
     expect(scene.memory.uploads()).toEqual([]);
+    expect(scene.keys('t/_SUCCESS')).toHaveLength(1);
   });
 
   it('only one of two undos of a job is published', async () => {
@@ -268,5 +269,5 @@ it('copies a file above 5 GiB in ranges, reports its progress, and reads no row'
   for (let end = 1; end < bounds.length - 1; end += 2) expect(bounds[end + 1]).toBe(bounds[end]);
   expect(copied.length).toBeGreaterThan(10);
   expect(copied.reduce((sum, bytes) => sum + bytes)).toBe(size);
-  expect(scene.daemon.faults.calls.filter(({ op, key }) => op === 'get' && key.startsWith('t/'))).toEqual([]);
+  expect(scene.daemon.faults.calls.filter(({ op, key }) => op === 'get' && /^t\/[^_]/.test(key))).toEqual([]);
 });
