@@ -4660,9 +4660,21 @@ type ListCommittedFilesRequest struct {
 	Directories []string `protobuf:"bytes,1,rep,name=directories,proto3" json:"directories,omitempty"`
 	// OPTIONAL. If true, a directory outside the daemon's roots is reported in
 	// `unserved_directories`. By default the call fails with OUTSIDE_ROOTS.
-	SkipUnserved  bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	SkipUnserved bool `protobuf:"varint,2,opt,name=skip_unserved,json=skipUnserved,proto3" json:"skip_unserved,omitempty"`
+	// OPTIONAL. For a caller that has another way to read. The call waits for no
+	// job, and gives the store only a few seconds for each page of a listing.
+	FailFast bool `protobuf:"varint,3,opt,name=fail_fast,json=failFast,proto3" json:"fail_fast,omitempty"`
+	// OPTIONAL. The caller has listed the directories itself, and began at most
+	// this long ago. If no job has changed them since, the response has
+	// `unchanged` and no files.
+	ListingAgeMillis int64 `protobuf:"varint,4,opt,name=listing_age_millis,json=listingAgeMillis,proto3" json:"listing_age_millis,omitempty"`
+	// OPTIONAL. The response has `unfinished_jobs` and no files. This is for a
+	// caller that must use its own listing.
+	OnlyUnfinishedJobs bool `protobuf:"varint,5,opt,name=only_unfinished_jobs,json=onlyUnfinishedJobs,proto3" json:"only_unfinished_jobs,omitempty"`
+	// OPTIONAL. Those entries of `directories` whose subdirectories are left out.
+	ShallowDirectories []string `protobuf:"bytes,6,rep,name=shallow_directories,json=shallowDirectories,proto3" json:"shallow_directories,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *ListCommittedFilesRequest) Reset() {
@@ -4709,6 +4721,34 @@ func (x *ListCommittedFilesRequest) GetSkipUnserved() bool {
 	return false
 }
 
+func (x *ListCommittedFilesRequest) GetFailFast() bool {
+	if x != nil {
+		return x.FailFast
+	}
+	return false
+}
+
+func (x *ListCommittedFilesRequest) GetListingAgeMillis() int64 {
+	if x != nil {
+		return x.ListingAgeMillis
+	}
+	return 0
+}
+
+func (x *ListCommittedFilesRequest) GetOnlyUnfinishedJobs() bool {
+	if x != nil {
+		return x.OnlyUnfinishedJobs
+	}
+	return false
+}
+
+func (x *ListCommittedFilesRequest) GetShallowDirectories() []string {
+	if x != nil {
+		return x.ShallowDirectories
+	}
+	return nil
+}
+
 // One message of the response of ListCommittedFiles.
 type ListCommittedFilesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4721,7 +4761,14 @@ type ListCommittedFilesResponse struct {
 	UnservedDirectories []int32 `protobuf:"varint,2,rep,packed,name=unserved_directories,json=unservedDirectories,proto3" json:"unserved_directories,omitempty"`
 	// Names the unfinished jobs that the list omits, and that may still be
 	// published. Only set in the first message.
-	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The caller's own listing has only whole jobs. See `listing_age_millis`.
+	Unchanged bool `protobuf:"varint,4,opt,name=unchanged,proto3" json:"unchanged,omitempty"`
+	// See `only_unfinished_jobs`.
+	UnfinishedJobs []*UnfinishedJob `protobuf:"bytes,5,rep,name=unfinished_jobs,json=unfinishedJobs,proto3" json:"unfinished_jobs,omitempty"`
+	// Where the jobs of the directories keep their state. Only set in the first
+	// message.
+	StagingRoots  []*StagingRoot `protobuf:"bytes,6,rep,name=staging_roots,json=stagingRoots,proto3" json:"staging_roots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4777,6 +4824,165 @@ func (x *ListCommittedFilesResponse) GetWarnings() []string {
 	return nil
 }
 
+func (x *ListCommittedFilesResponse) GetUnchanged() bool {
+	if x != nil {
+		return x.Unchanged
+	}
+	return false
+}
+
+func (x *ListCommittedFilesResponse) GetUnfinishedJobs() []*UnfinishedJob {
+	if x != nil {
+		return x.UnfinishedJobs
+	}
+	return nil
+}
+
+func (x *ListCommittedFilesResponse) GetStagingRoots() []*StagingRoot {
+	if x != nil {
+		return x.StagingRoots
+	}
+	return nil
+}
+
+// A job that changes the directories of ListCommittedFiles, and has not ended.
+type UnfinishedJob struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The job's token.
+	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	// When its commit last showed a sign of life, by the store's clock. A running
+	// commit does that at least every 10 seconds.
+	RenewTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=renew_time,json=renewTime,proto3" json:"renew_time,omitempty"`
+	// A plain listing of the directories shows a part of the job's changes.
+	PartlyVisible bool `protobuf:"varint,3,opt,name=partly_visible,json=partlyVisible,proto3" json:"partly_visible,omitempty"`
+	// The job deletes or overwrites files in the directories.
+	DeletesFiles bool `protobuf:"varint,4,opt,name=deletes_files,json=deletesFiles,proto3" json:"deletes_files,omitempty"`
+	// The command that ends the job if it has died, in backquotes.
+	RepairCommand string `protobuf:"bytes,5,opt,name=repair_command,json=repairCommand,proto3" json:"repair_command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnfinishedJob) Reset() {
+	*x = UnfinishedJob{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnfinishedJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnfinishedJob) ProtoMessage() {}
+
+func (x *UnfinishedJob) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnfinishedJob.ProtoReflect.Descriptor instead.
+func (*UnfinishedJob) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *UnfinishedJob) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *UnfinishedJob) GetRenewTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RenewTime
+	}
+	return nil
+}
+
+func (x *UnfinishedJob) GetPartlyVisible() bool {
+	if x != nil {
+		return x.PartlyVisible
+	}
+	return false
+}
+
+func (x *UnfinishedJob) GetDeletesFiles() bool {
+	if x != nil {
+		return x.DeletesFiles
+	}
+	return false
+}
+
+func (x *UnfinishedJob) GetRepairCommand() string {
+	if x != nil {
+		return x.RepairCommand
+	}
+	return ""
+}
+
+// The staging root of one of the daemon's roots.
+type StagingRoot struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The URI of the root.
+	Root string `protobuf:"bytes,1,opt,name=root,proto3" json:"root,omitempty"`
+	// The URI of its staging root.
+	Uri           string `protobuf:"bytes,2,opt,name=uri,proto3" json:"uri,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StagingRoot) Reset() {
+	*x = StagingRoot{}
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StagingRoot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StagingRoot) ProtoMessage() {}
+
+func (x *StagingRoot) ProtoReflect() protoreflect.Message {
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StagingRoot.ProtoReflect.Descriptor instead.
+func (*StagingRoot) Descriptor() ([]byte, []int) {
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *StagingRoot) GetRoot() string {
+	if x != nil {
+		return x.Root
+	}
+	return ""
+}
+
+func (x *StagingRoot) GetUri() string {
+	if x != nil {
+		return x.Uri
+	}
+	return ""
+}
+
 // A data file in the response of ListCommittedFiles.
 type CommittedFile struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4795,7 +5001,7 @@ type CommittedFile struct {
 
 func (x *CommittedFile) Reset() {
 	*x = CommittedFile{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4807,7 +5013,7 @@ func (x *CommittedFile) String() string {
 func (*CommittedFile) ProtoMessage() {}
 
 func (x *CommittedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[62]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4820,7 +5026,7 @@ func (x *CommittedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedFile.ProtoReflect.Descriptor instead.
 func (*CommittedFile) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{62}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *CommittedFile) GetDirectory() int32 {
@@ -4863,7 +5069,7 @@ type RepairDestinationRequest struct {
 
 func (x *RepairDestinationRequest) Reset() {
 	*x = RepairDestinationRequest{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4875,7 +5081,7 @@ func (x *RepairDestinationRequest) String() string {
 func (*RepairDestinationRequest) ProtoMessage() {}
 
 func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[63]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4888,7 +5094,7 @@ func (x *RepairDestinationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationRequest.ProtoReflect.Descriptor instead.
 func (*RepairDestinationRequest) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{63}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RepairDestinationRequest) GetJob() *JobRef {
@@ -4907,7 +5113,7 @@ type RepairDestinationResponse struct {
 
 func (x *RepairDestinationResponse) Reset() {
 	*x = RepairDestinationResponse{}
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4919,7 +5125,7 @@ func (x *RepairDestinationResponse) String() string {
 func (*RepairDestinationResponse) ProtoMessage() {}
 
 func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_commitbridge_v1_job_service_proto_msgTypes[64]
+	mi := &file_commitbridge_v1_job_service_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4932,7 +5138,7 @@ func (x *RepairDestinationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RepairDestinationResponse.ProtoReflect.Descriptor instead.
 func (*RepairDestinationResponse) Descriptor() ([]byte, []int) {
-	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{64}
+	return file_commitbridge_v1_job_service_proto_rawDescGZIP(), []int{66}
 }
 
 var File_commitbridge_v1_job_service_proto protoreflect.FileDescriptor
@@ -5242,14 +5448,31 @@ const file_commitbridge_v1_job_service_proto_rawDesc = "" +
 	"\vknown_tasks\x18\x02 \x03(\tR\n" +
 	"knownTasks\"0\n" +
 	"\x18FindOmittedTasksResponse\x12\x14\n" +
-	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"b\n" +
+	"\x05tasks\x18\x01 \x03(\tR\x05tasks\"\x90\x02\n" +
 	"\x19ListCommittedFilesRequest\x12 \n" +
 	"\vdirectories\x18\x01 \x03(\tR\vdirectories\x12#\n" +
-	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\"\xa1\x01\n" +
+	"\rskip_unserved\x18\x02 \x01(\bR\fskipUnserved\x12\x1b\n" +
+	"\tfail_fast\x18\x03 \x01(\bR\bfailFast\x12,\n" +
+	"\x12listing_age_millis\x18\x04 \x01(\x03R\x10listingAgeMillis\x120\n" +
+	"\x14only_unfinished_jobs\x18\x05 \x01(\bR\x12onlyUnfinishedJobs\x12/\n" +
+	"\x13shallow_directories\x18\x06 \x03(\tR\x12shallowDirectories\"\xcb\x02\n" +
 	"\x1aListCommittedFilesResponse\x124\n" +
 	"\x05files\x18\x01 \x03(\v2\x1e.commitbridge.v1.CommittedFileR\x05files\x121\n" +
 	"\x14unserved_directories\x18\x02 \x03(\x05R\x13unservedDirectories\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x9d\x01\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x1c\n" +
+	"\tunchanged\x18\x04 \x01(\bR\tunchanged\x12G\n" +
+	"\x0funfinished_jobs\x18\x05 \x03(\v2\x1e.commitbridge.v1.UnfinishedJobR\x0eunfinishedJobs\x12A\n" +
+	"\rstaging_roots\x18\x06 \x03(\v2\x1c.commitbridge.v1.StagingRootR\fstagingRoots\"\xd3\x01\n" +
+	"\rUnfinishedJob\x12\x14\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\x129\n" +
+	"\n" +
+	"renew_time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\trenewTime\x12%\n" +
+	"\x0epartly_visible\x18\x03 \x01(\bR\rpartlyVisible\x12#\n" +
+	"\rdeletes_files\x18\x04 \x01(\bR\fdeletesFiles\x12%\n" +
+	"\x0erepair_command\x18\x05 \x01(\tR\rrepairCommand\"3\n" +
+	"\vStagingRoot\x12\x12\n" +
+	"\x04root\x18\x01 \x01(\tR\x04root\x12\x10\n" +
+	"\x03uri\x18\x02 \x01(\tR\x03uri\"\x9d\x01\n" +
 	"\rCommittedFile\x12\x1c\n" +
 	"\tdirectory\x18\x01 \x01(\x05R\tdirectory\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1d\n" +
@@ -5333,7 +5556,7 @@ func file_commitbridge_v1_job_service_proto_rawDescGZIP() []byte {
 }
 
 var file_commitbridge_v1_job_service_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_commitbridge_v1_job_service_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(ConflictMode)(0),                        // 0: commitbridge.v1.ConflictMode
 	(ConflictScope)(0),                       // 1: commitbridge.v1.ConflictScope
@@ -5403,15 +5626,17 @@ var file_commitbridge_v1_job_service_proto_goTypes = []any{
 	(*FindOmittedTasksResponse)(nil),         // 65: commitbridge.v1.FindOmittedTasksResponse
 	(*ListCommittedFilesRequest)(nil),        // 66: commitbridge.v1.ListCommittedFilesRequest
 	(*ListCommittedFilesResponse)(nil),       // 67: commitbridge.v1.ListCommittedFilesResponse
-	(*CommittedFile)(nil),                    // 68: commitbridge.v1.CommittedFile
-	(*RepairDestinationRequest)(nil),         // 69: commitbridge.v1.RepairDestinationRequest
-	(*RepairDestinationResponse)(nil),        // 70: commitbridge.v1.RepairDestinationResponse
-	(*JobRef)(nil),                           // 71: commitbridge.v1.JobRef
-	(*TaskAttemptRef)(nil),                   // 72: commitbridge.v1.TaskAttemptRef
-	(ChecksumAlgorithm)(0),                   // 73: commitbridge.v1.ChecksumAlgorithm
-	(*ClosedFile)(nil),                       // 74: commitbridge.v1.ClosedFile
-	(*PendingFile)(nil),                      // 75: commitbridge.v1.PendingFile
-	(*timestamppb.Timestamp)(nil),            // 76: google.protobuf.Timestamp
+	(*UnfinishedJob)(nil),                    // 68: commitbridge.v1.UnfinishedJob
+	(*StagingRoot)(nil),                      // 69: commitbridge.v1.StagingRoot
+	(*CommittedFile)(nil),                    // 70: commitbridge.v1.CommittedFile
+	(*RepairDestinationRequest)(nil),         // 71: commitbridge.v1.RepairDestinationRequest
+	(*RepairDestinationResponse)(nil),        // 72: commitbridge.v1.RepairDestinationResponse
+	(*JobRef)(nil),                           // 73: commitbridge.v1.JobRef
+	(*TaskAttemptRef)(nil),                   // 74: commitbridge.v1.TaskAttemptRef
+	(ChecksumAlgorithm)(0),                   // 75: commitbridge.v1.ChecksumAlgorithm
+	(*ClosedFile)(nil),                       // 76: commitbridge.v1.ClosedFile
+	(*PendingFile)(nil),                      // 77: commitbridge.v1.PendingFile
+	(*timestamppb.Timestamp)(nil),            // 78: google.protobuf.Timestamp
 }
 var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	0,  // 0: commitbridge.v1.JobOptions.conflict_mode:type_name -> commitbridge.v1.ConflictMode
@@ -5421,29 +5646,29 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	7,  // 4: commitbridge.v1.JobOptions.protection:type_name -> commitbridge.v1.Protection
 	9,  // 5: commitbridge.v1.ObjectAttributes.tags:type_name -> commitbridge.v1.KeyValue
 	9,  // 6: commitbridge.v1.ObjectAttributes.metadata:type_name -> commitbridge.v1.KeyValue
-	71, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 7: commitbridge.v1.SetupJobRequest.job:type_name -> commitbridge.v1.JobRef
 	6,  // 8: commitbridge.v1.SetupJobRequest.options:type_name -> commitbridge.v1.JobOptions
 	10, // 9: commitbridge.v1.SetupJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	11, // 10: commitbridge.v1.SetupJobRequest.own_deletions:type_name -> commitbridge.v1.OwnDeletion
 	28, // 11: commitbridge.v1.SetupJobResponse.published_partitions:type_name -> commitbridge.v1.PublishedPartitions
-	71, // 12: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	72, // 13: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	73, // 14: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
-	71, // 15: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
-	72, // 16: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	73, // 12: commitbridge.v1.SetupTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	74, // 13: commitbridge.v1.SetupTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	75, // 14: commitbridge.v1.SetupTaskResponse.part_checksum:type_name -> commitbridge.v1.ChecksumAlgorithm
+	73, // 15: commitbridge.v1.NeedsTaskCommitRequest.job:type_name -> commitbridge.v1.JobRef
+	74, // 16: commitbridge.v1.NeedsTaskCommitRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
 	19, // 17: commitbridge.v1.CommitTaskRequest.header:type_name -> commitbridge.v1.CommitTaskHeader
 	20, // 18: commitbridge.v1.CommitTaskRequest.files:type_name -> commitbridge.v1.ClosedFiles
-	71, // 19: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
-	72, // 20: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	74, // 21: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
-	71, // 22: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	72, // 23: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	75, // 24: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
-	71, // 25: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 19: commitbridge.v1.CommitTaskHeader.job:type_name -> commitbridge.v1.JobRef
+	74, // 20: commitbridge.v1.CommitTaskHeader.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	76, // 21: commitbridge.v1.ClosedFiles.files:type_name -> commitbridge.v1.ClosedFile
+	73, // 22: commitbridge.v1.AbortTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	74, // 23: commitbridge.v1.AbortTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	77, // 24: commitbridge.v1.AbortTaskRequest.files:type_name -> commitbridge.v1.PendingFile
+	73, // 25: commitbridge.v1.CommitJobRequest.job:type_name -> commitbridge.v1.JobRef
 	26, // 26: commitbridge.v1.CommitJobRequest.exact_winners:type_name -> commitbridge.v1.ExactWinners
 	10, // 27: commitbridge.v1.CommitJobRequest.read_age:type_name -> commitbridge.v1.ReadAge
 	25, // 28: commitbridge.v1.CommitJobRequest.origin:type_name -> commitbridge.v1.JobOrigin
-	72, // 29: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	74, // 29: commitbridge.v1.ExactWinners.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	32, // 30: commitbridge.v1.CommitJobResponse.changes:type_name -> commitbridge.v1.FileChanges
 	33, // 31: commitbridge.v1.CommitJobResponse.published_paths:type_name -> commitbridge.v1.PublishedPaths
 	31, // 32: commitbridge.v1.CommitJobResponse.report:type_name -> commitbridge.v1.CommitReport
@@ -5452,10 +5677,10 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	30, // 35: commitbridge.v1.Partition.values:type_name -> commitbridge.v1.PartitionValue
 	35, // 36: commitbridge.v1.CommitJobWithPendingsetsRequest.header:type_name -> commitbridge.v1.CommitJobHeader
 	36, // 37: commitbridge.v1.CommitJobWithPendingsetsRequest.batch:type_name -> commitbridge.v1.Pendingsets
-	71, // 38: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
+	73, // 38: commitbridge.v1.CommitJobHeader.job:type_name -> commitbridge.v1.JobRef
 	10, // 39: commitbridge.v1.CommitJobHeader.read_age:type_name -> commitbridge.v1.ReadAge
 	25, // 40: commitbridge.v1.CommitJobHeader.origin:type_name -> commitbridge.v1.JobOrigin
-	72, // 41: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
+	74, // 41: commitbridge.v1.Pendingsets.attempts:type_name -> commitbridge.v1.TaskAttemptRef
 	32, // 42: commitbridge.v1.CommitJobWithPendingsetsResponse.changes:type_name -> commitbridge.v1.FileChanges
 	31, // 43: commitbridge.v1.CommitJobWithPendingsetsResponse.report:type_name -> commitbridge.v1.CommitReport
 	41, // 44: commitbridge.v1.CommitJobWithReadsRequest.header:type_name -> commitbridge.v1.CommitJobWithReadsHeader
@@ -5467,71 +5692,74 @@ var file_commitbridge_v1_job_service_proto_depIdxs = []int32{
 	3,  // 50: commitbridge.v1.ReadDirectory.extent:type_name -> commitbridge.v1.ReadExtent
 	44, // 51: commitbridge.v1.ReadDirectory.files:type_name -> commitbridge.v1.ReadFile
 	27, // 52: commitbridge.v1.CommitJobWithReadsResponse.commit:type_name -> commitbridge.v1.CommitJobResponse
-	71, // 53: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 53: commitbridge.v1.GetCommitStatusRequest.job:type_name -> commitbridge.v1.JobRef
 	48, // 54: commitbridge.v1.GetCommitStatusResponse.progress:type_name -> commitbridge.v1.CommitProgress
 	5,  // 55: commitbridge.v1.CommitProgress.step:type_name -> commitbridge.v1.CommitStep
-	71, // 56: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 56: commitbridge.v1.AbortJobRequest.job:type_name -> commitbridge.v1.JobRef
 	4,  // 57: commitbridge.v1.AbortJobRequest.scope:type_name -> commitbridge.v1.AbortScope
-	71, // 58: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
-	71, // 59: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
-	71, // 60: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
-	72, // 61: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
-	71, // 62: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 58: commitbridge.v1.IsCommitJobRepeatableRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 59: commitbridge.v1.IsRecoverySupportedRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 60: commitbridge.v1.RecoverTaskRequest.job:type_name -> commitbridge.v1.JobRef
+	74, // 61: commitbridge.v1.RecoverTaskRequest.attempt:type_name -> commitbridge.v1.TaskAttemptRef
+	73, // 62: commitbridge.v1.ListFilesRequest.job:type_name -> commitbridge.v1.JobRef
 	59, // 63: commitbridge.v1.ListFilesResponse.files:type_name -> commitbridge.v1.ListedFile
-	76, // 64: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
-	71, // 65: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
-	71, // 66: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
+	78, // 64: commitbridge.v1.ListedFile.modify_time:type_name -> google.protobuf.Timestamp
+	73, // 65: commitbridge.v1.AddRemovalsRequest.job:type_name -> commitbridge.v1.JobRef
+	73, // 66: commitbridge.v1.DescribeDeletionsRequest.job:type_name -> commitbridge.v1.JobRef
 	0,  // 67: commitbridge.v1.DescribeDeletionsResponse.conflict_mode:type_name -> commitbridge.v1.ConflictMode
 	1,  // 68: commitbridge.v1.DescribeDeletionsResponse.conflict_scope:type_name -> commitbridge.v1.ConflictScope
-	71, // 69: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
-	68, // 70: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
-	76, // 71: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
-	71, // 72: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
-	12, // 73: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
-	14, // 74: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
-	16, // 75: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
-	18, // 76: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
-	22, // 77: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
-	24, // 78: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
-	34, // 79: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
-	38, // 80: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
-	39, // 81: commitbridge.v1.JobService.CheckCommit:input_type -> commitbridge.v1.CheckCommitRequest
-	46, // 82: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
-	49, // 83: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
-	51, // 84: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
-	53, // 85: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
-	55, // 86: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
-	57, // 87: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
-	60, // 88: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
-	62, // 89: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
-	64, // 90: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
-	66, // 91: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
-	69, // 92: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
-	13, // 93: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
-	15, // 94: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
-	17, // 95: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
-	21, // 96: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
-	23, // 97: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
-	27, // 98: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
-	37, // 99: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
-	45, // 100: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
-	40, // 101: commitbridge.v1.JobService.CheckCommit:output_type -> commitbridge.v1.CheckCommitResponse
-	47, // 102: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
-	50, // 103: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
-	52, // 104: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
-	54, // 105: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
-	56, // 106: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
-	58, // 107: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
-	61, // 108: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
-	63, // 109: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
-	65, // 110: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
-	67, // 111: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
-	70, // 112: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
-	93, // [93:113] is the sub-list for method output_type
-	73, // [73:93] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	73, // 69: commitbridge.v1.FindOmittedTasksRequest.job:type_name -> commitbridge.v1.JobRef
+	70, // 70: commitbridge.v1.ListCommittedFilesResponse.files:type_name -> commitbridge.v1.CommittedFile
+	68, // 71: commitbridge.v1.ListCommittedFilesResponse.unfinished_jobs:type_name -> commitbridge.v1.UnfinishedJob
+	69, // 72: commitbridge.v1.ListCommittedFilesResponse.staging_roots:type_name -> commitbridge.v1.StagingRoot
+	78, // 73: commitbridge.v1.UnfinishedJob.renew_time:type_name -> google.protobuf.Timestamp
+	78, // 74: commitbridge.v1.CommittedFile.modify_time:type_name -> google.protobuf.Timestamp
+	73, // 75: commitbridge.v1.RepairDestinationRequest.job:type_name -> commitbridge.v1.JobRef
+	12, // 76: commitbridge.v1.JobService.SetupJob:input_type -> commitbridge.v1.SetupJobRequest
+	14, // 77: commitbridge.v1.JobService.SetupTask:input_type -> commitbridge.v1.SetupTaskRequest
+	16, // 78: commitbridge.v1.JobService.NeedsTaskCommit:input_type -> commitbridge.v1.NeedsTaskCommitRequest
+	18, // 79: commitbridge.v1.JobService.CommitTask:input_type -> commitbridge.v1.CommitTaskRequest
+	22, // 80: commitbridge.v1.JobService.AbortTask:input_type -> commitbridge.v1.AbortTaskRequest
+	24, // 81: commitbridge.v1.JobService.CommitJob:input_type -> commitbridge.v1.CommitJobRequest
+	34, // 82: commitbridge.v1.JobService.CommitJobWithPendingsets:input_type -> commitbridge.v1.CommitJobWithPendingsetsRequest
+	38, // 83: commitbridge.v1.JobService.CommitJobWithReads:input_type -> commitbridge.v1.CommitJobWithReadsRequest
+	39, // 84: commitbridge.v1.JobService.CheckCommit:input_type -> commitbridge.v1.CheckCommitRequest
+	46, // 85: commitbridge.v1.JobService.GetCommitStatus:input_type -> commitbridge.v1.GetCommitStatusRequest
+	49, // 86: commitbridge.v1.JobService.AbortJob:input_type -> commitbridge.v1.AbortJobRequest
+	51, // 87: commitbridge.v1.JobService.IsCommitJobRepeatable:input_type -> commitbridge.v1.IsCommitJobRepeatableRequest
+	53, // 88: commitbridge.v1.JobService.IsRecoverySupported:input_type -> commitbridge.v1.IsRecoverySupportedRequest
+	55, // 89: commitbridge.v1.JobService.RecoverTask:input_type -> commitbridge.v1.RecoverTaskRequest
+	57, // 90: commitbridge.v1.JobService.ListFiles:input_type -> commitbridge.v1.ListFilesRequest
+	60, // 91: commitbridge.v1.JobService.AddRemovals:input_type -> commitbridge.v1.AddRemovalsRequest
+	62, // 92: commitbridge.v1.JobService.DescribeDeletions:input_type -> commitbridge.v1.DescribeDeletionsRequest
+	64, // 93: commitbridge.v1.JobService.FindOmittedTasks:input_type -> commitbridge.v1.FindOmittedTasksRequest
+	66, // 94: commitbridge.v1.JobService.ListCommittedFiles:input_type -> commitbridge.v1.ListCommittedFilesRequest
+	71, // 95: commitbridge.v1.JobService.RepairDestination:input_type -> commitbridge.v1.RepairDestinationRequest
+	13, // 96: commitbridge.v1.JobService.SetupJob:output_type -> commitbridge.v1.SetupJobResponse
+	15, // 97: commitbridge.v1.JobService.SetupTask:output_type -> commitbridge.v1.SetupTaskResponse
+	17, // 98: commitbridge.v1.JobService.NeedsTaskCommit:output_type -> commitbridge.v1.NeedsTaskCommitResponse
+	21, // 99: commitbridge.v1.JobService.CommitTask:output_type -> commitbridge.v1.CommitTaskResponse
+	23, // 100: commitbridge.v1.JobService.AbortTask:output_type -> commitbridge.v1.AbortTaskResponse
+	27, // 101: commitbridge.v1.JobService.CommitJob:output_type -> commitbridge.v1.CommitJobResponse
+	37, // 102: commitbridge.v1.JobService.CommitJobWithPendingsets:output_type -> commitbridge.v1.CommitJobWithPendingsetsResponse
+	45, // 103: commitbridge.v1.JobService.CommitJobWithReads:output_type -> commitbridge.v1.CommitJobWithReadsResponse
+	40, // 104: commitbridge.v1.JobService.CheckCommit:output_type -> commitbridge.v1.CheckCommitResponse
+	47, // 105: commitbridge.v1.JobService.GetCommitStatus:output_type -> commitbridge.v1.GetCommitStatusResponse
+	50, // 106: commitbridge.v1.JobService.AbortJob:output_type -> commitbridge.v1.AbortJobResponse
+	52, // 107: commitbridge.v1.JobService.IsCommitJobRepeatable:output_type -> commitbridge.v1.IsCommitJobRepeatableResponse
+	54, // 108: commitbridge.v1.JobService.IsRecoverySupported:output_type -> commitbridge.v1.IsRecoverySupportedResponse
+	56, // 109: commitbridge.v1.JobService.RecoverTask:output_type -> commitbridge.v1.RecoverTaskResponse
+	58, // 110: commitbridge.v1.JobService.ListFiles:output_type -> commitbridge.v1.ListFilesResponse
+	61, // 111: commitbridge.v1.JobService.AddRemovals:output_type -> commitbridge.v1.AddRemovalsResponse
+	63, // 112: commitbridge.v1.JobService.DescribeDeletions:output_type -> commitbridge.v1.DescribeDeletionsResponse
+	65, // 113: commitbridge.v1.JobService.FindOmittedTasks:output_type -> commitbridge.v1.FindOmittedTasksResponse
+	67, // 114: commitbridge.v1.JobService.ListCommittedFiles:output_type -> commitbridge.v1.ListCommittedFilesResponse
+	72, // 115: commitbridge.v1.JobService.RepairDestination:output_type -> commitbridge.v1.RepairDestinationResponse
+	96, // [96:116] is the sub-list for method output_type
+	76, // [76:96] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_commitbridge_v1_job_service_proto_init() }
@@ -5564,7 +5792,7 @@ func file_commitbridge_v1_job_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_commitbridge_v1_job_service_proto_rawDesc), len(file_commitbridge_v1_job_service_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   65,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -357,7 +357,8 @@ type JobServiceClient interface {
 	RecoverTask(ctx context.Context, in *RecoverTaskRequest, opts ...grpc.CallOption) (*RecoverTaskResponse, error)
 	// Lists what the job's destination holds now, one page per call. The result
 	// includes neither the job's uncommitted files nor Commitbridge's own state,
-	// and it still includes the files that AddRemovals has named.
+	// and it still includes the files that AddRemovals has named. The
+	// destination's listing omits a _SUCCESS that the job's commit will replace.
 	//
 	// Idempotency: read-only.
 	//
@@ -997,7 +998,8 @@ type JobServiceServer interface {
 	RecoverTask(context.Context, *RecoverTaskRequest) (*RecoverTaskResponse, error)
 	// Lists what the job's destination holds now, one page per call. The result
 	// includes neither the job's uncommitted files nor Commitbridge's own state,
-	// and it still includes the files that AddRemovals has named.
+	// and it still includes the files that AddRemovals has named. The
+	// destination's listing omits a _SUCCESS that the job's commit will replace.
 	//
 	// Idempotency: read-only.
 	//

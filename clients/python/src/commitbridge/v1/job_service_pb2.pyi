@@ -709,22 +709,58 @@ class FindOmittedTasksResponse(_message.Message):
     def __init__(self, tasks: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ListCommittedFilesRequest(_message.Message):
-    __slots__ = ("directories", "skip_unserved")
+    __slots__ = ("directories", "skip_unserved", "fail_fast", "listing_age_millis", "only_unfinished_jobs", "shallow_directories")
     DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     SKIP_UNSERVED_FIELD_NUMBER: _ClassVar[int]
+    FAIL_FAST_FIELD_NUMBER: _ClassVar[int]
+    LISTING_AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    ONLY_UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
+    SHALLOW_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     directories: _containers.RepeatedScalarFieldContainer[str]
     skip_unserved: bool
-    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ...) -> None: ...
+    fail_fast: bool
+    listing_age_millis: int
+    only_unfinished_jobs: bool
+    shallow_directories: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, directories: _Optional[_Iterable[str]] = ..., skip_unserved: bool = ..., fail_fast: bool = ..., listing_age_millis: _Optional[int] = ..., only_unfinished_jobs: bool = ..., shallow_directories: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ListCommittedFilesResponse(_message.Message):
-    __slots__ = ("files", "unserved_directories", "warnings")
+    __slots__ = ("files", "unserved_directories", "warnings", "unchanged", "unfinished_jobs", "staging_roots")
     FILES_FIELD_NUMBER: _ClassVar[int]
     UNSERVED_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    UNCHANGED_FIELD_NUMBER: _ClassVar[int]
+    UNFINISHED_JOBS_FIELD_NUMBER: _ClassVar[int]
+    STAGING_ROOTS_FIELD_NUMBER: _ClassVar[int]
     files: _containers.RepeatedCompositeFieldContainer[CommittedFile]
     unserved_directories: _containers.RepeatedScalarFieldContainer[int]
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    unchanged: bool
+    unfinished_jobs: _containers.RepeatedCompositeFieldContainer[UnfinishedJob]
+    staging_roots: _containers.RepeatedCompositeFieldContainer[StagingRoot]
+    def __init__(self, files: _Optional[_Iterable[_Union[CommittedFile, _Mapping]]] = ..., unserved_directories: _Optional[_Iterable[int]] = ..., warnings: _Optional[_Iterable[str]] = ..., unchanged: bool = ..., unfinished_jobs: _Optional[_Iterable[_Union[UnfinishedJob, _Mapping]]] = ..., staging_roots: _Optional[_Iterable[_Union[StagingRoot, _Mapping]]] = ...) -> None: ...
+
+class UnfinishedJob(_message.Message):
+    __slots__ = ("token", "renew_time", "partly_visible", "deletes_files", "repair_command")
+    TOKEN_FIELD_NUMBER: _ClassVar[int]
+    RENEW_TIME_FIELD_NUMBER: _ClassVar[int]
+    PARTLY_VISIBLE_FIELD_NUMBER: _ClassVar[int]
+    DELETES_FILES_FIELD_NUMBER: _ClassVar[int]
+    REPAIR_COMMAND_FIELD_NUMBER: _ClassVar[int]
+    token: str
+    renew_time: _timestamp_pb2.Timestamp
+    partly_visible: bool
+    deletes_files: bool
+    repair_command: str
+    def __init__(self, token: _Optional[str] = ..., renew_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., partly_visible: bool = ..., deletes_files: bool = ..., repair_command: _Optional[str] = ...) -> None: ...
+
+class StagingRoot(_message.Message):
+    __slots__ = ("root", "uri")
+    ROOT_FIELD_NUMBER: _ClassVar[int]
+    URI_FIELD_NUMBER: _ClassVar[int]
+    root: str
+    uri: str
+    def __init__(self, root: _Optional[str] = ..., uri: _Optional[str] = ...) -> None: ...
 
 class CommittedFile(_message.Message):
     __slots__ = ("directory", "path", "size_bytes", "modify_time")
