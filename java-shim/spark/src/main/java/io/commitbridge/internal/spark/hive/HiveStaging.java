@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.hive;
 
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.engine.Destination;
+import io.commitbridge.internal.engine.ReplacedPaths;
 import io.commitbridge.internal.spark.internals.SparkRule;
 import io.commitbridge.internal.spark.statement.HiveInsert;
 import java.io.IOException;
@@ -52,6 +53,8 @@ public final class HiveStaging {
     // Hive may move these files into the table, where they would name files that no longer exist.
     conf.setBoolean(ConfKeys.PUBLISH_MANIFEST, false);
     conf.setBoolean(ConfKeys.EMPTY_SUCCESS_MARKER, true);
+    // This flag means the table's directory, which saveAsTable empties with its drop.
+    conf.unset(ReplacedPaths.DESTINATION);
     try {
       job.setupJob(context);
       return true;
