@@ -53,8 +53,8 @@ export async function listFiles(
     ...page.prefixes.map((key) => ({ key, etag: '', sizeBytes: 0, lastModifiedMs: 0 })),
   ];
   const destination = prefixOf(job.destination);
-  // The commit replaces the marker, so a program that reads or copies every listed file must not get it.
-  const oldMarker = job.record.options.successMarker && path === '' ? successMarkerName : undefined;
+  // The commit deletes the old marker, so a program that reads or copies every listed file must not get it.
+  const oldMarker = path === '' ? successMarkerName : undefined;
   const files = entries
     // A destination may contain a staging root, or the root of another principal.
     .filter(({ key }) => key !== destination && ctx.roots.mayUse({ ...uri, key }, principal))
