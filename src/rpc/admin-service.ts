@@ -1,6 +1,6 @@
 import type { AppContext } from '../app/app.js';
 import { checkStore, type CheckStoreInput } from '../app/reads/check-store.js';
-import { deletionHarmsJob } from '../app/requests/deletion-harms-job.js';
+import { deletionHarmsJob } from '../app/directories/deletion-harms-job.js';
 import { givesProtection } from '../app/requests/gives-protection.js';
 import { serverInfo } from '../app/server-info.js';
 import { CommitterError } from '../core/errors.js';

@@ -1,6 +1,6 @@
 import { isWithin, parseUri } from '../../core/uri.js';
-import type { DirectoriesContext } from '../directories/context.js';
-import { partsCreateDirectories } from '../directories/real-directories.js';
+import type { DirectoriesContext } from './context.js';
+import { partsCreateDirectories } from './real-directories.js';
 
 /** Whether another program would break a running job for this destination by deleting these directories. */
 export async function deletionHarmsJob(
