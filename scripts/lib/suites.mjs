@@ -47,19 +47,23 @@ const below = (folder, names) => names.split(' ').map((name) => `${folder}/${nam
 const inMatrix = (names) => below('e2e/spark-matrix', names);
 const wholeMatrix = ['e2e/spark-matrix/'];
 
-/** The slow protocol tests, which `npm test` leaves to CI. */
+/** The slow protocol tests, which `npm test` leaves to CI and the release run. */
 const inProtocol = (subject, names) => below(`protocol/${subject}`, names);
-const faultsAndLoad = [
+const load = [
   ...inProtocol('concurrency', 'concurrency.'),
   ...inProtocol('performance', 'many-jobs. large-tables.'),
   ...inProtocol('rpc', 'fuzz.'),
-  ...inProtocol('stores', 'store-faults. check-beside-jobs. bad-nodes.'),
+  ...inProtocol('stores', 'check-beside-jobs. bad-nodes.'),
+];
+const strictServers = [
+  ...inProtocol('access', 'missing-rights. protection. protected-objects.'),
+  ...inProtocol('stores', 'strict-aws.'),
+  ...inProtocol('uploads', 'attributes-on-stores.'),
 ];
 const oddServers = [
-  ...inProtocol('access', 'missing-rights. protection. protected-objects.'),
-  ...inProtocol('stores', 'server-quirks. odd-stores. changed-stores.'),
-  ...inProtocol('stores', 'strict-aws. request-shapes. bad-input-store.'),
-  ...inProtocol('uploads', 'damaged-bytes. signed-checksums. attributes-on-stores.'),
+  ...inProtocol('stores', 'server-quirks. odd-stores. changed-stores. request-shapes. bad-input-store.'),
+  ...inProtocol('uploads', 'damaged-bytes. signed-checksums.'),
+  'unit/cli/check-odd-stores.',
 ];
 const otherTeams = [
   ...inProtocol('access', 'root-isolation.'),
@@ -111,14 +115,11 @@ const table = [
 
   ['ci', 'differential/newest',       inMatrix('differential.'),                   hive],
   ['ci', 'spark/tour/newest',         inMatrix('tour.'),                           [...hive, 'nginx']],
-  ['ci', 'pyspark/programs',          inMatrix('pyspark/programs.'),               pyspark, newestPip],
-  ['ci', 'differential/histories',    inMatrix('histories/'),                      ['daemon', 'pip-spark'], newestPip],
   ['ci', 'guide/newest',              inMatrix('guide/'),                          pluginJar, newestPip],
   ['ci', 'spark/tour/oldest',         inMatrix('tour.'),                           [...hive, 'nginx'], oldest],
   ['ci', 'java-on-spark',             runJavaOnSpark,                              ['daemon', 'bundle']],
   ['ci', 'install/packages',          ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
   ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],
-  ['ci', 'mapreduce/programs/tour',   ['e2e/mapreduce/programs/tour.'],            programs],
   ['ci', 'python/tables',             () => testPythonPackage('tables'),           python],
   ['ci', 'python/package',            () => testPythonPackage('package'),          python],
   ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool', 'nginx']],
@@ -126,10 +127,9 @@ const table = [
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
   ['ci', 'proof/empty-markers',       proof('--core', '--store=empty-markers', ...markerScenarios)],
-  ['ci', 'faults-and-load',           faultsAndLoad,                               ['daemon', 's3proxy']],
-  ['ci', 'odd-servers',               [...oddServers, 'unit/cli/check-odd-stores.'], ['daemon', 's3proxy']],
+  ['ci', 'store-faults',              inProtocol('stores', 'store-faults.'),       ['daemon', 's3proxy']],
+  ['ci', 'strict-servers',            strictServers,                               ['daemon', 's3proxy']],
   ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
-  ['ci', 's3a/newest',                inMatrix('s3a/'),                            hive],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                        testGoClient,                                s3],
   ['ci', 'conformance/adapters',      ['conformance/'],                            s3],
@@ -152,6 +152,12 @@ const table = [
   ['release', 'statements/oldest',    inMatrix('statements.'),                     hive, { ...oldest, ...hive4 }],
   ['release', 'mapreduce/overlaps',   ['e2e/mapreduce/overlaps.'],                 hadoop],
   ['release', 'oss/spark',            ['oss/spark.'],                              [...spark, 'aliyun']],
+  ['release', 'pyspark/programs',     inMatrix('pyspark/programs.'),               pyspark, newestPip],
+  ['release', 'differential/histories', inMatrix('histories/'),                      ['daemon', 'pip-spark'], newestPip],
+  ['release', 'mapreduce/programs/tour', ['e2e/mapreduce/programs/tour.'],            programs],
+  ['release', 's3a/newest',           inMatrix('s3a/'),                            hive],
+  ['release', 'faults-and-load',      load,                                        ['daemon', 's3proxy']],
+  ['release', 'odd-servers',          oddServers,                                  ['daemon', 's3proxy']],
   ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
   ['release', 'e2e/rolling-restart',  ['e2e/spark/rolling-restart.'],              spark],
