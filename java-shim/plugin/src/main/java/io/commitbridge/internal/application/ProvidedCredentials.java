@@ -128,7 +128,8 @@ final class ProvidedCredentials {
           + " got no credentials from S3A's providers ({}). Until it does, it uses {}. Correct the"
           + " provider, or set stores.NAME.credentials in a file, and name that file in {}", bucket,
           error.getClass().getName(),
-          json == null ? "S3A's access key or the default AWS chain" : "the previous ones",
+          json != null ? "the previous ones"
+              : "S3A's access key or the default AWS credential chain",
           ConfKeys.DAEMON_CONFIG);
     }
   }

@@ -184,13 +184,12 @@ class StoresTest extends Fixture {
   }
 
   @Test
-  void warnsOnceIfThePluginMayWriteAsAnotherIdentity() throws Exception {
-    conf.setBoolean(ConfKeys.INTERNAL_DAEMON_AS_S3A, true);
-    conf.set("fs.s3a.aws.credentials.provider", "com.example.Vault");
+  void warnsOnceAboutAnUnknownEncryptionSetting() throws Exception {
+    conf.set("fs.s3a.encryption.of-a-vendor", "on");
     assertEquals(1, LoggedLines.of(() -> {
       setUpJob();
       setUpJob();
-    }).stream().filter(line -> line.contains("another identity")).count());
+    }).stream().filter(line -> line.contains("encryption.of-a-vendor")).count());
   }
 
   @Test
