@@ -123,7 +123,7 @@ impl JobBuilder {
 }
 
 async fn check(connection: &Connection, destination: &str) -> Result<(), Error> {
-    let request = GetServerInfoRequest { destination: destination.to_owned(), protection: None };
+    let request = GetServerInfoRequest { destination: destination.to_owned(), ..Default::default() };
     let info: GetServerInfoResponse = connection.call("AdminService/GetServerInfo", &[request], FIRST).await?;
     if info.max_protocol_version < PROTOCOL_VERSION {
         let text = format!(
