@@ -1,7 +1,7 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
-import { storeKey } from '../../core/text/advice.js';
+import { settings, storeKey } from '../../core/text/advice.js';
 import { msg, type Message } from '../../core/text/message.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import type { Root } from '../records/roots.js';
@@ -87,7 +87,7 @@ export async function refuseUnwritable(
 export async function refuseLastingMarker({ store }: Root, destination: StoreUri): Promise<void> {
   await refusalOf(deleteNoMarker(store, destination), ['access-denied'], (storeMessage) =>
     denied(
-      msg`cannot write to ${formatUri(destination)}, because the commit must delete the old _SUCCESS there, and the store does not allow that: ${storeMessage}. Grant the delete permission`,
+      msg`cannot write to ${formatUri(destination)}, because the commit must delete the old _SUCCESS there, and the store does not allow that: ${storeMessage}. Allow that, or have that file deleted once and then always use ${settings.skipSuccessMarker}`,
     ),
   );
 }
