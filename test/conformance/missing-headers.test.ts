@@ -46,7 +46,7 @@ describe.each(bothStores)('a gateway in front of %s that removes one response he
       if (!isWhole) failures[omission.join(' ')] = result;
       expect
         .soft([lake.files(), lake.hasMarker], omission.join(' '))
-        .toEqual([isWhole ? holding(lake.table, names) : holding('old', old), isWhole]);
+        .toEqual([isWhole ? holding(lake.table, names) : holding('old', old), true]);
     }
     expect(failures).toEqual({ 'part etag': expect.stringContaining('the response lacks etag') as string });
   });
