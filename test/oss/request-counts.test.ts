@@ -98,16 +98,18 @@ describe('request counts of the same job on S3 (s3proxy) and on the fake OSS ser
 
   it.each<[name: string, more: ExtraRequests, options: wire.JobOptions, inline: boolean]>([
     ['append', { head: 0, get: 1 }, {}, false],
-    ['overwrite', { head: 1, get: 1 }, {}, false],
-    ['replace', { head: 1 + files, get: 1 }, { conflictMode: 'CONFLICT_MODE_REPLACE' }, false],
-    ['inline', { head: 1, get: 1 }, {}, true],
+    ['overwrite', { head: 0, get: 1 }, {}, false],
+    ['replace', { head: files, get: 1 }, { conflictMode: 'CONFLICT_MODE_REPLACE' }, false],
+    ['inline', { head: 0, get: 1 }, {}, true],
   ])(
     '%s job: OSS needs the same requests as S3, plus these extra requests: %o',
     async (token, more, options, inline) => {
       const { s3proxy, oss } = await onEach(token, options, inline);
       const { data, staging } = s3proxy;
+      // Only a store with conditional deletes tests an append's permission on the old marker itself.
+      const deletes = ['overwrite', 'inline'].includes(token) ? { delete: (data.delete ?? 0) - 1 } : {};
       expect(oss).toEqual({
-        data: { ...data, ...(more.head === 0 ? {} : { head: (data.head ?? 0) + more.head }) },
+        data: { ...data, ...deletes, ...(more.head === 0 ? {} : { head: (data.head ?? 0) + more.head }) },
         staging: { ...staging, get: (staging.get ?? 0) + more.get },
       });
       if (!inline) expect(oss.data).toMatchObject({ initiate: files, part: files, complete: files });
