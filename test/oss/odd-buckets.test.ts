@@ -112,7 +112,7 @@ describe('a bucket with a retention policy', () => {
     expect(keysOf(tables).filter((key) => !key.includes('commitbridge-check'))).toEqual([]);
   });
 
-  it('in a bucket with a retention policy, a second job for the same directory is rejected before it writes anything', async () => {
+  it('in a bucket with a retention policy, a second job for the same directory is rejected before it publishes anything', async () => {
     const client = await startDaemon(states);
     await run(client, 'first');
     expect(keysOf(tables)).toEqual(['t/_SUCCESS', 't/first']);
@@ -122,10 +122,11 @@ describe('a bucket with a retention policy', () => {
         /retention policy.*Each directory can be written by only one job/,
       ) as string,
     });
-    await expect(setUp(client, 'second')).rejects.toMatchObject({
+    await expect(run(client, 'second')).rejects.toMatchObject({
       reason: 'UNSUPPORTED',
       message: expect.stringMatching(/retention policy.*write to a new directory/) as string,
     });
+    expect(keysOf(tables).filter((key) => key.endsWith('/second'))).toEqual([]);
   });
 });
 
