@@ -185,11 +185,11 @@ class StoresTest extends Fixture {
 
   @Test
   void warnsOnceAboutAnUnknownEncryptionSetting() throws Exception {
-    conf.set("fs.s3a.vendor.kms.key", "on");
+    conf.set("fs.s3a.sse.type", "on");
     assertEquals(1, LoggedLines.of(() -> {
       setUpJob();
       setUpJob();
-    }).stream().filter(line -> line.contains("vendor.kms.key")).count());
+    }).stream().filter(line -> line.contains("fs.s3a.sse.type")).count());
   }
 
   @Test
