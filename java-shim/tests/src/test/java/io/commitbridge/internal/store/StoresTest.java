@@ -8,6 +8,7 @@ import io.commitbridge.CommitbridgeException;
 import io.commitbridge.ConfKeys;
 import io.commitbridge.internal.daemon.Progress;
 import io.commitbridge.internal.daemon.Retry;
+import io.commitbridge.internal.engine.AccessWarnings;
 import io.commitbridge.internal.engine.ProtectionSettings;
 import io.commitbridge.proto.v1.CheckStoreRequest;
 import io.commitbridge.proto.v1.Protection;
@@ -187,8 +188,8 @@ class StoresTest extends Fixture {
   void warnsOnceAboutAnUnknownEncryptionSetting() throws Exception {
     conf.set("fs.s3a.sse.type", "on");
     assertEquals(1, LoggedLines.of(() -> {
-      setUpJob();
-      setUpJob();
+      AccessWarnings.warn(DESTINATION, conf);
+      AccessWarnings.warn(DESTINATION, conf);
     }).stream().filter(line -> line.contains("fs.s3a.sse.type")).count());
   }
 
