@@ -60,7 +60,7 @@ export async function listCommittedFiles(
   const failsFast = input.failFast === true;
   const ctx = failsFast ? { ...patient, readRoots: new Roots(patient.readRoots.all.map(hurried)) } : patient;
   const ageMs = Number(input.listingAgeMillis ?? 0);
-  // The margin allows for the time that the request was under way.
+  // The margin covers the time that the request spent in transit, which the reported age omits.
   const listedMs = ageMs > 0 ? ctx.clock.monotonicMs() - ageMs - readMarginMs : undefined;
   if (input.directories.length === 0)
     throw new CommitterError('INVALID_FIELD', 'directories must name at least one URI');

@@ -16,7 +16,7 @@ export interface KeyPlace {
   readonly staging: string;
 }
 
-/** The private staging roots that may hold keys of the destination's table, whoever has used them. */
+/** Returns the private staging roots, of any user, that may hold idempotency keys of the table. */
 export function keyPlacesOf(destination: string): KeyPlace[] {
   const places = ancestry(destination).flatMap((directory) =>
     namesIn(directory)
@@ -26,7 +26,7 @@ export function keyPlacesOf(destination: string): KeyPlace[] {
   return places.filter(({ staging }) => mayExist(staging));
 }
 
-/** Those that this user has noted in `top` and can still use. Another user's could hold forged jobs. */
+/** Returns only this user's staging roots, because another user's root could hold forged jobs. */
 export function ownKeyPlacesOf(destination: string, top: string): string[] {
   const places = isOwn(join(top, ownName())) ? placesIn(top, ownName(), destination) : [];
   return places.map(({ staging }) => staging).filter((staging) => isOwn(staging));
