@@ -234,7 +234,11 @@ it('replicaCount: null leaves the count to an external autoscaler', async () => 
 
 it('the Helm chart replaces addresses that are only port numbers', async () => {
   const config = { roots, listen: 7420, admin: { listen: 7421 } };
-  expect(await succeed('helm', 'template', chart, ...valuesOf({ config }))).toContain('- 0.0.0.0:7420');
+  await succeed('helm', 'install', 'ports', chart, ...valuesOf({ config }));
+  expect(await configOf('ports')).toMatchObject({
+    listen: [{ host: '0.0.0.0', port: 7420 }],
+    admin: { listen: { host: '0.0.0.0', port: 7421 } },
+  });
 });
 
 it.each([

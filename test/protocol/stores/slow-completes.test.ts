@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { fakeResolver } from '../../support/fake-resolver.js';
 import { Refusal } from '../../support/s3-double/index.js';
 import { StoreNode } from '../../support/servers/store-node.js';
@@ -12,8 +13,19 @@ const requestTimeoutMs = 8_000;
 const name = 'slow-file';
 const files = { [name]: randomBytes(8).toString('hex') };
 
+/** Node's timer for an attempt to connect also fires if this process gets no CPU for a second. */
+function neverTimeOutAttempts(): void {
+  const connect = Object.getOwnPropertyDescriptor(Socket.prototype, 'connect')!.value;
+  const spy = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket, ...args) {
+    Object.assign(args.flat()[0]!, { autoSelectFamilyAttemptTimeout: 3_600_000 });
+    return connect.apply(this, args);
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
 /** The store assembles the file until the test releases it. Meanwhile it does not know the upload. */
 async function commitSlowly(addresses: number) {
+  neverTimeOutAttempts();
   const double = await startDouble();
   const first = await new StoreNode('127.0.0.1', double.endpoint).listen();
   const second = await new StoreNode('127.0.0.2', double.endpoint).listen(first.port);
