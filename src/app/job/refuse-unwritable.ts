@@ -1,11 +1,12 @@
 import { CommitterError } from '../../core/errors.js';
 import type { JobOptions } from '../../core/records/job-record.js';
+import { successMarkerName } from '../../core/records/success-marker.js';
 import { formatUri, type StoreUri } from '../../core/uri.js';
 import { settings, storeKey } from '../../core/text/advice.js';
 import { msg, type Message } from '../../core/text/message.js';
 import { isStoreError, type StoreErrorKind } from '../../ports/object-store.js';
 import type { Root } from '../records/roots.js';
-import { deleteNoMarker, deleteNothing } from '../support/delete-nothing.js';
+import { deleteNothing } from '../support/delete-nothing.js';
 import { allDone, deferFailure } from '../support/map-limit.js';
 import { isOutOfSpace } from '../support/store-errors.js';
 import type { JobContext } from './context.js';
@@ -85,7 +86,7 @@ export async function refuseUnwritable(
 
 /** A commit deletes the old success marker first, so a job that may not delete would fail after its tasks. */
 export async function refuseLastingMarker({ store }: Root, destination: StoreUri): Promise<void> {
-  await refusalOf(deleteNoMarker(store, destination), ['access-denied'], (storeMessage) =>
+  await refusalOf(deleteNothing(store, destination, successMarkerName), ['access-denied'], (storeMessage) =>
     denied(
       msg`cannot write to ${formatUri(destination)}, because the commit must delete the old _SUCCESS there, and the store does not allow that: ${storeMessage}. Allow that, or have that file deleted once and then always use ${settings.skipSuccessMarker}`,
     ),

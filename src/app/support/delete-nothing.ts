@@ -1,26 +1,19 @@
 import { probePrefix } from '../../core/layout/staging-layout.js';
-import { successMarkerName } from '../../core/records/success-marker.js';
 import { joinKey, type StoreUri } from '../../core/uri.js';
 import { unfenced, type FencedStore } from '../../ports/signed-writes.js';
 
 const neverMet = { ifMatch: '"0"' };
 
 /**
- * Tests the delete permission on a key that does not exist, since stores check permissions first. The
- * condition keeps a versioned bucket from creating a delete marker.
+ * Tests the delete permission without deleting anything, since stores check permissions first. The condition
+ * also keeps a versioned bucket from creating a delete marker.
+ *
+ * @param name a file for which a policy may have its own rule. Without conditions, the test uses an absent
+ * key that ends with this name.
  */
-export function deleteNothing(store: FencedStore, { bucket, key }: StoreUri): Promise<unknown> {
-  const absent = { bucket, key: joinKey(key, `${probePrefix}absent`) };
-  return unfenced(store).delete(absent, store.capabilities.conditionalDelete ? neverMet : {});
-}
-
-/**
- * Tests the permission to delete the success marker, which may be the only file that a policy lets an append
- * delete. Without conditions, the test needs an absent key of the same name.
- */
-export function deleteNoMarker(store: FencedStore, { bucket, key }: StoreUri): Promise<unknown> {
+export function deleteNothing(store: FencedStore, { bucket, key }: StoreUri, name = ''): Promise<unknown> {
   const { conditionalDelete } = store.capabilities;
-  const directory = conditionalDelete ? key : joinKey(key, `${probePrefix}absent`);
-  const marker = { bucket, key: joinKey(directory, successMarkerName) };
-  return unfenced(store).delete(marker, conditionalDelete ? neverMet : {});
+  const absent = conditionalDelete && name !== '' ? '' : `${probePrefix}absent`;
+  const object = { bucket, key: joinKey(key, absent, name) };
+  return unfenced(store).delete(object, conditionalDelete ? neverMet : {});
 }
