@@ -50,6 +50,7 @@ export class ListedStore extends InterceptedStore {
     let last: string | undefined;
     let count = 0;
     let continuation: string | undefined;
+    let names: readonly string[] | undefined;
     do {
       const page = await inner.list(bucket, prefix, continuation === undefined ? {} : { continuation });
       for (const object of page.objects) {
@@ -63,6 +64,14 @@ export class ListedStore extends InterceptedStore {
       }
       count += page.objects.length;
       continuation = page.next;
+      // The history can be many pages long. It sorts last, but not every store sorts its listings.
+      if (
+        continuation !== undefined &&
+        page.objects.at(-1)?.key.startsWith(`${prefix}${historyDirectory}/`)
+      ) {
+        names ??= await folderNames(inner, bucket, prefix);
+        if (names.every((name) => name === historyDirectory || folders.has(name))) continuation = undefined;
+      }
     } while (continuation !== undefined && count < freeObjects + usualObjects * folders.size);
     const isWhole = continuation === undefined;
     // The listing may have stopped in the middle of the last folder, so drop that folder.
@@ -102,4 +111,15 @@ export class ListedStore extends InterceptedStore {
   protected around<T>(_request: StoreRequest, call: CallOptions, send: Send<T>): Promise<T> {
     return send(call);
   }
+}
+
+async function folderNames(store: ObjectStore, bucket: string, prefix: string): Promise<string[]> {
+  const names: string[] = [];
+  let continuation: string | undefined;
+  do {
+    const page = await store.list(bucket, prefix, { delimiter: '/', ...(continuation && { continuation }) });
+    for (const folder of page.prefixes) names.push(folder.slice(prefix.length, -1));
+    continuation = page.next;
+  } while (continuation !== undefined);
+  return names;
 }

@@ -1,4 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
+import { ListedStore } from '../../../src/adapters/decorators/listed-store.js';
 import { collectGarbage } from '../../../src/app/gc/collect-garbage.js';
 import { JobWatch } from '../../../src/app/operator/job-watch.js';
 import { historyKey, historyOfTable } from '../../../src/core/history/layout.js';
@@ -122,7 +123,7 @@ it('is kept for 30 days, which is longer than the state of its jobs', async () =
   }
 });
 
-it('costs a reader, a new job and the status page no more requests after 40,000 jobs', async () => {
+it('costs a reader, a new job, `jobs list` and the status page no more requests after 40,000 jobs', async () => {
   const scene = await Scene.start();
   const { memory, daemon } = scene;
   for (let day = 0; day < 21; day++) await scene.write(`load-${day}`, { [`day=${day}/a`]: 'rows' });
@@ -148,6 +149,9 @@ it('costs a reader, a new job and the status page no more requests after 40,000 
   expect(await costs('after')).toEqual(before);
   await new JobWatch(daemon.app.context).look();
   expect(daemon.faults.calls.filter(({ op, key }) => op === 'list' && key === `${staging}/`)).toHaveLength(1);
+  daemon.faults.watch();
+  const listed = await ListedStore.of(daemon.faults.store, bucket, `${staging}/`, (jobs) => jobs);
+  expect([listed.isWhole, daemon.faults.calls.length]).toEqual([true, 2]);
   // Without the marker, the search needs a job among the first keys.
   expect(await recognizeStaging(memory, uriOf(''), {})).toBe('unmarked');
 });

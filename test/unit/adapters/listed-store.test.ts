@@ -62,3 +62,10 @@ it('ListedStore stops caching the listing if one folder is very large, and queri
   expect(await listed.get({ bucket, key: 'st/c/0/job' })).toBeDefined();
   expect(await listed.get({ bucket, key: 'st/a/0/none' })).toBeUndefined();
 });
+
+it('ListedStore reads on past the history if a store lists a job after it', async () => {
+  const records = Array.from({ length: 2_500 }, (_, index) => `st/~history/t/${index}`);
+  const inner = await storeOf(['st/a/0/job', ...records, 'st/~late/0/job']);
+  const listed = await ListedStore.of(inner, bucket, 'st/', (folders) => folders);
+  expect((await listed.list(bucket, 'st/', folder)).prefixes).toEqual(['st/a/', 'st/~late/']);
+});
