@@ -194,6 +194,7 @@ const table = [
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'conformance/crashes',  ['gcs', 'azure', 'file'].map((store) => `${store}/crash-points.`), ['daemon', 'azurite']],
+  ['release', 'undo',                 inProtocol('history', 'large-undo. undo-crashes.')],
   ['release', 'bad-nodes',            inProtocol('stores', 'bad-node-table.')],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],
   ['release', 'oss/clients',          ['oss/clients/'],                            ['oss-clients']],

@@ -75,7 +75,7 @@ export function hideCredentials(uri: string): string {
  * escape them in partition values.
  * - Unpaired surrogates, which have no UTF-8 encoding.
  */
-function isPathSegment(segment: string): boolean {
+export function isPathSegment(segment: string): boolean {
   // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
   const hasControls = /[\x00-\x1f\x7f]/.test(segment);
   return segment !== '' && segment !== '.' && segment !== '..' && !hasControls && isUnicode(segment);

@@ -130,6 +130,7 @@ function pastCardOf(job: HistoryView['jobs'][number], at: string): Html {
       ${detail('Destination', job.destination)} ${countDetail('Added', job.added)}
       ${countDetail('Replaced', job.replaced)} ${countDetail('Deleted', job.deleted)}
       ${named('Written', job.written)} ${named('Emptied', job.emptied)}
+      ${named('Deleted from', job.deletedFrom)}
     </dl>
     ${steps(job.next)}
   </li>`;

@@ -1,4 +1,4 @@
-// The only test that builds the last release. It shows that an upgrade loses no job.
+// An upgrade from the last release loses no job.
 import { expect, it, onTestFinished } from 'vitest';
 import { runJob } from '../../src/index.js';
 import { sendPartByFetch } from '../conformance/put-by-fetch.js';

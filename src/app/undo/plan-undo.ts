@@ -1,9 +1,11 @@
 import { partitionsAmong, type Partition } from '../../core/destination/partition-values.js';
+import { isCommitterError } from '../../core/errors.js';
 import { tableOf } from '../../core/history/layout.js';
 import type { PastJob } from '../../core/history/record.js';
 import { cannotUndo, refuseByRecord, refuseDifferences, undoneBy } from '../../core/history/undo-rules.js';
+import { manifestFormats } from '../../core/records/manifest.js';
 import { isSuccessMarker } from '../../core/records/success-marker.js';
-import { formatUri, joinKey, parseUri, prefixOf, quote, type StoreUri } from '../../core/uri.js';
+import { formatUri, isPathSegment, joinKey, parseUri, quote, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
 import { findInHistory, notInHistory, type HistoryEntry } from '../history/read-history.js';
 import type { JobContext } from '../job/context.js';
@@ -13,7 +15,12 @@ import { findDifferences, readLaterJobs } from './find-differences.js';
 import { findOldVersion, type OldVersion } from './old-versions.js';
 import { surveyTable, type Survey, type Undone } from './survey-table.js';
 
-export interface Inspection extends Undone {
+interface PartitionChanges {
+  readonly returningPartitions: readonly Partition[];
+  readonly vanishingPartitions: readonly Partition[];
+}
+
+export interface Inspection extends Undone, PartitionChanges {
   readonly survey: Survey;
   /** Newest first. */
   readonly later: readonly PastJob[];
@@ -27,8 +34,6 @@ export interface UndoPlan extends Inspection {
   /** Relative to the destination. */
   readonly removals: readonly string[];
   readonly restores: readonly OldVersion[];
-  readonly returningPartitions: readonly Partition[];
-  readonly vanishingPartitions: readonly Partition[];
 }
 
 /**
@@ -47,12 +52,26 @@ export async function inspect(ctx: JobContext, directory: StoreUri, token: strin
   const files = new Map(Array.from(found.files(), (file) => [joinKey(destination.key, file.path), file]));
   const undone = { job, writtenMs, destination, table, files };
   const survey = await surveyTable(ctx, undone);
+  // The undo's commit writes these anew.
+  for (const { name } of survey.hasManifest ? manifestFormats : [])
+    files.delete(joinKey(destination.key, name));
   // After the survey, so that the history has every ended job whose files the survey has seen.
   const entries: HistoryEntry[] = [];
   await findInHistory(ctx, table, token, entries);
-  const later = await readLaterJobs(undone, entries, survey);
-  const known = { ...undone, survey, later: later.jobs };
+  const later = await readLaterJobs(undone, entries, survey).catch((error: unknown) => {
+    if (!isCommitterError(error, 'RECORD_UNREADABLE')) throw error;
+    throw cannotUndo(
+      job,
+      `a later job's changes are unknown: ${error.message}. Restore or delete that record`,
+    );
+  });
   const undo = undoneBy(job, later.jobs);
+  const known = {
+    ...undone,
+    ...partitionChanges(undone, survey, undo === undefined),
+    survey,
+    later: later.jobs,
+  };
   if (undo !== undefined) return { ...known, undoneBy: undo.token, isReversible: true };
   const { differences, isReversible } = await findDifferences(ctx, undone, survey, later);
   refuseDifferences(job, differences, later.jobs);
@@ -71,22 +90,29 @@ export async function planUndo(ctx: JobContext, directory: StoreUri, token: stri
       ? []
       : requireOldVersion(ctx, inspection, { ...destination, key }, file),
   );
-  const partitions = (filled: ReadonlySet<string>): Partition[] =>
-    partitionsAmong(
-      destination,
-      [...(isDue ? filled : [])].map((key) => key.slice(prefixOf(destination).length)),
-    );
-  const without = (all: readonly Partition[], others: readonly Partition[]): Partition[] => {
-    const names = new Set(others.map((each) => each.directory));
-    return all.filter((each) => !names.has(each.directory));
-  };
-  const [now, after] = [partitions(survey.filledNow), partitions(survey.filledAfter)];
   return {
     ...inspection,
     removals: files.flatMap(([, { change, path }]) => (change === 'added' ? path : [])),
     restores: restores.flat(),
-    returningPartitions: without(after, now),
-    vanishingPartitions: without(now, after),
+  };
+}
+
+/** @param isDue false if the job is undone already. The command that did that may have died too early to tell. */
+function partitionChanges({ job, destination }: Undone, survey: Survey, isDue: boolean): PartitionChanges {
+  const among = (directories: PastJob['directories']): Partition[] =>
+    partitionsAmong(
+      destination,
+      directories.map(({ path }) => path),
+    );
+  const keyOf = ({ directory }: Partition): string => joinKey(destination.key, directory);
+  const written = among(job.directories.filter(({ added, replaced }) => added + replaced > 0));
+  const [before, after] = isDue
+    ? [survey.filledNow, survey.filledAfter]
+    : [new Set(written.map(keyOf)), survey.filledNow];
+  const changed = among(job.directories).filter((each) => before.has(keyOf(each)) !== after.has(keyOf(each)));
+  return {
+    returningPartitions: changed.filter((each) => after.has(keyOf(each))),
+    vanishingPartitions: changed.filter((each) => before.has(keyOf(each))),
   };
 }
 
@@ -96,8 +122,12 @@ async function requireOldVersion(
   uri: StoreUri,
   file: Parameters<typeof findOldVersion>[3],
 ): Promise<OldVersion> {
-  // Another program may have written a name that no job can, such as one with an empty segment.
-  const name = formatUri(parseUri(formatUri(uri), 'a file to restore'));
+  const name = formatUri(uri);
+  if (!uri.key.split('/').every(isPathSegment))
+    throw cannotUndo(
+      job,
+      `no job can write the name ${quote(name)}, which another program has used. Copy the old versions back with the store's own tools`,
+    );
   const needs = "That needs a bucket with S3's API that was versioned when the job ran";
   const found = await findOldVersion(ctx, job, uri, file).catch((error: unknown) => {
     if (!isStoreError(error, 'unsupported')) throw error;

@@ -1,6 +1,6 @@
 import { PackedList } from '../../core/collections/packed-list.js';
 import { CommitterError } from '../../core/errors.js';
-import { cannotUndo, keyHolders } from '../../core/history/undo-rules.js';
+import { cannotUndo, relativesOf } from '../../core/history/undo-rules.js';
 import { keyOfEmptyRuns } from '../../core/job/key-use.js';
 import { protocolVersion } from '../../core/protocol-version.js';
 import type { JobOptions } from '../../core/records/job-record.js';
@@ -33,6 +33,7 @@ export interface UndoRequest extends Pick<Restoring, 'stop' | 'onCopied'> {
 }
 
 export interface UndoResult {
+  /** As it was checked in the undo's turn, because another job may have filled a partition since the plan. */
   readonly plan: UndoPlan;
   /** The token of the undo, which may be that of an earlier run. */
   readonly token: string;
@@ -53,15 +54,15 @@ export async function runUndo(ctx: UndoContext, request: UndoRequest): Promise<U
   const plan = await planUndo(ctx, directory, request.token);
   request.onPlan(plan);
   const { job, later } = plan;
-  let warnings: readonly string[] = [];
+  let done: Omit<UndoResult, 'token'> = { plan, warnings: [] };
   if (plan.undoneBy === undefined) {
     // The undo that this one reverts may have died before it freed the key.
     if (job.undo) await freeKey(ctx, plan, job.undo.freesKey, new Set([job.undo.of]));
-    warnings = await publish(ctx, request, plan, refTo(await spelledAsInManifests(ctx, plan)));
+    done = await publish(ctx, request, plan, refTo(await spelledAsInManifests(ctx, plan)));
   }
   // After `done`. If the key were free while the job's rows are there, a rerun would add them again.
-  await freeKey(ctx, plan, job.idempotencyKey, keyHolders(job, later));
-  return { plan, token: plan.undoneBy ?? token, warnings };
+  await freeKey(ctx, plan, job.idempotencyKey, relativesOf(job, later));
+  return { ...done, token: plan.undoneBy ?? token };
 }
 
 async function publish(
@@ -69,7 +70,7 @@ async function publish(
   request: UndoRequest,
   plan: UndoPlan,
   ref: JobRef,
-): Promise<string[]> {
+): Promise<Omit<UndoResult, 'token'>> {
   const { job: undone, survey } = plan;
   const { principal } = undone;
   const options: JobOptions = {
@@ -96,6 +97,7 @@ async function publish(
   };
   let commit: (() => Promise<CommitJobResult>) | undefined;
   let result: CommitJobResult;
+  let checked = plan;
   try {
     requirePublished(committedBy);
     const job = await declare(ctx, await ctx.jobs.find(ref, principal), plan, request.by);
@@ -107,6 +109,7 @@ async function publish(
       if (now.survey.hasManifest !== survey.hasManifest || now.job.decidedAt !== undone.decidedAt)
         throw cannotUndo(undone, 'the table has changed since the plan was made. Run the command again');
       request.stop.throwIfAborted();
+      checked = { ...plan, ...now };
     };
     commit = () => commitWinners({ ctx, job, verify }, { exact });
     result = await commit();
@@ -120,7 +123,7 @@ async function publish(
     result = await commit();
   }
   requirePublished(result.committedBy);
-  return [...warnings, ...result.warnings];
+  return { plan: checked, warnings: [...warnings, ...result.warnings] };
 }
 
 /** Stores what the job undoes and removes in one write, before it has a task. */
@@ -155,7 +158,7 @@ async function freeKey(
   ctx: UndoContext,
   { destination }: UndoPlan,
   key: string | undefined,
-  holders: ReadonlySet<string>,
+  holders: Pick<ReadonlySet<string>, 'has'>,
 ): Promise<void> {
   if (key === undefined) return;
   const target = { root: ctx.roots.requireRoot(destination), destination };

@@ -2,7 +2,7 @@ import { isDataFile } from '../../core/destination/data-objects.js';
 import { directoriesAbove } from '../../core/destination/directories.js';
 import { partitionColumnsOf } from '../../core/destination/partitions.js';
 import type { ChangedFile, PastJob } from '../../core/history/record.js';
-import { cannotUndo, holdsAny } from '../../core/history/undo-rules.js';
+import { cannotUndo, holdsAny, idOf } from '../../core/history/undo-rules.js';
 import { manifestFormats } from '../../core/records/manifest.js';
 import { successMarkerName } from '../../core/records/success-marker.js';
 import { formatUri, joinKey, parentKey, prefixOf, type StoreUri } from '../../core/uri.js';
@@ -25,10 +25,11 @@ export interface Survey {
   readonly present: ReadonlySet<string>;
   /** The other data files that old files would come back beside or above, or that have another layout. */
   readonly bystanders: readonly ListedObject[];
-  /** Of the directories with the job's changes, those that have a data file now, and those that will. */
+  /** Of the changed directories and those above them, those that hold data now, and those that will. */
   readonly filledNow: ReadonlySet<string>;
   readonly filledAfter: ReadonlySet<string>;
   readonly marker: ListedObject | undefined;
+  /** The destination has a manifest that the undo must update, because it is no file of the job. */
   readonly hasManifest: boolean;
 }
 
@@ -43,7 +44,15 @@ export async function surveyTable({ roots }: RecordsContext, undone: Undone): Pr
   const regained = [...files].filter(([key, { change }]) => change !== 'added' && isDataFile(table.key, key));
   const receiving = new Set(regained.map(([key]) => parentKey(key)));
   const layouts = new Set([...receiving].map(partitionColumnsOf));
-  const [present, filledNow, filledAfter] = [new Set<string>(), new Set<string>(), new Set(receiving)];
+  const watched = new Set([...changed].flatMap(withParents));
+  const [present, filledNow] = [new Set<string>(), new Set<string>()];
+  const filledAfter = new Set([...receiving].flatMap(withParents));
+  const isFileOfJob = async (key: string): Promise<boolean> => {
+    const file = files.get(key);
+    if (file === undefined || file.change === 'deleted') return false;
+    const head = await roots.storeOf(table).head({ ...table, key });
+    return head !== undefined && idOf(head) === file.id;
+  };
   const bystanders: ListedObject[] = [];
   let marker: ListedObject | undefined;
   let hasManifest = false;
@@ -54,7 +63,7 @@ export async function surveyTable({ roots }: RecordsContext, undone: Undone): Pr
     refuseSink(job, { ...table, key }, changed);
     const manifest = manifestFormats.find(({ name }) => `/${key}`.endsWith(`/${name}`));
     const listed = manifest && key.slice(0, -manifest.name.length).replace(/\/$/, '');
-    if (listed === destination.key) hasManifest = true;
+    if (listed === destination.key) hasManifest ||= !(await isFileOfJob(key));
     else if (listed !== undefined && holdsAny(listed, changed)) {
       const why = `${formatUri({ ...table, key })} would no longer be right. Delete that manifest, or overwrite its directory`;
       throw cannotUndo(job, why);
@@ -63,14 +72,19 @@ export async function surveyTable({ roots }: RecordsContext, undone: Undone): Pr
     if (files.has(key)) present.add(key);
     if (!isDataFile(table.key, key)) continue;
     const directory = parentKey(key);
-    if (changed.has(directory)) filledNow.add(directory);
+    const filled = withParents(directory).filter((each) => watched.has(each));
+    for (const each of filled) filledNow.add(each);
     if (files.has(key)) continue;
-    if (changed.has(directory)) filledAfter.add(directory);
+    for (const each of filled) filledAfter.add(each);
     if (receiving.size === 0 || object.sizeBytes === 0) continue;
     const isBelow = [...directoriesAbove(key), ''].some((above) => receiving.has(above));
     if (isBelow || !layouts.has(partitionColumnsOf(directory))) bystanders.push(object);
   }
   return { present, bystanders, filledNow, filledAfter, marker, hasManifest };
+}
+
+function withParents(directory: string): string[] {
+  return [directory, ...directoriesAbove(directory)];
 }
 
 function refuseSink(job: PastJob, file: StoreUri, changed: ReadonlySet<string>): void {

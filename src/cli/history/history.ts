@@ -56,7 +56,11 @@ export const historyCommand: Command = {
       const name = formatUri(directory);
       if (values['json'] === true) printJsonLines(io, jobs);
       else if (jobs.length > 0) print(io, table([heading, ...jobs.map((job) => rowOf(job, name))]));
-      else printNotice(io, `The history has no job that changed ${name}. It covers the last 30 days.`);
+      else
+        printNotice(
+          io,
+          `The history has no job that changed ${name}. It covers the last 30 days, and only the jobs of this staging root.`,
+        );
       if (found.jobs.length > limit) printNotice(io, 'There are older jobs. Raise --limit to see them.');
       for (const problem of found.problems) printNotice(io, problem);
       return found.problems.length === 0 ? exitCodes.ok : exitCodes.failed;
@@ -73,7 +77,10 @@ function rowOf(job: JobInHistory, directory: string): string[] {
     job.mode,
     job.result,
     ...[job.added, job.replaced, job.deleted].map(String),
-    ...[job.written, job.emptied].map((uris) => showDirectories(uris, directory) || '-'),
+    showDirectories(job.written, directory) || '-',
+    job.deletedFrom.length > 0
+      ? `${showDirectories(job.deletedFrom, directory)} (perhaps in part)`
+      : showDirectories(job.emptied, directory) || '-',
     [job.principal, job.description, job.applicationId].filter(Boolean).join(', '),
   ];
 }

@@ -2,6 +2,7 @@ import { planUndo, type UndoPlan } from '../../app/undo/plan-undo.js';
 import { runUndo } from '../../app/undo/run-undo.js';
 import { partitionClause, type Partition } from '../../core/destination/partition-values.js';
 import { showDirectories, uriIn } from '../../core/history/changes.js';
+import { withoutPartitions } from '../../core/history/layout.js';
 import { showSize } from '../../core/text/amounts.js';
 import { formatUri, quote } from '../../core/uri.js';
 import type { CommandDeps } from '../command.js';
@@ -25,7 +26,11 @@ export function runUndoCommand(parsed: ParsedCommand, deps: CommandDeps): Promis
   return withTable('undo', parsed, deps, { isReadOnly: !isConfirmed }, async ({ engine }, directory) => {
     if (!isConfirmed) {
       const plan = await planUndo(engine, directory, token);
-      say([...describePlan(plan), 'Nothing was changed. Add --yes to carry this out.']);
+      say([
+        ...describePlan(plan),
+        ...describePartitions(plan),
+        'Nothing was changed. Add --yes to carry this out.',
+      ]);
       if (isJson) printJson(io, jsonOf(plan, plan.undoneBy));
       return exitCodes.ok;
     }
@@ -45,6 +50,8 @@ export function runUndoCommand(parsed: ParsedCommand, deps: CommandDeps): Promis
       },
     }).finally(forgetSignals);
     for (const warning of result.warnings) printNotice(io, warning);
+    // Only now, because a statement that drops a partition must not be run unless the undo has emptied it.
+    say(describePartitions(result.plan));
     if (isJson) printJson(io, jsonOf(result.plan, result.token));
     else if (result.plan.undoneBy === undefined) say([`Job ${result.token} has undone job ${token}.`]);
     return exitCodes.ok;
@@ -81,30 +88,36 @@ function describePlan(plan: UndoPlan): string[] {
     return [`Job ${undoneBy} has already undone job ${job.token}.`, frees ?? []].flat();
   const files = (count: number): string =>
     `${count.toLocaleString('en-US')} ${count === 1 ? 'file' : 'files'}`;
-  const list = (what: string, partitions: readonly Partition[]): string[] => {
-    const uris = partitions.map(({ directory }) => uriIn(job, directory));
-    return uris.length === 0
-      ? []
-      : [`Partitions that ${what}: ${showDirectories(uris, formatUri(plan.table), 20)}`];
-  };
   return [
     `The undo of job ${job.token} removes ${files(removals.length)} from ${job.destination}, and restores ${files(restores.length)} (${showSize(bytesOf(plan))}).`,
     isReversible ? [] : 'This deletion is final, because the store keeps no version of the removed files.',
     frees ?? [],
     job.undo?.freesKey === undefined ? [] : `It uses the idempotency key ${quote(job.undo.freesKey)} again.`,
+  ].flat();
+}
+
+function describePartitions(plan: UndoPlan): string[] {
+  const list = (what: string, partitions: readonly Partition[]): string[] => {
+    const uris = partitions.map(({ directory }) => uriIn(plan.job, directory));
+    return uris.length === 0
+      ? []
+      : [`Partitions that ${what}: ${showDirectories(uris, formatUri(plan.table), 20)}`];
+  };
+  return [
     list('come back', plan.returningPartitions),
     list('go', plan.vanishingPartitions),
-    "If Spark's catalog has this table, run this afterwards, with the table's name:",
+    "If Spark's catalog has this table, run this after the undo, with the table's name:",
     statementsOf(plan).map((statement) => `  ${statement};`),
   ].flat();
 }
 
 /** They name the partitions, because MSCK REPAIR would also bring back those that were dropped on purpose. */
 function statementsOf({ returningPartitions, vanishingPartitions }: UndoPlan): string[] {
-  const alter = (action: string, partitions: readonly Partition[], separator: string): string[] =>
-    partitions.length === 0
-      ? []
-      : [`ALTER TABLE my_table ${action} ${partitions.map(partitionClause).join(separator)}`];
+  const alter = (action: string, all: readonly Partition[], separator: string): string[] => {
+    // A partition below a plain subdirectory belongs to another table, which may have the same values.
+    const clauses = all.filter(({ directory }) => withoutPartitions(directory) === '').map(partitionClause);
+    return clauses.length === 0 ? [] : [`ALTER TABLE my_table ${action} ${clauses.join(separator)}`];
+  };
   return [
     ...alter('ADD IF NOT EXISTS', returningPartitions, ' '),
     ...alter('DROP IF EXISTS', vanishingPartitions, ', '),

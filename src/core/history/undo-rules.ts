@@ -34,21 +34,29 @@ function obstacleIn({ result, followsDeletion, byHand, directories, files }: Pas
   return undefined;
 }
 
-/** @param later the jobs after it, newest first. */
-export function undoneBy(job: PastJob, later: readonly PastJob[]): PastJob | undefined {
-  return later.find(
-    (each, index) =>
-      each.undo?.of === job.token &&
-      each.result === 'committed' &&
-      undoneBy(each, later.slice(0, index)) === undefined,
-  );
+/**
+ * The job, the one that it has undone, and all later undos of these jobs, by token. A value is true if the
+ * table has the job's changes after that one. A job can be undone by its own token or by that of its redo.
+ *
+ * @param later the jobs after it, newest first.
+ */
+export function relativesOf(job: PastJob, later: readonly PastJob[]): ReadonlyMap<string, boolean> {
+  const relatives = new Map([[job.token, true]]);
+  if (job.undo) relatives.set(job.undo.of, false);
+  for (const { token, undo, result } of later.toReversed()) {
+    if (result !== 'committed') continue;
+    // An unrelated job can have the token of an old one.
+    if (undo && relatives.has(undo.of)) relatives.set(token, relatives.get(undo.of) === false);
+    else relatives.delete(token);
+  }
+  return relatives;
 }
 
-/** The tokens under which a job's idempotency key can be in use: its own, and those that have redone it. */
-export function keyHolders(job: PastJob, later: readonly PastJob[]): Set<string> {
-  const tokens = new Set([job.token]);
-  for (const { token, undo } of later.toReversed()) if (undo && tokens.has(undo.of)) tokens.add(token);
-  return tokens;
+/** The undo that has removed the job's changes, unless a later one has brought them back. */
+export function undoneBy(job: PastJob, later: readonly PastJob[]): PastJob | undefined {
+  const relatives = relativesOf(job, later);
+  const newest = later.find(({ token, undo }) => undo !== undefined && relatives.has(token));
+  return newest && relatives.get(newest.token) === false ? newest : undefined;
 }
 
 /** A file that is not as the job has left it. */

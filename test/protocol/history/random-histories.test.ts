@@ -1,18 +1,51 @@
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
 import { byDepth } from '../../../scripts/lib/depth.mjs';
 import { testSeed } from '../../../scripts/lib/seed.mjs';
 import { isCommitterError } from '../../../src/core/errors.js';
 import { SeededRandom } from '../../proof/seeded-random.js';
 import { closeAllDaemons, killAt, type MemoryDaemon } from '../../support/memory-daemon/index.js';
+import type { JobOptions } from '../../support/memory-daemon/wire.js';
 import { append, dynamic, overwrite, Scene, type Files } from './scene.js';
 
 afterEach(closeAllDaemons);
 
 const seeds = Array.from({ length: byDepth(6, 300) }, (_, index) => testSeed() + index);
 
-/** Runs random jobs on one table. It knows the table's content around each job only from the store. */
+interface Around {
+  readonly before: Files;
+  readonly after: Files;
+}
+
+interface Write {
+  readonly files: Files;
+  readonly options: JobOptions;
+}
+
+const directoryOf = (path: string): string => path.slice(0, path.indexOf('/'));
+
+function afterWrite(table: Files, { files, options }: Write): Files {
+  const written = new Set(Object.keys(files).map(directoryOf));
+  const stays = (path: string): boolean =>
+    options === append || (options === dynamic && !written.has(directoryOf(path)));
+  return { ...Object.fromEntries(Object.entries(table).filter(([path]) => stays(path))), ...files };
+}
+
+/** Reverts the names whose content a job has changed, and fails if that is unsafe. No two writes are equal. */
+function afterUndo(table: Files, { before, after }: Around): Files {
+  const changed = Object.keys({ ...before, ...after }).filter((path) => before[path] !== after[path]);
+  const regaining = new Set(changed.filter((path) => path in before).map(directoryOf));
+  const beside = Object.keys(table).filter((path) => regaining.has(directoryOf(path)));
+  for (const path of [...changed, ...beside]) expect(table[path], `${path} before an undo`).toBe(after[path]);
+  return Object.fromEntries([
+    ...Object.entries(table).filter(([path]) => !changed.includes(path)),
+    ...Object.entries(before).filter(([path]) => changed.includes(path)),
+  ]);
+}
+
+/** Runs random jobs on one table, and remembers the table's content around each of them. */
 class RandomHistory {
-  readonly #around = new Map<string, { readonly before: Files; readonly after: Files }>();
+  readonly #around = new Map<string, Around>();
 
   constructor(
     private readonly scene: Scene,
@@ -32,27 +65,54 @@ class RandomHistory {
       return;
     }
     this.#around.set(newest.token, { before, after });
-    if (target === undefined) return;
-    // The undo has reverted exactly the names whose content the job had changed. No two writes are equal.
-    const job = this.#around.get(target)!;
-    for (const path of Object.keys({ ...before, ...after, ...job.before, ...job.after })) {
-      const isChanged = job.before[path] !== job.after[path];
-      expect(after[path], `${path} after the undo of ${target}`).toBe(
-        (isChanged ? job.before : before)[path],
-      );
-      if (isChanged) expect(before[path], `${path} before the undo of ${target}`).toBe(job.after[path]);
-    }
+    if (target !== undefined) expect(after).toEqual(afterUndo(before, this.#around.get(target)!));
   }
 
-  async #write(token: string, on: MemoryDaemon): Promise<void> {
+  /**
+   * A writer commits at a random request of the newest job's undo. The table must end as if those that the
+   * history names had run one after the other.
+   */
+  async race(name: string): Promise<void> {
     const { scene, random } = this;
+    const target = [...this.#around.keys()].at(-1);
+    if (target === undefined) return;
+    let table = scene.files();
+    const write = this.#chooseWrite(name);
+    const writer = await scene.ready(name, write.files, write.options);
+    let written: Promise<unknown> | undefined;
+    const commit = (): Promise<unknown> => (written ??= writer.commit().catch(() => writer.abort()));
+    const [operator, at] = [await scene.newDaemon(), 1 + random.below(90)];
+    operator.faults.watch(({ index }) => {
+      scene.clock.aheadMs++;
+      // The pause is limited, because the writer may have to wait for the undo.
+      return index === at ? { hold: 'before', until: Promise.race([commit(), setTimeout(30)]) } : undefined;
+    });
+    await this.#undo(target, operator);
+    await commit();
+    await scene.daemon.idle();
+    await operator.close();
+    for (const { token, result, undoes } of (await scene.history()).reverse()) {
+      if (result !== 'committed' || this.#around.has(token)) continue;
+      const before = table;
+      table = undoes === undefined ? afterWrite(table, write) : afterUndo(table, this.#around.get(undoes)!);
+      this.#around.set(token, { before, after: table });
+    }
+    expect(scene.files(), `${name} beside the undo of ${target}`).toEqual(table);
+  }
+
+  #chooseWrite(token: string): Write {
+    const { random } = this;
     const paths = Array.from({ length: random.below(4) }, (_, index) => {
       return `day=${random.below(3)}/${random.below(3) === 0 ? 'fixed' : `${token}-${index}`}`;
     });
     const files = Object.fromEntries(paths.map((path) => [path, `${path} of ${token}`]));
-    const job = await scene.ready(token, files, [append, append, dynamic, overwrite][random.below(4)], {
-      on,
-    });
+    return { files, options: [append, append, dynamic, overwrite][random.below(4)]! };
+  }
+
+  async #write(token: string, on: MemoryDaemon): Promise<void> {
+    const { scene, random } = this;
+    const { files, options } = this.#chooseWrite(token);
+    const job = await scene.ready(token, files, options, { on });
     const [removed] = Object.keys(scene.files()).slice(random.below(20));
     if (removed !== undefined) await job.client.addRemovals({ job: job.ref, files: [removed] });
     await job.commit();
@@ -104,7 +164,7 @@ it.each(seeds)(
     const first = scene.files();
     const history = new RandomHistory(scene, new SeededRandom(seed));
     for (let step = 0; step < 20; step++) {
-      await history.step(`job-${step}`);
+      await (step % 4 === 3 ? history.race(`job-${step}`) : history.step(`job-${step}`));
       expect(await replay(scene, first)).toEqual(Object.keys(scene.files()).sort());
     }
     const committed = (await scene.history()).filter(({ result }) => result === 'committed');

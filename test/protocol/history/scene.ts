@@ -4,6 +4,8 @@ import { findInHistory, newestJobs } from '../../../src/app/history/read-history
 import { runUndo, type UndoRequest, type UndoResult } from '../../../src/app/undo/run-undo.js';
 import { describePastJob, uriIn, type JobInHistory } from '../../../src/core/history/changes.js';
 import { parseUri, type StoreUri } from '../../../src/core/uri.js';
+import { buildApp } from '../../../src/wiring/build-app.js';
+import { runInProcess } from '../../support/daemon/command.js';
 import { bucket, startMemoryDaemon, TestJob, type MemoryDaemon } from '../../support/memory-daemon/index.js';
 import type { JobOptions } from '../../support/memory-daemon/wire.js';
 import { VersionedStore } from './versioned-store.js';
@@ -82,6 +84,19 @@ export class Scene<Store extends MemoryObjectStore = VersionedStore> {
     });
     await on.idle();
     return result;
+  }
+
+  /** Runs a command line on the table, with this scene's engine. */
+  run(...args: string[]): ReturnType<typeof runInProcess> {
+    this.clock.aheadMs += 5;
+    const settings = {
+      COMMITBRIDGE_STORES_MAIN_TYPE: 'memory',
+      COMMITBRIDGE_ROOTS: `[{uri: s3://${bucket}/, store: main}]`,
+    };
+    return runInProcess([...args, `s3://${bucket}/t`], settings, undefined, undefined, async (deps) => ({
+      ...(await buildApp(deps)),
+      engine: this.daemon.app.context,
+    }));
   }
 
   async history(path = 't', limit = Infinity): Promise<JobInHistory[]> {

@@ -51,6 +51,17 @@ it('restores what a job deleted and replaced, and can be undone itself', async (
   expect(scene.files()).toEqual({});
 });
 
+it('undoes an undo again after the job was undone a second time', async () => {
+  const scene = await overwritten();
+  const { token } = await scene.undo('oops');
+  await scene.undo(token);
+  await scene.undo('oops');
+  expect((await scene.undo(token)).plan.undoneBy).toBeUndefined();
+  expect(scene.files()).toEqual(second);
+  await scene.undo('oops');
+  expect(scene.files()).toEqual(first);
+});
+
 it('restores the files of another program, and leaves later data in other partitions', async () => {
   const scene = await Scene.start();
   await scene.put('day=1/foreign', 'rows');
@@ -72,7 +83,57 @@ it('keeps the manifests right', async () => {
   expect(before).toContain('s3a://lake/t/day=1/a');
 });
 
+it.each(['has', 'has not'])(
+  'undoes a job that deleted the manifests after a later one that wrote them, if an undo %s restored them',
+  async (has) => {
+    const scene = await Scene.start();
+    const listing = { ...append, publishManifest: true };
+    await scene.write('load', first, listing);
+    await scene.write('oops', { 'day=3/c': 'three' }, { ...overwrite, replaceHidden: true });
+    const token = has === 'has' ? (await scene.undo('oops')).token : 'oops';
+    await scene.write('later', { 'day=9/x': 'later' }, listing);
+    await scene.undo('later');
+    await scene.undo(token);
+    expect(scene.files()).toEqual(has === 'has' ? { 'day=3/c': 'three' } : first);
+    const { body } = scene.memory.peek({ bucket, key: 't/_symlink_format_manifest/manifest' })!;
+    expect(
+      Buffer.from(body)
+        .toString()
+        .match(/day=.*/g),
+    ).toEqual(Object.keys(scene.files()).sort());
+  },
+);
+
+it("removes a job's own file that has the name of a manifest", async () => {
+  const scene = await Scene.start();
+  await scene.write('load', { a: 'rows', '_manifest.json': '{"owner":"ada"}' });
+  await scene.undo('load');
+  expect(scene.keys('t/').filter((key) => key.startsWith('t/'))).toEqual(['t/_SUCCESS']);
+});
+
 describe('refuses, and changes nothing,', () => {
+  it('if no job can write the name of a deleted file', async () => {
+    const scene = await Scene.start();
+    await scene.put('tab\there', 'rows');
+    await scene.write('oops', { a: 'rows' }, overwrite);
+    await expectRefusal(scene, 'oops', /^cannot undo job oops, because no job can write the name/);
+  });
+
+  it("if a later job's record is damaged", async () => {
+    const scene = await overwritten();
+    await scene.write('later', { 'day=9/x': 'later' });
+    const [key] = scene.keys('.later.0');
+    await scene.memory.put({ bucket, key: key! }, Buffer.from('{"format":'), {});
+    await expectRefusal(
+      scene,
+      'oops',
+      `${key} cannot be used: it is not JSON. Restore or delete that record`,
+    );
+    await scene.memory.delete({ bucket, key: key! }, {});
+    await scene.undo('oops');
+    expect(scene.files()).toEqual({ ...first, 'day=9/x': 'later' });
+  });
+
   it('if later jobs have written there, and names them', async () => {
     const scene = await overwritten();
     await scene.write('next', { 'day=1/x': 'later' });

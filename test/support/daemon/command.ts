@@ -11,6 +11,7 @@ export async function runInProcess(
   env: Settings,
   onStopSignal: CommandDeps['onStopSignal'] = () => () => undefined,
   confirm?: CommandDeps['io']['confirm'],
+  build = buildApp,
 ): Promise<{ code: number; stdout: string; stderr: string }> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const texts = Promise.all([text(stdout), text(stderr)]);
@@ -19,7 +20,7 @@ export async function runInProcess(
     version: '0.0.0',
     onStopSignal,
     onHangUp: () => undefined,
-    buildApp,
+    buildApp: build,
   });
   stdout.end();
   stderr.end();
