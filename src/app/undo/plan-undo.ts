@@ -97,7 +97,7 @@ export async function planUndo(ctx: JobContext, directory: StoreUri, token: stri
   };
 }
 
-/** @param isDue false if the job is undone already. The command that did that may have died too early to tell. */
+/** @param isDue false if the job is undone already. Its command may have died before it printed these. */
 function partitionChanges({ job, destination }: Undone, survey: Survey, isDue: boolean): PartitionChanges {
   const among = (directories: PastJob['directories']): Partition[] =>
     partitionsAmong(

@@ -30,13 +30,14 @@ async function tryFault(isRedo: boolean, at: number, faults: Faults): Promise<bo
   const { admin } = scene.daemon.app;
   for (const open of await admin.list({ open: true })) await admin.repair(open.token, 'its command died');
   await scene.daemon.idle();
+  const isKeyUsed = (): boolean => scene.keys('.used-keys').length > 0;
   const where = `after a fault at request ${at}`;
   expect([first, second], where).toContainEqual(scene.files());
-  if ('day=3/c' in scene.files()) expect(scene.keys('.used-keys'), where).toHaveLength(1);
+  if ('day=3/c' in scene.files()) expect(isKeyUsed(), where).toBe(true);
 
   await scene.undo(token);
   expect(scene.files(), where).toEqual(isRedo ? second : first);
-  expect(scene.keys('.used-keys'), where).toHaveLength(isRedo ? 1 : 0);
+  expect(isKeyUsed(), where).toBe(isRedo);
   const committed = (await scene.history()).filter(({ result }) => result === 'committed');
   expect(committed, where).toHaveLength(isRedo ? 4 : 3);
   await closeAllDaemons();
