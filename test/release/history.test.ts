@@ -11,7 +11,7 @@ import { Daemon } from '../support/daemon/daemon.js';
 import { buildRelease, lastRelease } from '../support/daemon/releases.js';
 import { bucket, DaemonClient, TestJob } from '../support/memory-daemon/index.js';
 
-const table = `s3://${bucket}/sales/t`;
+const table = `s3a://${bucket}/sales/t`;
 
 it("the last release finds a team's staging root that has 40,000 records in its history", async () => {
   const main = await buildRelease(lastRelease);
