@@ -1,22 +1,10 @@
-// Compares Spark's default reads, which are consistent, with stock Spark's own listing in one application.
-import { randomUUID } from 'node:crypto';
 import { runJob } from '../../src/index.js';
-import { Daemon } from '../../test/support/daemon/daemon.js';
-import { bundleJar } from '../../test/support/java/bundle-jar.js';
-import { SparkRun } from '../../test/support/spark/index.js';
-import { alignTable } from '../../test/support/stack.js';
-import { benchSpark } from '../lib/bench-spark.js';
-import { options } from '../lib/options.js';
-import { median, report, say } from '../lib/report.js';
-import { Sink } from '../lib/sink.js';
+import { median, say } from '../lib/report.js';
 import { noDelay, profileOf } from '../lib/store-profiles.js';
 import { runStep } from '../spark/session.js';
+import { createFiles, readers, uri, withRatio, type Application, type Reader } from './application.js';
 
-const chosen = options({ partitions: 2_000, files: 200_000, slots: 16, rounds: 3, repeats: 7 });
-const bucket = 'bench';
-const s3 = profileOf('s3');
-const readers = { stock: { 'commitbridge.spark.consistent-reads': 'false' }, default: {} };
-type Reader = keyof typeof readers;
+type Sizes = Readonly<Record<'partitions' | 'files' | 'rounds' | 'repeats', number>>;
 
 interface Query {
   readonly ms: number;
@@ -24,92 +12,80 @@ interface Query {
   readonly heapMib: number;
 }
 
-const uri = (directory: string): string => `s3a://${bucket}/${directory}`;
+const s3 = profileOf('s3');
 const byPath = (directory: string): string => `text.\`${uri(directory)}\``;
-const times = (sql: (index: number) => string): string[] =>
-  Array.from({ length: chosen.repeats }, (_, index) => sql(index));
 
 /** A query with a limit lists every file and opens one, so the listing has its largest share of the time. */
 const whole = 'select * from wide limit 1';
-/** The statements of one session, in order. */
-const cases: Readonly<Record<string, readonly string[]>> = {
-  'one partition': times((index) => `select * from wide where p = ${index}`),
-  'the first query of all partitions': [whole],
-  'a repeated query': times(() => whole),
-  'a small directory': times(() => `select * from ${byPath('small')}`),
-  'a small directory, just written': times(() => `select * from ${byPath('recent')}`),
-  'all partitions by path': [`select * from ${byPath('wide')} limit 1`],
-};
 
-const sink = await Sink.start();
-// Without timers, the daemon sends only the requests of the queries.
-const config = { cleanup: { interval: '0s' }, health: { interval: '1h' }, recovery: { enabled: false } };
-const daemon = await Daemon.start({ store: sink.access, bucket, config });
-const spark = await SparkRun.start({
-  steps: [],
-  follow: true,
-  version: benchSpark,
-  master: `local[${chosen.slots}]`,
-  s3: sink.access,
-  bundleJar,
-  // Drop the tests' JVM options, so that the JIT compiler works as in production.
-  jvm: [],
-  driverOptions: ['-Xmx3g', ...(await sink.javaOptions())],
-  conf: {
-    'spark.sql.sources.commitProtocolClass': 'io.commitbridge.spark.BridgeCommitProtocol',
-    'spark.hadoop.commitbridge.endpoints': daemon.endpoint,
-  },
-});
-try {
-  const rows = [['', 'stock', 'default', 'ratio', 'added round trips', 'LISTs of stock', 'LISTs of default']];
-  rows.push(...(await compareTimes()));
-  say(alignTable(rows));
-  rows.push(...(await compareHeaps()));
-  report(chosen.json, rows, {});
-} finally {
-  spark.kill();
-  await spark.result;
-  await daemon.stop();
-  await sink.stop();
+/** Returns the statements of one session, in order, each with the title of its case. */
+function statementsOf({ repeats }: Sizes): (readonly [title: string, sql: string])[] {
+  const times = (sql: (index: number) => string): string[] =>
+    Array.from({ length: repeats }, (_, index) => sql(index));
+  return Object.entries({
+    'one partition': times((index) => `select * from wide where p = ${index}`),
+    'the first query of all partitions': [whole],
+    'a repeated query': times(() => whole),
+    'a small directory': times(() => `select * from ${byPath('small')}`),
+    'a small directory, just written': times(() => `select * from ${byPath('recent')}`),
+    'all partitions by path': [`select * from ${byPath('wide')} limit 1`],
+  }).flatMap(([title, statements]) => statements.map((sql) => [title, sql] as const));
 }
 
-async function compareTimes(): Promise<string[][]> {
-  await createTable('wide', chosen.partitions);
-  await createFiles(['small', 'small']);
-  await runJob(uri('recent'), { daemon: daemon.endpoint }, (job) =>
+/** A release has an application of its own, so its figures come with stock's in that application. */
+export async function compareTimes(
+  sizes: Sizes,
+  ours: Application,
+  release?: Application,
+): Promise<string[][]> {
+  const { sink } = ours;
+  await createTable(ours, 'wide', sizes.partitions, sizes.partitions);
+  await release?.register('wide');
+  await createFiles(sink, ['small', 'small']);
+  await runJob(uri('recent'), { daemon: ours.daemon.endpoint }, (job) =>
     Promise.all(['a', 'b'].map((name) => job.writeFile(name, 'row\n'))),
   );
-  const titles = Object.entries(cases).flatMap(([title, statements]) => statements.map(() => title));
-  const found: (Query & { title: string | undefined; reader: Reader })[] = [];
-  // Round 0 warms the JVM up.
-  for (let round = 0; round <= chosen.rounds; round++) {
+  const statements = statementsOf(sizes);
+  const contestants = [ours, release ?? []]
+    .flat()
+    .flatMap((application) =>
+      (['stock', 'default'] as const).map((reader) => ({ application, reader, rounds: [] as Query[][] })),
+    );
+  // Round 0 warms the JVMs up.
+  for (let round = 0; round <= sizes.rounds; round++) {
     await sink.set({ ...(round === 0 ? noDelay : s3), trace: true });
-    for (const reader of round % 2 === 0
-      ? (['stock', 'default'] as const)
-      : (['default', 'stock'] as const)) {
-      say(`round ${round}: ${reader}`);
-      const queries = await run(reader, Object.values(cases).flat());
-      if (round > 0) found.push(...queries.map((query, at) => ({ ...query, title: titles[at], reader })));
+    for (const { application, reader, rounds } of round % 2 === 0 ? contestants : contestants.toReversed()) {
+      say(`round ${round}: ${reader}${application === ours ? '' : ' of the release'}`);
+      const queries = await run(
+        application,
+        reader,
+        statements.map(([, sql]) => sql),
+      );
+      if (round > 0) rounds.push(queries);
     }
   }
   // The latency is log-normal, so its mean is above its median.
   const roundTripMs = s3.latency_ms * Math.exp(s3.sigma ** 2 / 2);
-  return Object.keys(cases).map((title) => {
-    const of = (reader: Reader, field: keyof Query): number =>
-      median(
-        found.filter((each) => each.title === title && each.reader === reader).map((each) => each[field]),
+  return [...new Set(statements.map(([title]) => title))].map((title) => {
+    const medians = (field: keyof Query): number[] =>
+      contestants.map(({ rounds }) =>
+        median(
+          rounds.flatMap((all) =>
+            all.filter((_, at) => statements[at]![0] === title).map((each) => each[field]),
+          ),
+        ),
       );
-    const [stock, ours] = [of('stock', 'ms'), of('default', 'ms')];
-    const added = ((ours - stock) / roundTripMs).toFixed(1);
-    const lists = [of('stock', 'lists'), of('default', 'lists')].map(String);
-    return [`${title}, ms`, stock.toFixed(0), ours.toFixed(0), (ours / stock).toFixed(2), added, ...lists];
+    const [[stockMs = NaN, ourMs = NaN, ...releaseMs], lists] = [medians('ms'), medians('lists')];
+    const added = ((ourMs - stockMs) / roundTripMs).toFixed(1);
+    const counts = [...lists.slice(0, 2), ...releaseMs.toReversed(), ...lists.slice(3)];
+    return [`${title}, ms`, ...withRatio(stockMs, ourMs), added, ...counts.map((each) => each.toFixed(0))];
   });
 }
 
 /** Measures the live heap after a query. Stock runs first, so whatever a session leaves counts against us. */
-async function compareHeaps(): Promise<string[][]> {
-  await sink.set(noDelay);
-  await createTable('large', chosen.files);
+export async function compareHeaps({ files, partitions }: Sizes, ours: Application): Promise<string[][]> {
+  await ours.sink.set(noDelay);
+  await createTable(ours, 'large', files, partitions);
   const view = `create temporary view v using text options (path '${uri('large')}')`;
   const sessions = {
     'by name': ['select * from large limit 1', 'refresh table large'],
@@ -125,18 +101,22 @@ async function compareHeaps(): Promise<string[][]> {
   for (const reader of ['stock', 'default'] as const) {
     for (const [title, statements] of Object.entries(sessions)) {
       say(`heap ${title}: ${reader}`);
-      heaps.set(title + reader, (await run(reader, statements, true)).at(-2)?.heapMib ?? NaN);
+      heaps.set(title + reader, (await run(ours, reader, statements, true)).at(-2)?.heapMib ?? NaN);
     }
   }
-  return Object.keys(sessions).map((title) => {
-    const [stock = NaN, ours = NaN] = [heaps.get(`${title}stock`), heaps.get(`${title}default`)];
-    const cells = [stock.toFixed(0), ours.toFixed(0), (ours / stock).toFixed(2)];
-    return [`heap with ${chosen.files} files ${title}, MiB`, ...cells];
-  });
+  return Object.keys(sessions).map((title) => [
+    `heap with ${files} files ${title}, MiB`,
+    ...withRatio(heaps.get(`${title}stock`)!, heaps.get(`${title}default`)!),
+  ]);
 }
 
 /** Runs the statements in a new session. */
-async function run(reader: Reader, statements: string[], heap = false): Promise<Query[]> {
+async function run(
+  { sink, spark }: Application,
+  reader: Reader,
+  statements: string[],
+  heap = false,
+): Promise<Query[]> {
   await sink.forgetCounts();
   const { queries = [] } = await runStep(spark, { do: 'timed-sql', statements, heap, conf: readers[reader] });
   if (queries.some(({ rows }, at) => rows === 0 && statements[at]?.startsWith('select') === true))
@@ -151,18 +131,15 @@ async function run(reader: Reader, statements: string[], heap = false): Promise<
   }));
 }
 
-async function createTable(name: string, files: number): Promise<void> {
-  await createFiles(Array.from({ length: files }, (_, index) => `${name}/p=${index % chosen.partitions}`));
-  const statements = [
-    `create table ${name} (value string, p int) using text partitioned by (p) location '${uri(name)}'`,
-    `msck repair table ${name}`,
-  ];
-  await runStep(spark, { do: 'sql', statements, conf: { 'spark.sql.hive.gatherFastStats': 'false' } });
-}
-
-function createFiles(directories: readonly string[]): Promise<void> {
-  return sink.create(
-    bucket,
-    directories.map((directory) => ({ key: `${directory}/part-00000-${randomUUID()}.c000.txt`, etag: '0' })),
+async function createTable(
+  ours: Application,
+  name: string,
+  files: number,
+  partitions: number,
+): Promise<void> {
+  await createFiles(
+    ours.sink,
+    Array.from({ length: files }, (_, index) => `${name}/p=${index % partitions}`),
   );
+  await ours.register(name);
 }
