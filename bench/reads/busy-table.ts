@@ -11,10 +11,11 @@ const sources = { 'by path': `binaryFile.\`${uri('busy')}\``, 'by name': 'busy' 
 const writers = {
   overwrite: {
     everyMs: 1_000,
+    atOnce: 1,
     into: [0, 0],
     options: { conflictMode: 'replace', conflictScope: 'partitions' },
   },
-  append: { everyMs: 200, into: [1, 9], options: { conflictMode: 'append' } },
+  append: { everyMs: 200, atOnce: 10, into: [1, 9], options: { conflictMode: 'append' } },
 } as const;
 type Writer = keyof typeof writers;
 
@@ -34,15 +35,15 @@ export class BusyTable {
 
   constructor(private readonly application: Application) {}
 
-  /** Runs this many default queries from four threads, and one of stock's after every third. */
+  /** Runs this many default queries from two threads, and one of stock's after every third. */
   async read(queries: number): Promise<BusyRead[]> {
     await this.create();
     const failures: unknown[] = [];
     const writing = (['overwrite', 'append'] as const).map((writer) => this.keepWriting(writer, failures));
     const reads: BusyRead[] = [];
     await Promise.all(
-      [sources, sources].flatMap(Object.entries<string>).map(async ([source, table]) => {
-        for (let number = 0; number < queries / 4; number++) {
+      Object.entries(sources).map(async ([source, table]) => {
+        for (let number = 0; number < queries / 2; number++) {
           reads.push({ source, ...(await this.query(table, 'default')) });
           if (number % 3 === 1) reads.push({ source, ...(await this.query(table, 'stock')) });
         }
@@ -73,12 +74,13 @@ export class BusyTable {
     await sink.set({ ...s3, page_ms: pageMs - s3.latency_ms });
   }
 
-  /** Appends start on time. An overwrite also waits for the previous one, so that their order is known. */
+  /** Overwrites run in turn, so that their order is known. The limit keeps a slow machine from piling jobs up. */
   private async keepWriting(writer: Writer, failures: unknown[]): Promise<void> {
+    const { everyMs, atOnce } = writers[writer];
     const jobs: Promise<unknown>[] = [];
     for (let number = 1; this.isBusy; number++) {
       jobs.push(this.write(writer, number).catch((error: unknown) => failures.push(error)));
-      await Promise.all([sleep(writers[writer].everyMs), writer === 'overwrite' && jobs.at(-1)]);
+      await Promise.all([sleep(everyMs), jobs.at(-atOnce)]);
     }
     await Promise.all(jobs);
   }
@@ -101,7 +103,9 @@ export class BusyTable {
       statements: [`select ${names} from ${table} where _metadata.file_size < 1000`],
       conf: { ...readers[reader], 'spark.sql.files.openCostInBytes': '1' },
     });
-    return { reader, ms: performance.now() - startMs, fault: error ?? faultOf(texts.join(), before) };
+    const ms = performance.now() - startMs;
+    say(`${reader} on ${table}: ${ms.toFixed(0)} ms`);
+    return { reader, ms, fault: error ?? faultOf(texts.join(), before) };
   }
 }
 

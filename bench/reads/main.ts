@@ -1,7 +1,8 @@
 // Compares Spark's default reads, which are consistent, with stock Spark's own listing in one application.
+import { alignTable } from '../../test/support/stack.js';
 import { releaseAt, thisCheckout } from '../lib/builds.js';
 import { options } from '../lib/options.js';
-import { report } from '../lib/report.js';
+import { report, say } from '../lib/report.js';
 import { Sink } from '../lib/sink.js';
 import { Application } from './application.js';
 import { compareBusyTimes } from './busy-table.js';
@@ -38,7 +39,10 @@ try {
     applications.push(await Application.start(sink, build, chosen.slots));
   const rows = [['', 'stock', 'default', 'ratio', 'added round trips', 'LISTs of stock', 'LISTs of default']];
   if (chosen.release !== '') rows[0]!.push(chosen.release, 'its stock', 'its LISTs');
-  for (const measure of measurements) rows.push(...(await measure(applications[0]!, applications[1])));
+  for (const measure of measurements) {
+    if (rows.length > 1) say(alignTable(rows));
+    rows.push(...(await measure(applications[0]!, applications[1])));
+  }
   report(chosen.json, rows, {});
 } finally {
   for (const application of applications) await application.stop();

@@ -19,12 +19,6 @@ export const entries: Readonly<Record<string, Entry>> = {
     args: '--shapes single --peers magic --store s3,busy,throttled',
   },
   reads: { title: 'Spark’s reads', benchmark: 'reads', args: '' },
-  'troubled-reads': {
-    title: 'Spark’s reads of a busy table, and in an outage',
-    benchmark: 'reads',
-    args: '--cases busy,outages',
-    isInternal: true,
-  },
   mapreduce: {
     title: 'MapReduce jobs',
     benchmark: 'mapreduce',
