@@ -103,9 +103,9 @@ export class BusyTable {
       statements: [`select ${names} from ${table} where _metadata.file_size < 1000`],
       conf: { ...readers[reader], 'spark.sql.files.openCostInBytes': '1' },
     });
-    const ms = performance.now() - startMs;
-    say(`${reader} on ${table}: ${ms.toFixed(0)} ms`);
-    return { reader, ms, fault: error ?? faultOf(texts.join(), before) };
+    const [ms, fault] = [performance.now() - startMs, error ?? faultOf(texts.join(), before)];
+    say(`${reader} on ${table}: ${ms.toFixed(0)} ms, ${fault ?? 'whole jobs'}`);
+    return { reader, ms, fault };
   }
 }
 
@@ -133,7 +133,6 @@ export async function compareBusyTimes(application: Application, queries: number
   );
   const of = (reader: Reader): BusyRead[] => reads.filter((read) => read.reader === reader);
   const faults = (reader: Reader): string[] => of(reader).flatMap(({ fault }) => fault ?? []);
-  for (const fault of faults('default')) say(`A default read has gone wrong: ${fault}`);
   const msOf = (reader: Reader, source: string): number =>
     median(of(reader).flatMap((read) => (read.source === source ? read.ms : [])));
   return [
