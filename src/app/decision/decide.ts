@@ -2,6 +2,7 @@ import { CommitterError, isCommitterError, msg } from '../../core/errors.js';
 import type { FileChanges } from '../../core/job/file-changes.js';
 import type { JobState } from '../../core/job/job-state.js';
 import { ReadComparison, type ReadFiles } from '../../core/job/read-files.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { directoryRead, type Read } from '../../core/job/stale-read.js';
 import { Scope } from '../../core/queue/scope.js';
 import type { CommitDecision } from '../../core/records/decision.js';
@@ -223,7 +224,7 @@ export async function judge(
   const comparison = readFiles && new ReadComparison(readFiles);
   const judged = judgeConflicts(ctx, job, keys, comparison);
   // In mode `fail`, await this check first. It may fail quickly, and the next can cost one request per key.
-  if (job.record.options.conflictMode === 'fail') await judged;
+  if (replacementOf(job.record).action === 'forbid') await judged;
   const [{ blockers, deletedFiles, warnings, ...conflicts }, found, spellings, isHidden] = await allDone(
     judged,
     findOverwrites(ctx, keys),

@@ -7,7 +7,7 @@ import {
   typedName,
 } from '../../core/destination/partition-names.js';
 import { CommitterError } from '../../core/errors.js';
-import { removedUris } from '../../core/job/removals.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { formatUri, isWithin, joinKey, parentKey, quote, prefixOf, type StoreUri } from '../../core/uri.js';
 import type { ListPageOptions } from '../../ports/object-store.js';
 import { Limit } from '../support/limit.js';
@@ -70,7 +70,7 @@ export async function checkPartitionSpellings(
 async function emptiedDirectories(job: Writer, keys: OutputKeys): Promise<Set<string>> {
   const { destination, record } = job;
   const paths = new Set(record.removals?.directories);
-  if (record.options.conflictMode !== 'append' && record.options.conflictScope === 'partitions') {
+  if (replacementOf(record).extent === 'written') {
     for (const { uri } of await directoriesOf(job, keys))
       if (isWithin(destination, uri)) paths.add(uri.key.slice(prefixOf(destination).length));
   }
@@ -98,7 +98,7 @@ class Table {
         this.#partitions.set(name, (this.#partitions.get(name) ?? 0) + 1);
       }
     }
-    const { files, directories } = removedUris(job.destination, job.record.removals);
+    const { files, directories } = replacementOf(job.record).removedIn(job.destination);
     this.#removed = new Set([...files, ...directories].map(({ key }) => key));
   }
 

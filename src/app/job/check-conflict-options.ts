@@ -1,5 +1,6 @@
 import { harmOfOverwrite } from '../../core/destination/wide-overwrite.js';
 import { CommitterError } from '../../core/errors.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import { isWithin, parseUri, quote } from '../../core/uri.js';
 import type { JobAddress } from '../records/job-directory.js';
@@ -15,10 +16,11 @@ export function checkReplaceHidden({ replaceHidden, conflictMode }: JobOptions):
 
 export function refuseWideOverwrite(
   { destination }: JobAddress,
-  { conflictMode, conflictScope }: JobOptions,
+  options: JobOptions,
   homeKey: string | undefined,
 ): void {
-  if (conflictMode !== 'replace' || conflictScope !== 'destination') return;
+  const { action, extent } = replacementOf({ options });
+  if (action !== 'delete' || extent !== 'destination') return;
   const harm = harmOfOverwrite(destination, homeKey);
   if (harm === undefined) return;
   throw new CommitterError(

@@ -3,6 +3,7 @@ import { parseSetupId } from '../../core/ids.js';
 import { checkIdempotencyKey } from '../../core/job/idempotency-key.js';
 import type { OverlapGuard } from '../../core/job/overlapping-runs.js';
 import { deletionsOf, type OwnDeletion } from '../../core/job/own-deletions.js';
+import { replacementOf } from '../../core/job/replacement.js';
 import { readOf, type ReadAge } from '../../core/job/stale-read.js';
 import {
   forbidsOverwrites,
@@ -200,11 +201,9 @@ function removesMarkerEarly(
 ): boolean {
   const mayBeRefused = readAge !== undefined || options.singleFile === true;
   if (replacesBlindly !== true || mayBeRefused || marker.hidesDirectoryIfDeleted === true) return false;
-  const covers = (path: string): boolean => isWithin(parseUri(path, 'options.conflict_paths'), destination);
-  return (
-    options.conflictMode === 'replace' &&
-    (options.conflictScope === 'destination' || options.conflictPaths.some(covers))
-  );
+  const replacement = replacementOf({ options });
+  const directories = replacement.action === 'delete' ? replacement.directoriesIn(destination) : [];
+  return directories.some(({ uri }) => isWithin(uri, destination));
 }
 
 /** Such a job may never have to delete the old success marker. */
