@@ -2,6 +2,7 @@ import { isDataFile } from '../../core/destination/data-objects.js';
 import { CommitterError } from '../../core/errors.js';
 import type { ReadComparison } from '../../core/job/read-files.js';
 import { replacementOf, type ReplacedDirectory } from '../../core/job/replacement.js';
+import { PartitionRows } from '../../core/destination/partition-rows.js';
 import { Partitions } from '../../core/destination/partitions.js';
 import { uriOf } from '../../core/records/attempt-record.js';
 import { DeletionList } from '../../core/records/plan.js';
@@ -23,6 +24,8 @@ export interface Conflicts {
   readonly blockers: ReadonlyMap<string, string>;
   /** How many of the deletions are files. */
   readonly deletedFiles: number;
+  /** It has the existing files of the replaced and removed directories. */
+  readonly rows: PartitionRows;
   readonly warnings: readonly string[];
 }
 
@@ -40,7 +43,9 @@ export async function judgeConflicts(
   keys: OutputKeys,
   comparison: ReadComparison | undefined,
 ): Promise<Conflicts> {
-  const { action, withHidden } = replacementOf(job.record);
+  const replacement = replacementOf(job.record);
+  const { action, withHidden, keepsDirectories } = replacement;
+  const rows = new PartitionRows(job.destination, replacement.directoriesIn(job.destination));
   const deletions = new DeletionList();
   const blockers = new Map<string, string>();
   const own = new OwnKeys(keys);
@@ -48,11 +53,17 @@ export async function judgeConflicts(
   let deletedFiles = 0;
   const add = async (object: Conflict): Promise<void> => {
     if (object.key.endsWith('/')) {
-      if (!(await needed.has({ ...object, key: object.key.slice(0, -1) }))) deletions.add(object);
+      const directory = { ...object, key: object.key.slice(0, -1) };
+      const stays = (keepsDirectories && rows.isPartition(directory)) || (await needed.has(directory));
+      if (!stays) deletions.add(object);
       return;
     }
     if (await own.has(object)) return;
-    if (comparison?.mayDelete(object) === false) return;
+    if (comparison?.mayDelete(object) === false) {
+      rows.addNew(object);
+      return;
+    }
+    if (object.sizeBytes > 0 && object.isSingle !== true) rows.addOld(object);
     if ((await hasRealDirectories(ctx, object)) && (await needed.has(object)))
       blockers.set(uriOf(object), object.etag);
     deletions.add(object);
@@ -67,7 +78,7 @@ export async function judgeConflicts(
   }
   if (action === 'keep') {
     await refuseRivalOutput(job, needed);
-    return { deletions, blockers, deletedFiles, warnings: [] };
+    return { deletions, blockers, deletedFiles, rows, warnings: [] };
   }
 
   const directories = await directoriesOf(job, keys);
@@ -76,7 +87,7 @@ export async function judgeConflicts(
   for await (const object of listConflicts(ctx, job, directories, emptying))
     if (removed.size === 0 || !removed.has(uriOf(object))) await add(object);
   const isGone = async (file: StoreUri): Promise<boolean> => removed.has(uriOf(file)) || own.has(file);
-  return { deletions, blockers, deletedFiles, warnings: await keptFilesWarnings(spared ?? [], isGone) };
+  return { deletions, blockers, deletedFiles, rows, warnings: await keptFilesWarnings(spared ?? [], isGone) };
 }
 
 /** Yields each existing object that the job's removals name, once. */
@@ -109,7 +120,7 @@ async function* removedObjects(
         `the job removes ${uriOf(uri)}, which no longer exists. Another job has probably replaced that file, so this job's output would duplicate its rows. Run the job again`,
       );
     }
-    return head === undefined ? [] : [conflictOf(uri, head)];
+    return head === undefined ? [] : [{ ...conflictOf(uri, head), isSingle: true }];
   });
   yield* found.flat();
 }

@@ -24,6 +24,8 @@ import type { OutputDirectories } from './output-keys.js';
 /** An existing object that the job would delete. */
 export interface Conflict extends Deletion {
   readonly sizeBytes: number;
+  /** The job removes it by name, so nothing is known of the other files in its directory. */
+  readonly isSingle?: boolean;
 }
 
 export function conflictOf(

@@ -34,7 +34,7 @@ import { allDone, deferFailure } from '../support/map-limit.js';
 import { refuseUnfitAttributes, requireAttributes } from '../requests/require-attributes.js';
 import { recoverSkippedTasks } from '../task/skipped-tasks.js';
 import { chooseRecordMode } from '../task-records/modes.js';
-import { checkConflictPaths, checkReplaceHidden, refuseWideOverwrite } from './check-conflict-options.js';
+import { checkConflictScope, checkReplaceHidden, refuseWideOverwrite } from './check-conflict-options.js';
 import type { RerunAnswer } from './commit-job.js';
 import type { JobContext } from './context.js';
 import { refuseEarlyAbort } from './early-abort.js';
@@ -86,7 +86,7 @@ export async function setupJob(
   // A client of an earlier protocol version cannot ask for the exception.
   if (input.allowWideOverwrite !== true && input.protocolVersion >= 4)
     refuseWideOverwrite(address, input.options, ctx.options.homeKey);
-  checkConflictPaths(ctx.roots, address, input.options, principal);
+  checkConflictScope(ctx.roots, address.destination, input.options, principal);
   const [token] = address.tokens;
   if (token === undefined || address.tokens.length !== 1) {
     throw new CommitterError('INVALID_FIELD', 'SetupJob requires exactly one token in job.tokens');
@@ -199,7 +199,8 @@ function removesMarkerEarly(
   destination: StoreUri,
   marker: ObjectHead,
 ): boolean {
-  const mayBeRefused = readAge !== undefined || options.singleFile === true;
+  const mayBeRefused =
+    readAge !== undefined || options.singleFile === true || options.refuseEmptiedPartitions === true;
   if (replacesBlindly !== true || mayBeRefused || marker.hidesDirectoryIfDeleted === true) return false;
   const replacement = replacementOf({ options });
   const directories = replacement.action === 'delete' ? replacement.directoriesIn(destination) : [];
@@ -228,6 +229,7 @@ export async function previewSetup(
   checkIdempotencyKey(options.idempotencyKey);
   const uri = parseUri(destination, 'destination');
   const root = ctx.roots.resolve(uri, principal);
+  checkConflictScope(ctx.roots, uri, options, principal);
   refuseUnfitDestination(root, uri, options, await appendsToFile(root, uri, options));
   const committedBy = await checkRerun(
     ctx,

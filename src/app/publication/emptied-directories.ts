@@ -17,7 +17,8 @@ export async function emptiedDirectories({ ctx, job, plan, record }: Commit): Pr
   for (const deletion of plan.deletions) {
     if (deletion.key.endsWith('/')) directories.push(deletion);
     // With replaceHidden, the plan lists exactly the directories that stock Spark removes.
-    if (replacement?.withHidden === true) continue;
+    if (replacement?.withHidden === true && replacement.extent !== 'named') continue;
+    if (replacement?.keepsDirectories === true) continue;
     const directory = `${deletion.bucket}/${parentKey(deletion.key)}`;
     if (directory === previous) continue;
     previous = directory;
