@@ -80,6 +80,7 @@ export async function installWheel(installed, python = buildPython) {
   await run(python, [...install, '--target', installed, ...files], { env });
 }
 
+const otherClients = 'tests/programs/test_backfills.py';
 const tableTests = ['tests/libraries', 'tests/overwrites'];
 
 /**
@@ -89,7 +90,8 @@ const tableTests = ['tests/libraries', 'tests/overwrites'];
 const parts = {
   package: ['-m', 'not full', ...tableTests.map((folder) => `--ignore=${folder}`)],
   tables: ['-m', 'not full', ...tableTests],
-  full: ['-m', 'full'],
+  full: ['-m', 'full', `--ignore=${otherClients}`],
+  backfills: [otherClients],
 };
 
 /**

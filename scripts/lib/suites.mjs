@@ -192,6 +192,7 @@ const table = [
   ['release', 'proof/kills',          proof('--real=24'),                          s3],
   ['release', 'scale',                runScale,                                    s3],
   ['release', 'python/clusters',      () => testPythonPackage('full'),             [...python, 'pyspark', 'two-cores']],
+  ['release', 'backfills',            () => testPythonPackage('backfills'),        [...python, 'cargo']],
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'conformance/crashes',  ['gcs', 'azure', 'file'].map((store) => `${store}/crash-points.`), ['daemon', 'azurite']],

@@ -46,6 +46,22 @@ const setups: typeof onS3 = [
 ];
 
 describe.each(setups)('runJob on %s', (_name, lake, options) => {
+  it('replacePartitions replaces exactly those, and is never taken for unset', async () => {
+    const table = lake.newTable();
+    const write = (more: object, ...names: string[]): ReturnType<typeof runJob> =>
+      runJob(table, { ...options(), ...more }, (job) =>
+        Promise.all(names.map((name) => job.writeFile(name, 'x'))),
+      );
+    await write({}, 'day=1/a', 'day=2/b', 'day=3/c');
+    for (const replacePartitions of [[], undefined, 'day=1']) {
+      await expect(write({ conflictMode: 'overwrite', replacePartitions })).rejects.toMatchObject({
+        reason: 'INVALID_FIELD',
+      });
+    }
+    await write({ replacePartitions: ['day=1', 'day=2'] }, 'day=1/n');
+    expect(await lake.read(table)).toEqual({ 'day=1/n': 'x', 'day=3/c': 'x', _SUCCESS: '' });
+  });
+
   it('runJob reports its changes and paths, and keeps the shape of its result', async () => {
     const table = lake.newTable();
     const write = (...names: string[]): ReturnType<typeof runJob> =>
