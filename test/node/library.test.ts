@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { Readable, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -362,4 +363,14 @@ it.each(onS3)('on %s, an overwrite of a whole bucket is refused', async (_name, 
     Promise.reject(new Error('the job has begun')),
   );
   await expect(job).rejects.toThrow('would delete the data in all its directories');
+});
+
+it('replacePartitions does not delete a file that was written past the job', async () => {
+  const table = disk.newTable();
+  const job = runJob(table, { replacePartitions: ['day=1'] }, () => {
+    mkdirSync(`${table}/day=1`, { recursive: true });
+    writeFileSync(`${table}/day=1/past`, 'rows');
+  });
+  await expect(job).rejects.toThrow('day=1/past, which was written during the job');
+  expect(await disk.read(table)).toEqual({ 'day=1/past': 'rows' });
 });

@@ -56,7 +56,10 @@ def _scanned(frame: pl.LazyFrame, destination: str, options: Mapping[str, Any]) 
 
     @cache
     def place(directory: str) -> str:
-        return place_of(uri_for_shared_daemon(directory or ".", options))
+        try:
+            return place_of(uri_for_shared_daemon(directory or ".", options))
+        except ValueError:  # It cannot be in the destination, such as a URI of another account.
+            return ""
 
     files = (f"{place(up)}/{name}" for up, name in map(posixpath.split, _sources(frame)))
     return {file.removeprefix(top) for file in files if file.startswith(top)}
@@ -69,5 +72,6 @@ def _sources(frame: pl.LazyFrame) -> Iterator[str]:
     while nodes:
         plan.set_node(nodes.pop())
         nodes += plan.get_inputs()
-        with suppress(NotImplementedError):  # Polars shows neither functions nor scans of memory.
+        # Polars cannot show every node, such as a function or a scan of memory.
+        with suppress(Exception, pl.exceptions.PanicException):
             yield from map(str, getattr(plan.view_current_node(), "paths", ()))
