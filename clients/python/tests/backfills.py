@@ -47,7 +47,8 @@ def compare_with_delta(
         backfill(rows, destination, [_directory(key, safe) for key in keys])
         hive = ds.partitioning(KEYS, flavor="hive")
         ours = ds.dataset(destination[5:], SCHEMA, partitioning=hive, filesystem=lake.files)
-        expected = DeltaTable(delta).to_pyarrow_table().sort_by("id").to_pylist()
+        stored = DeltaTable(delta).to_pyarrow_table(engine="datafusion").select(SCHEMA.names)
+        expected = stored.cast(SCHEMA).sort_by("id").to_pylist()
         assert ours.to_table().sort_by("id").to_pylist() == expected, (step, keys)
         assert expected or step > 0
 

@@ -127,10 +127,11 @@ def test_a_scan_that_has_missed_an_append_does_not_delete_it(
 ) -> None:
     def append_once(rows: pl.DataFrame) -> pl.DataFrame:
         if len(files_in(parquet)) == 2:
-            (parquet / "day=1/late.parquet").write_bytes(late.read_bytes())
+            with commitbridge.job(parquet) as other, other.open("day=1/late.parquet") as file:
+                file.write(late)
         return rows
 
-    pl.DataFrame({"day": [1], "n": [9]}).write_parquet(late := parquet.parent / "late")
+    late = pl.DataFrame({"day": [1], "n": [9]}).to_pandas().to_parquet()
     frame = pl.scan_parquet(parquet)
     if when == "before the call":
         frame.collect()
