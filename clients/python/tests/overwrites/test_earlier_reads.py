@@ -25,8 +25,9 @@ REWRITES = pytest.mark.parametrize(
         (writing("day=1/all.csv"), PARTITIONS),
         (writing("day=1/all.csv"), {"replace_partitions": ["day=1"]}),
         (removing("day=1"), {}),
+        (removing("day=1/*.csv"), {}),
     ],
-    ids=["table", "written", "named", "rm"],
+    ids=["table", "written", "named", "rm", "rm by pattern"],
 )
 
 

@@ -83,7 +83,8 @@ class ReadCheck:
         thinned = {*map(dirname, self._deletions.files)}
         # Tasks may replace any partition.
         may_replace = {""} if has_tasks and self._deletions.replaces_partitions else replaced
-        covered = self._add_listing(listed, may_replace)
+        losing_rows = {*map(dirname, filter(is_data_path, self._deletions.files))}
+        covered = self._add_listing(listed, may_replace | losing_rows)
         by_name = {each for each in self._reads.read_by_name if not _is_within(each, covered)}
         rewritten = {each for each in by_name if each in thinned or _is_within(each, replaced)}
         for directory in by_name - rewritten:
