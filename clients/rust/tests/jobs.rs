@@ -409,7 +409,7 @@ async fn named_partitions_are_replaced_even_without_files() {
     write(&outside, "day=2/new", "new", FileOptions::default()).await.unwrap();
     assert_eq!(outside.commit().await.unwrap_err().reason(), "PATH_OUTSIDE_DESTINATION");
     assert_eq!(outside.outcome(), Outcome::NotPublished);
-    outside.abort().await.unwrap();
+    outside.abort("refused").await.unwrap();
 
     naming(&["day=1"]).await.unwrap().commit().await.unwrap();
     assert_eq!(objects("named"), one("day=2/old", "old"));
