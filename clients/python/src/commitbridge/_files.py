@@ -39,7 +39,7 @@ def files(
     The list has all files of a job or none, also during a commit and after a crash. A later
     overwrite can delete the files before they are read. A missing directory has no files.
 
-    If this process then overwrites the files, and another writer has changed them since this call,
+    If this process then overwrites the files, and another writer has added one since this call,
     that job fails with `STALE_READ`.
 
     Args:

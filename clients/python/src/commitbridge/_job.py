@@ -499,6 +499,7 @@ class Job(OpensFiles):
             ).named_reads(
                 self._own.files if self._own else (),
                 (self._listed or self._listings.listed()) if deletions.is_destructive else {},
+                is_scan=self._listed is not None,
                 has_tasks=bool(self._receipts),
             )
         if self._own is not None:

@@ -94,13 +94,27 @@ def test_a_read_through_the_job_replaces_the_listing(table: Table, lake: Lake) -
     assert table.files.keys() == {"day=1/all.csv", "day=2/a.csv"}
 
 
-def test_a_program_that_has_deleted_the_listed_files_writes_its_only_copy(
-    lake: Lake, tmp_path: Path
+@pytest.mark.parametrize("deleted", ["", "day=1"])
+@pytest.mark.parametrize("late", [{}, {"day=1/c.csv": LATE}], ids=["alone", "beside an append"])
+def test_a_program_that_has_deleted_listed_files_writes_its_only_copy(
+    lake: Lake,
+    tmp_path: Path,
+    deleted: str,
+    late: dict[str, bytes],
+    caplog: pytest.LogCaptureFixture,
 ) -> None:
     table = Table(str(tmp_path / "table"), lake)
     commitbridge.files(table.uri)
-    shutil.rmtree(table.uri)
-    table.run(nothing, {}, writing("all.csv"), **OVERWRITE)
+    shutil.rmtree(tmp_path / "table" / deleted)
+    table.run(nothing, late, writing("all.csv"), **OVERWRITE)
+    assert table.files.keys() == {"all.csv"}
+    assert ("day=1/c.csv is new" in caplog.text) == bool(late)
+
+
+def test_a_new_partition_of_an_ended_listing_is_not_taken_for_empty(table: Table) -> None:
+    commitbridge.files(table.uri)
+    table.run(nothing, {}, writing("day=3/a.csv"), **OVERWRITE)
+    table.run(nothing, {"day=3/b.csv": LATE}, writing("all.csv"), **OVERWRITE)
     assert table.files.keys() == {"all.csv"}
 
 

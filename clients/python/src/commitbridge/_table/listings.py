@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
 
-from commitbridge._arguments.paths import parents, split_uri
+from commitbridge._arguments.paths import split_uri
 from commitbridge._arguments.stores import Options, store_settings
 from commitbridge._daemon import Daemon
 
@@ -24,12 +24,37 @@ Paths are relative to a destination. A directory without an entry is like the ne
 
 @dataclass
 class _Directory:
-    sizes: dict[str, int]
+    """Each change is a single step, because a lock could be held during a fork."""
+
+    sizes: dict[str, int] | None = None
+    """None if the directory only leads to others."""
     changed_at: float = math.inf
+    children: dict[str, _Directory] = field(default_factory=dict)
+
+    def create(self, names: Iterable[str]) -> _Directory:
+        directory = self
+        for name in names:
+            directory = directory.children.setdefault(name, _Directory())
+        return directory
+
+    def find(self, names: Iterable[str]) -> tuple[_Directory | None, _Directory | None]:
+        """Returns the directory, and the nearest listed one at or above it."""
+        directory, listed = self, None
+        for name in names:
+            if (child := directory.children.get(name)) is None:
+                return None, listed
+            directory, listed = child, listed if child.sizes is None else child
+        return directory, listed
+
+    def walk(self, path: str = "") -> Iterator[tuple[str, _Directory]]:
+        """Yields the listed directories at and below this one."""
+        if self.sizes is not None:
+            yield path, self
+        for name, child in self.children.copy().items():
+            yield from child.walk(f"{path}/{name}" if path else name)
 
 
-# Each change of the dictionary is a single step. A lock could be held during a fork.
-_directories: dict[str, _Directory] = {}
+_stores = _Directory()
 _ticks = itertools.count()
 
 
@@ -61,20 +86,20 @@ class Listings:
     """This process's listings of one directory. A job creates this object when it begins."""
 
     def __init__(self, uri: str, store: str) -> None:
-        self._top = f"{store.replace('/', ' ')} {place_of(uri)}"
+        self._top = [store, *place_of(uri).split("/")]
         self._created_at = next(_ticks)
 
     def record(self, files: Iterable[tuple[str, int]]) -> None:
         """`files` has the relative path and the size of each data file."""
-        for place in self._places():
-            _directories.pop(place, None)
-        for path, sizes in {"": {}, **by_directory(files)}.items():
-            _directories[self._place(path)] = _Directory(sizes)
+        top = _Directory({})
+        for path, sizes in by_directory(files).items():
+            top.create(_names(path)).sizes = sizes
+        _stores.create(self._top[:-1]).children[self._top[-1]] = top
 
     def listed(self) -> Listed:
         """A job that has committed since this one began counts as another writer."""
-        found = {place[len(self._top) + 1 :]: each for place, each in self._places().items()}
-        above = next(filter(None, map(_directories.get, parents(self._top))), None)
+        top, above = _stores.find(self._top)
+        found = dict(top.walk()) if top else {}
         if above is not None:
             found.setdefault("", _Directory({}, above.changed_at))
         return {
@@ -84,19 +109,15 @@ class Listings:
 
     def end(self, changed: Iterable[str]) -> None:
         """A job of this process has changed these directories, with their subdirectories."""
-        if not _directories:
-            return
-        places, now = {*map(self._place, changed)}, next(_ticks)
-        for place in places:
-            if any(each in _directories for each in parents(place)):
-                _directories.setdefault(place, _Directory({}))
-        for place, directory in self._places().items():
-            if not places.isdisjoint((place, *parents(place))):
-                directory.changed_at = min(directory.changed_at, now)
+        now = next(_ticks)
+        for names in ([*self._top, *_names(path)] for path in changed):
+            directory, above = _stores.find(names)
+            if above is not None and above is not directory:
+                directory = _stores.create(names)
+                directory.changed_at, directory.sizes = above.changed_at, {}
+            for _, each in directory.walk() if directory else ():
+                each.changed_at = min(each.changed_at, now)
 
-    def _place(self, path: str) -> str:
-        return f"{self._top}/{path}" if path else self._top
 
-    def _places(self) -> dict[str, _Directory]:
-        start, known = f"{self._top}/", _directories.copy()
-        return {place: each for place, each in known.items() if f"{place}/".startswith(start)}
+def _names(path: str) -> list[str]:
+    return path.split("/") if path else []

@@ -63,7 +63,7 @@ class ReadCheck:
         self._keeps_new_files = keeps_new_files
 
     def named_reads(
-        self, written: Collection[str], listed: Listed, *, has_tasks: bool
+        self, written: Collection[str], listed: Listed, *, is_scan: bool, has_tasks: bool
     ) -> NamedReads | None:
         """Returns None if the commit replaces no read file, unless the check is required.
 
@@ -72,6 +72,7 @@ class ReadCheck:
         Args:
             written: the paths of the job's own files.
             listed: what the program has listed without the job.
+            is_scan: whether that is a writer's scan, which has read the files during the job.
             has_tasks: whether tasks have written more files. Their paths are unknown here.
         """
         self._refuse_vanished_files()
@@ -84,7 +85,7 @@ class ReadCheck:
         # Tasks may replace any partition.
         may_replace = {""} if has_tasks and self._deletions.replaces_partitions else replaced
         losing_rows = {*map(dirname, filter(is_data_path, self._deletions.files))}
-        covered = self._add_listing(listed, may_replace | losing_rows)
+        covered = self._add_listing(listed, may_replace | losing_rows, is_scan=is_scan)
         by_name = {each for each in self._reads.read_by_name if not _is_within(each, covered)}
         rewritten = {each for each in by_name if each in thinned or _is_within(each, replaced)}
         for directory in by_name - rewritten:
@@ -112,7 +113,7 @@ class ReadCheck:
             entries, self._keeps_new_files, covers_all=self._is_required, has_listing=bool(covered)
         )
 
-    def _add_listing(self, listed: Listed, replaced: set[str]) -> set[str]:
+    def _add_listing(self, listed: Listed, replaced: set[str], *, is_scan: bool) -> set[str]:
         """Returns the directories for which the listing stands in for the job's own reads."""
         if not listed or self._is_required or self._keeps_new_files:
             return set()
@@ -123,9 +124,8 @@ class ReadCheck:
             if _is_within(path, replaced) and not _is_within(path, self._reads.trees)
             if (nearest := _nearest(path, listed)) is not None
         }
-        covered = {path for path, sizes in entries.items() if sizes is not None}
-        if not covered or not any(map(self._has_rows, replaced)):
-            return set()  # The program may have deleted the files itself, and hold the only copy.
+        if not is_scan and self._may_hold_only_copy(entries):
+            return set()
         for path, sizes in entries.items():
             opened = self._read.get(path, DirectoryRead(READ_EXTENT_NAMED_FILES, [])).files
             files = [file for file in opened if join(path, file[0]) in self._opened]
@@ -134,11 +134,28 @@ class ReadCheck:
                 continue
             files += [(name, Version(size, "")) for name, size in sizes.items()]
             self._read[path] = DirectoryRead(READ_EXTENT_TREE, files)
-        return covered
+        return {path for path, sizes in entries.items() if sizes is not None}
 
-    def _has_rows(self, directory: str) -> bool:
-        files = self._client.list_files(directory, recursive=True)
-        return any(has_rows(directory, file) for file in files)
+    def _may_hold_only_copy(self, entries: Listed) -> bool:
+        """The program may have deleted listed files itself, so a refusal could lose their rows."""
+        read = {path: sizes for path, sizes in entries.items() if sizes is not None}
+        tops = [path for path in read if read.keys().isdisjoint(parents(path))]
+        listings = map_concurrently(
+            lambda top: [*self._client.list_files(top, recursive=True)], tops
+        )
+        now = {(it.path, it.size_bytes) for files in listings for it in files if has_rows("", it)}
+        then = {
+            (join(path, name), size) for path in read for name, size in read[path].items() if size
+        }
+        if then <= now:
+            return False
+        if new := [path for path, _ in now - then if _nearest(dirname(path), entries) in read]:
+            problem = (
+                f"{min(new)} is new since commitbridge.files listed the table, but listed files are"
+                " gone, and the job may hold the only copy of their rows"
+            )
+            report_unchecked(self._destination, problem, is_required=False)
+        return True
 
     def _covering_all(self) -> dict[str, DirectoryRead]:
         """The daemon then refuses to replace any file that the job has not named."""
