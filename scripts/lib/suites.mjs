@@ -173,6 +173,7 @@ const table = [
   ['release', 'spark/other-jdks',     inMatrix('other-jdks.'),                     [...s3, 'other-jdks']],
   ['release', 'spark/read-loop',      inMatrix('read-loop.'),                      [...matrix, 'python-package']],
   ['release', 'spark/table-formats',  inMatrix('table-formats.'),                  [...s3, 'table-formats']],
+  ['release', 'spark/backfills',      inMatrix('backfills/'),                      [...hive, 'table-formats'], { ...oldest, ...hive4 }],
   ['release', 'mapreduce/formats',    ['e2e/mapreduce/'],                          [...s3, 'formats']],
   ['release', 'mapreduce/programs/rest', ['e2e/mapreduce/programs/'],              programs],
   ['release', 'mapreduce/tour',       ['e2e/mapreduce/local.'],                    hadoop, olderHadoop],
