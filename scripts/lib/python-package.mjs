@@ -8,6 +8,7 @@ import { withRunFailure, junitCounts, sumOf } from './counts.mjs';
 import { requireUpToDate } from './generated.mjs';
 import { inPrivateNetwork } from './private-network.mjs';
 import { logFile, passThrough, run } from './run.mjs';
+import { testSeed } from './seed.mjs';
 import { root } from './setup.mjs';
 
 export const home = join(root, 'clients/python');
@@ -83,15 +84,15 @@ export async function installWheel(installed, python = buildPython) {
 const otherClients = 'tests/programs/test_backfills.py';
 const tableTests = ['tests/libraries', 'tests/overwrites'];
 
-/**
- * The arguments with which pytest selects each part. CI's tests are in two parts, because in one process they would
- * take most of a suite's time limit while they share the CPU.
- */
+const sample = () => ['-m', 'not full', `--one-case=${testSeed()}`];
+
+/** The arguments with which pytest selects each part. The sample has two parts, so that they can run side by side. */
 const parts = {
-  package: ['-m', 'not full', ...tableTests.map((folder) => `--ignore=${folder}`)],
-  tables: ['-m', 'not full', ...tableTests],
-  full: ['-m', 'full', `--ignore=${otherClients}`],
-  backfills: [otherClients],
+  package: () => [...sample(), ...tableTests.map((folder) => `--ignore=${folder}`)],
+  tables: () => [...sample(), ...tableTests],
+  cases: () => ['-m', 'not full'],
+  full: () => ['-m', 'full', `--ignore=${otherClients}`],
+  backfills: () => [otherClients],
 };
 
 /**
@@ -105,7 +106,7 @@ export async function testPythonPackage(part) {
   const checked = await countedChecks(part === 'package' ? { ...checks, wheel } : { wheel });
   const report = logFile().replace(/log$/, 'xml');
   rmSync(report, { force: true });
-  const options = [...parts[part], '-o', `cache_dir=${join(caches, 'pytest')}`, `--junitxml=${report}`];
+  const options = [...parts[part](), '-o', `cache_dir=${join(caches, 'pytest')}`, `--junitxml=${report}`];
   const pytest = [tool('python'), '-m', 'pytest', ...options];
   // Ray can query the metadata services of clouds to find out where it runs.
   const [program, ...args] = part === 'full' ? await inPrivateNetwork(pytest) : pytest;

@@ -73,6 +73,9 @@ const otherTeams = [
   ...inProtocol('uploads', 'unrecorded-uploads.'),
 ];
 
+/** These tests start many processes. In CI, cheaper tests of `protocol`, `company` and `node` cover their subjects. */
+const nodeInDepth = below('node', 'passing-faults. staging. gc-shares. hung-store. jobs-limit.');
+
 const quickScenarios = [
   'one job',
   'replace destination',
@@ -192,8 +195,10 @@ const table = [
   ['release', 'install/pip',          ['install/pip.'],                            ['daemon', 'python-build']],
   ['release', 'proof/kills',          proof('--real=24'),                          s3],
   ['release', 'scale',                runScale,                                    s3],
+  ['release', 'python/every-case',    () => testPythonPackage('cases'),            python],
   ['release', 'python/clusters',      () => testPythonPackage('full'),             [...python, 'pyspark', 'two-cores']],
   ['release', 'backfills',            () => testPythonPackage('backfills'),        [...python, 'cargo']],
+  ['release', 'node/in-depth',        nodeInDepth,                                 [...s3, 'python-package']],
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'conformance/crashes',  ['gcs', 'azure', 'file'].map((store) => `${store}/crash-points.`), ['daemon', 'azurite']],

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import random
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -79,6 +80,24 @@ def reader(store: Store) -> S3FileSystem:
         region=store.region,
         allow_bucket_creation=True,
     )
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--one-case", metavar="SEED", help="run one case of each parametrized test")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Runs last, so that it chooses among the cases that `-m` has left."""
+    seed = config.getoption("one_case")
+    if seed is None:
+        return
+    cases: dict[str, list[pytest.Item]] = {}
+    for item in items:
+        cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
+    chosen = [random.Random(f"{seed} {name}").choice(each) for name, each in cases.items()]
+    config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
+    items[:] = chosen
 
 
 def pytest_pyfunc_call() -> None:
