@@ -5,7 +5,7 @@ import { runJob } from '../../src/index.js';
 import { Gate } from '../e2e/spark/gate.js';
 import { Daemon } from '../support/daemon/daemon.js';
 import { errorBody, Observer, StoreReader } from '../support/observer/index.js';
-import { startMinio } from '../support/servers/minio.js';
+import { startMinioWithKms } from '../support/servers/minio.js';
 import { SparkRun } from '../support/spark/index.js';
 
 const bucket = 'versioned';
@@ -16,7 +16,7 @@ let reader: StoreReader;
 let stockSpark: SparkRun;
 
 beforeAll(async () => {
-  const minio = await startMinio();
+  const minio = await startMinioWithKms('unused');
   undo.push(() => minio.stop());
   reader = new StoreReader(minio, bucket);
   undo.push(() => reader.close());

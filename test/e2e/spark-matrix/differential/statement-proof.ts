@@ -150,7 +150,11 @@ export class ProofLab {
       seed: testSeed(),
       root: this.root,
       proxy: join(repoRoot, 'test/support/daemon/call-proxy.mjs'),
-      conf: { 'hive.exec.dynamic.partition.mode': 'nonstrict' },
+      conf: {
+        'hive.exec.dynamic.partition.mode': 'nonstrict',
+        // Only an insert adds its partitions after the commit. No other statement gets this excuse.
+        ...(name.startsWith('INSERT') && { 'proof.split-loads': 'true' }),
+      },
     });
     if (result.error !== undefined) throw new Error(result.error);
     return result;

@@ -1,19 +1,26 @@
 package io.commitbridge.it.statements;
 
+import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
+import org.apache.spark.sql.internal.SQLConf;
 
 /** Reports the catalog's calls to {@link Calls}, in the sessions that begin after it. */
 public final class WatchedCatalog extends ExternalCatalogWithListener {
+  /** In a session that has this key, each partition of a dynamic load is a call of its own. */
+  private static final String SPLIT_LOADS = "proof.split-loads";
+  private static final int LOAD_PATH = 2;
   private static final Map<List<Object>, Object> ANSWERS = new HashMap<>();
 
   private final ExternalCatalog real;
@@ -49,9 +56,32 @@ public final class WatchedCatalog extends ExternalCatalogWithListener {
 
   private static Object watch(Class<?> type, Object real, Predicate<String> isWatched) {
     return Delegates.of(type, real.getClass().getClassLoader(), (method, args) -> {
+      if (method.getName().equals("loadDynamicPartitions") && SQLConf.get().contains(SPLIT_LOADS)) {
+        loadAllButLast(real, method, args);
+      }
       Calls.Call call = () -> invoke(real, method, args);
       return isWatched.test(method.getName()) ? Calls.around(method.getName(), call) : call.run();
     });
+  }
+
+  /**
+   * Hive moves and registers the partitions of a load one by one, so stock Spark can stop between
+   * two of them. The proof cannot hold a driver inside that call, which has the catalog's lock.
+   */
+  private static void loadAllButLast(Object real, Method load, Object[] args) throws Throwable {
+    File staging = new File(new Path((String) args[LOAD_PATH]).toUri().getPath());
+    File[] partitions = staging.listFiles((parent, name) -> name.contains("="));
+    if (partitions == null) {
+      return;
+    }
+    Arrays.sort(partitions);
+    for (int i = 0; i < partitions.length - 1; i++) {
+      File alone = Files.createDirectory(new File(staging + "-" + i).toPath()).toFile();
+      Files.move(partitions[i].toPath(), new File(alone, partitions[i].getName()).toPath());
+      Object[] own = args.clone();
+      own[LOAD_PATH] = "file:" + alone;
+      Calls.around(load.getName(), () -> invoke(real, load, own));
+    }
   }
 
   /** An embedded metastore takes most of the proof's time, so it answers each read only once. */
