@@ -70,7 +70,7 @@ it('stock Spark reads a table after a failed append, during a commit, and after 
   await expect(append('t', 'day=1/failed.csv', 2, new Error('on purpose'))).rejects.toThrow('on purpose');
   expect(await rowsOf('t')).toEqual(['[1,1]']);
 
-  const publishing = new Gate(observer, { kind: 'put', key: /held\.csv$/ }, { sameKey: true });
+  const publishing = new Gate(observer, { kind: 'complete', key: /held\.csv$/ }, { sameKey: true });
   const held = append('t', 'day=2/held.csv', 3);
   await publishing.reached;
   expect(await reader.getObject('t/_SUCCESS')).toBeUndefined();
@@ -83,7 +83,7 @@ it('stock Spark reads a table after a failed append, during a commit, and after 
     status: 403,
     body: errorBody('AccessDenied', 'refused by the test'),
   } as const;
-  observer.on({ kind: 'put', key: /refused\.csv$/ }, () => denial);
+  observer.on({ kind: 'complete', key: /refused\.csv$/ }, () => denial);
   await expect(append('t', 'day=2/refused.csv', 4)).rejects.toThrow('refused by the test');
   expect(await reader.getObject('t/_SUCCESS')).toBeUndefined();
   expect(await rowsOf('t')).toEqual(['[1,1]', '[3,2]']);
@@ -92,7 +92,7 @@ it('stock Spark reads a table after a failed append, during a commit, and after 
 it('stock Spark reads a table during a commit whose destination is its only partition', async () => {
   onTestFinished(() => observer.clearRules());
   await append('u/day=1', 'hour=1/old.csv', 1);
-  const publishing = new Gate(observer, { kind: 'put', key: /held\.csv$/ }, { sameKey: true });
+  const publishing = new Gate(observer, { kind: 'complete', key: /held\.csv$/ }, { sameKey: true });
   const held = append('u/day=1', 'hour=2/held.csv', 2);
   await publishing.reached;
   expect(await rowsOf('u')).toEqual(['[1,1,1]']);
