@@ -81,7 +81,6 @@ export async function installWheel(installed, python = buildPython) {
   await run(python, [...install, '--target', installed, ...files], { env });
 }
 
-const otherClients = 'tests/programs/test_backfills.py';
 const tableTests = ['tests/libraries', 'tests/overwrites'];
 
 const sample = () => ['-m', 'not full', `--one-case=${testSeed()}`];
@@ -91,8 +90,7 @@ const parts = {
   package: () => [...sample(), ...tableTests.map((folder) => `--ignore=${folder}`)],
   tables: () => [...sample(), ...tableTests],
   cases: () => ['-m', 'not full'],
-  full: () => ['-m', 'full', `--ignore=${otherClients}`],
-  backfills: () => [otherClients],
+  full: () => ['-m', 'full'],
 };
 
 /**

@@ -14,22 +14,14 @@ const checksAtOnce = 16;
  *
  * @returns a check to run before the commit.
  */
-export async function watchForOtherWriters(
-  session: Session,
-  directories: readonly string[],
-): Promise<() => Promise<void>> {
+export async function watchForOtherWriters(session: Session): Promise<() => Promise<void>> {
   const before = new Set<number>();
-  await eachLimit(directories, checksAtOnce, async (directory) => {
-    for await (const { version } of dataFiles(session, directory)) before.add(version);
-  });
+  for await (const { version } of dataFiles(session)) before.add(version);
   return async () => {
     const changed: string[] = [];
-    await eachLimit(directories, checksAtOnce, async (directory) => {
-      for await (const { path, version } of dataFiles(session, directory)) {
-        if (changed.length === checkedFiles) return;
-        if (!before.has(version)) changed.push(path);
-      }
-    });
+    for await (const { path, version } of dataFiles(session)) {
+      if (!before.has(version) && changed.push(path) === checkedFiles) break;
+    }
     await eachLimit(changed, checksAtOnce, async (path) => {
       const query = { path, recursive: false, pageSize: 1, pageToken: '' };
       const { files } = await session.call((connection) => connection.listFiles(session.job, query));
@@ -43,13 +35,10 @@ export async function watchForOtherWriters(
 }
 
 /** The version is a 48-bit hash of the path and the ETag, because a table may have millions of files. */
-async function* dataFiles(
-  session: Session,
-  directory: string,
-): AsyncGenerator<{ path: string; version: number }> {
+async function* dataFiles(session: Session): AsyncGenerator<{ path: string; version: number }> {
   let pageToken = '';
   do {
-    const query = { path: directory, recursive: true, pageSize: 0, pageToken };
+    const query = { path: '', recursive: true, pageSize: 0, pageToken };
     const page = await session.call((connection) => connection.listFiles(session.job, query));
     for (const { path, etag } of page.files) {
       if (!isDataObject('', path)) continue;

@@ -263,8 +263,7 @@ export class StoreProbe {
       shown[name]?.value ??
       configured[name] ??
       (documented.includes(name) ? capabilities[name] : facts[name].assumed) === true;
-    const values = Object.fromEntries(capabilityNames.map((name) => [name, valueOf(name)]));
-    return { ...capabilities, ...values, conditionalPutConfirmed: shown.conditionalPut?.value === true };
+    return { ...capabilities, ...Object.fromEntries(capabilityNames.map((name) => [name, valueOf(name)])) };
   }
 
   #report(shown: Findings): void {

@@ -1,6 +1,5 @@
 // What SetupJob finds at the destination, which the commit later compares with what it finds.
 import { mayGuardOverlap, showsOutput, type OverlapGuard } from '../../core/job/overlapping-runs.js';
-import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions, JobRecord } from '../../core/records/job-record.js';
 import { prefixOf, type StoreUri } from '../../core/uri.js';
 import { isStoreError } from '../../ports/object-store.js';
@@ -45,10 +44,9 @@ export async function appendsToFile(
 export async function wasNoFile(
   attempt: JobAttempt,
   destination: StoreUri,
-  options: JobOptions,
+  { conflictMode, conflictScope }: JobOptions,
 ): Promise<boolean> {
-  const { extent } = replacementOf({ options });
-  if (extent === 'nothing' || extent === 'destination') return false;
+  if (conflictMode === 'append' || conflictScope === 'destination') return false;
   const isAbsent = await headFile(attempt.root.store, destination).then(
     (head) => head === undefined,
     fallback(isImpasse, false),

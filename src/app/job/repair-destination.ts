@@ -1,5 +1,4 @@
 import { parseToken } from '../../core/ids.js';
-import { replacementOf } from '../../core/job/replacement.js';
 import type { JobOptions } from '../../core/records/job-record.js';
 import type { JobRef } from '../records/job-directory.js';
 import { Predecessors } from '../repair/repair-first.js';
@@ -14,7 +13,7 @@ import type { JobContext } from './context.js';
 export async function endPredecessors(
   ctx: JobContext,
   found: readonly Predecessors[],
-  options: JobOptions,
+  { conflictMode, conflictScope }: JobOptions,
   patienceMs = Infinity,
 ): Promise<void> {
   if (found.length === 0) return;
@@ -27,7 +26,8 @@ export async function endPredecessors(
     });
   }).finally(() => cancelTimer());
   // Such a job conflicts with every other, so its commit would fail after all its tasks have run.
-  if (replacementOf({ options }).extent === 'destination') for (const each of found) each.refuseUnrepaired();
+  if (conflictMode !== 'append' && conflictScope === 'destination')
+    for (const each of found) each.refuseUnrepaired();
 }
 
 const longestTimerMs = 2 ** 31;

@@ -39,7 +39,6 @@ export function wireOptions(options: JobOptions): WireJobOptions {
   return {
     conflictMode: conflictModes[options.conflictMode],
     conflictScope: conflictScopes[options.conflictScope],
-    replacePartitions: [...(options.replacePartitions ?? [])],
     skipSuccessMarker: !options.successMarker,
     emptySuccessMarker: options.emptySuccessMarker === true,
     publishManifest: options.publishManifest === true,

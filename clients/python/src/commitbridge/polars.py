@@ -14,13 +14,11 @@ from urllib.parse import quote
 import polars as pl
 
 from commitbridge._arguments.paths import StrPath
-from commitbridge._arguments.polars_options import as_fsspec_options
 from commitbridge._file import OutputFile
 from commitbridge._job import Job, job
 from commitbridge._outcome import Published
 from commitbridge._secrets import hiding_secrets
-from commitbridge._writers.options import is_overwrite, refuse_read_options, split_options
-from commitbridge._writers.polars_scans import listed_by
+from commitbridge._writers.options import refuse_read_options, split_options
 
 if TYPE_CHECKING:
     from typing_extensions import Buffer
@@ -55,8 +53,7 @@ def sink_parquet(
     `idempotency_key` was published, nothing is computed.
 
     Args:
-        frame: the rows to write. If it scans the table that the call overwrites, the call fails
-            with `STALE_READ` rather than delete rows that the scan has missed.
+        frame: the rows to write. They may come from the table that the call overwrites.
         destination: a directory, such as `s3://lake/events`.
         partition_by: the `key` of `polars.PartitionBy`. Its values become directories.
         include_key: as in `polars.PartitionBy`.
@@ -78,10 +75,6 @@ def sink_parquet(
     with job(destination, metadata=object_metadata, **job_options) as running:
         if running.already_committed:
             return running.commit()
-        frame = frame.lazy()
-        if is_overwrite(job_options) and running._existing.reads is not None:
-            access = as_fsspec_options(running.destination, job_options.get("storage_options"))
-            running._listed = listed_by(frame, running, access)
         files = _Files(running)
         target: Any
         if partition_by is None and not is_split:
@@ -98,7 +91,7 @@ def sink_parquet(
                 ),
             )
         try:
-            frame.sink_parquet(target, metadata=metadata, **polars_options)
+            frame.lazy().sink_parquet(target, metadata=metadata, **polars_options)
         finally:
             _handle_pending_signals()
         files.close_all()

@@ -7,8 +7,6 @@ import os
 import ssl
 from contextlib import suppress
 
-from urllib3.util.ssl_ import create_urllib3_context
-
 _VARIABLES = (
     "CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE",
     "REQUESTS_CA_BUNDLE",
@@ -17,16 +15,16 @@ _VARIABLES = (
 )
 
 
-def store_context() -> ssl.SSLContext:
-    """Adds the bundles that the clouds' tools read to the system's.
+def store_context() -> ssl.SSLContext | None:
+    """Adds the bundles that the clouds' tools read to the system's, or returns None if none is set.
 
-    OpenSSL reads SSL_CERT_FILE itself. Without a context, urllib3 would parse the system's bundle
-    again for each connection.
+    OpenSSL reads SSL_CERT_FILE itself.
     """
     aws = os.environ.get("AWS_CA_BUNDLE") or _bundle_of_profile()
     bundles = {path for path in (aws, *map(os.environ.get, _VARIABLES)) if path}
-    context = create_urllib3_context()
-    context.load_default_certs()
+    if not bundles:
+        return None
+    context = ssl.create_default_context()
     for path in bundles:
         with suppress(OSError):  # Such variables are often left over from other tools.
             context.load_verify_locations(path)

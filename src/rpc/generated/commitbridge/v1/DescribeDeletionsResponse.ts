@@ -8,7 +8,6 @@ export interface DescribeDeletionsResponse {
   'conflictScope'?: (_commitbridge_v1_ConflictScope);
   'files'?: (string)[];
   'directories'?: (string)[];
-  'replacePartitions'?: (string)[];
 }
 
 export interface DescribeDeletionsResponse__Output {
@@ -16,5 +15,4 @@ export interface DescribeDeletionsResponse__Output {
   'conflictScope': (_commitbridge_v1_ConflictScope__Output);
   'files': (string)[];
   'directories': (string)[];
-  'replacePartitions': (string)[];
 }

@@ -7,7 +7,6 @@ export interface FileChanges {
   'replaced'?: (number | string | Long);
   'deleted'?: (number | string | Long);
   'kept'?: (number | string | Long);
-  'emptiedPartitions'?: (number | string | Long);
 }
 
 export interface FileChanges__Output {
@@ -15,5 +14,4 @@ export interface FileChanges__Output {
   'replaced': (string);
   'deleted': (string);
   'kept': (string);
-  'emptiedPartitions': (string);
 }

@@ -1,34 +1,28 @@
 package io.commitbridge.it.matrix;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.streaming.DataStreamWriter;
 import org.apache.spark.sql.streaming.StreamingQuery;
-import org.apache.spark.sql.streaming.StreamingQueryProgress;
 import org.apache.spark.sql.streaming.Trigger;
 
 /**
  * Writes the JSON files of the directory {@code source} by Structured Streaming, until it has taken in all that are there.
  *
  * <p>Fields: {@code source, schema, path, format, checkpoint}; {@code trigger} ({@code available-now} or
- * {@code processing-time}), {@code files_per_batch} (1), {@code partition_by} (none), {@code distinct} (false).
+ * {@code processing-time}), {@code files_per_batch} (1), {@code partition_by} (none).
  */
 final class StreamStep {
   private StreamStep() {}
 
-  static void run(SparkSession spark, JsonNode step, ObjectNode result) throws Exception {
-    Dataset<Row> rows =
+  static void run(SparkSession spark, JsonNode step) throws Exception {
+    DataStreamWriter<Row> writer =
         spark
             .readStream()
             .schema(step.get("schema").asText())
             .option("maxFilesPerTrigger", step.path("files_per_batch").asInt(1))
-            .json(step.get("source").asText());
-    DataStreamWriter<Row> writer =
-        (step.path("distinct").asBoolean() ? rows.dropDuplicates() : rows)
+            .json(step.get("source").asText())
             .writeStream()
             .format(step.get("format").asText())
             .option("checkpointLocation", step.get("checkpoint").asText());
@@ -36,20 +30,12 @@ final class StreamStep {
       writer = writer.partitionBy(step.get("partition_by").asText());
     }
     String path = step.get("path").asText();
-    StreamingQuery query;
     if (step.get("trigger").asText().equals("available-now")) {
-      query = writer.trigger(Trigger.AvailableNow()).start(path);
-      query.awaitTermination();
-    } else {
-      query = writer.trigger(Trigger.ProcessingTime(0)).start(path);
-      query.processAllAvailable();
-      query.stop();
+      writer.trigger(Trigger.AvailableNow()).start(path).awaitTermination();
+      return;
     }
-    ArrayNode batches = result.putArray("batches_s");
-    for (StreamingQueryProgress progress : query.recentProgress()) {
-      if (progress.numInputRows() > 0) {
-        batches.add(progress.batchDuration() / 1e3);
-      }
-    }
+    StreamingQuery query = writer.trigger(Trigger.ProcessingTime(0)).start(path);
+    query.processAllAvailable();
+    query.stop();
   }
 }

@@ -26,7 +26,6 @@ import io.commitbridge.internal.spark.modes.CommitterOverwrites;
 import io.commitbridge.internal.spark.modes.ExistingPaths;
 import io.commitbridge.internal.spark.rewrites.ReadRecorder;
 import io.commitbridge.internal.spark.scans.ScanSource;
-import io.commitbridge.internal.spark.scans.SessionMemory;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import io.commitbridge.internal.spark.stale.StaleReads;
@@ -92,7 +91,6 @@ public final class GuardedRules {
         Arrays.asList("Subquery", "SetCommand", "ResetCommand", "CommandResult");
 
     private final SparkSession session;
-    private volatile SessionMemory memory;
 
     /** Spark creates one per session. */
     public Reads(SparkSession session) {
@@ -108,9 +106,7 @@ public final class GuardedRules {
         if (!SparkRule.CONSISTENT_READS.isSupported()) {
           return;
         }
-        memory = memory == null ? SessionMemory.of(session) : memory;
-        memory.restore(session);
-        NewListings listings = SessionReads.of(session).newListings;
+        NewListings listings = SessionReads.of(session).newListings();
         if (!isStrict() && !isDefault()) {
           listings.skip();
           return;
@@ -180,9 +176,10 @@ public final class GuardedRules {
       }
       try {
         if (SparkRule.CONSISTENT_READS.isSupported()) {
-          SessionReads.of(session).newListings.planning();
+          SessionReads.of(session).newListings().planning();
         }
-        if (!isStrict && !ScanSource.among(Plans.nodes(plan)).findAny().isPresent()) {
+        if (!isStrict
+            && Plans.nodes(plan).stream().noneMatch(it -> ScanSource.of(it).isPresent())) {
           return plan;
         }
         Configuration conf = Catalogs.configuration(session);

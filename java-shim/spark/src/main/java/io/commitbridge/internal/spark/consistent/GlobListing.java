@@ -25,9 +25,9 @@ import org.apache.hadoop.fs.Path;
 final class GlobListing {
   final Glob glob;
   private final ScanSource source;
-  final Set<Path> directories = new LinkedHashSet<>();
+  private final Set<Path> directories = new LinkedHashSet<>();
   /** The others are parents of files, and may have large subdirectories that do not match. */
-  final Set<Path> trees = new HashSet<>();
+  private final Set<Path> trees = new HashSet<>();
 
   GlobListing(Glob glob, ScanSource source, SparkListing listed) {
     this.glob = glob;
@@ -35,11 +35,19 @@ final class GlobListing {
     for (Path root : source.roots) {
       if (source.isFile(root)) {
         directories.add(root.getParent());
-      } else if (listed.reads(root)) {
+      } else if (DataFiles.isData(root.getName()) || listed.hasFilesIn(root)) {
         directories.add(root);
         trees.add(root);
       }
     }
+  }
+
+  Set<Path> directories() {
+    return directories;
+  }
+
+  Set<Path> trees() {
+    return trees;
   }
 
   /**

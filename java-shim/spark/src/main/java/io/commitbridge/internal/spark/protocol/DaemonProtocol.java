@@ -153,8 +153,7 @@ public final class DaemonProtocol extends PortableProtocol {
     if (RowReports.showNoRows(attempts)) {
       driver(context).noteNoRows();
     }
-    driver(context).noteReplaced(
-        replacements.complete(dynamicPartitionOverwrite, replaced, write.namedPartitions));
+    driver(context).noteReplaced(replacements.complete(dynamicPartitionOverwrite, replaced));
     StrayFiles.endJob(context.getConfiguration());
     try {
       commitAttempts(context, attempts);

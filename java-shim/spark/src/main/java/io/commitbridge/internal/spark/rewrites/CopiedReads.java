@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 
 /**
@@ -15,25 +14,30 @@ import org.apache.hadoop.fs.FileStatus;
  */
 final class CopiedReads {
   private final Replaced replaced;
-  /** A list for each copy, from the latest to the oldest. */
-  private final List<List<EarlierScan>> copies;
   /** The scans that may have looked into the replaced directories, with their extents. */
   private final Map<EarlierScan, DirectoryReads> extents = new IdentityHashMap<>();
+  /** Those scans, with a list for each copy, from the latest to the oldest. */
+  private final List<List<EarlierScan>> copies = new ArrayList<>();
 
-  CopiedReads(List<List<EarlierScan>> copies, Replaced replaced) {
+  CopiedReads(List<List<EarlierScan>> scansOfCopies, Replaced replaced) {
     this.replaced = replaced;
-    this.copies = copies;
-    copies.forEach(scans -> scans.forEach(it -> extents.put(it, it.scope.extentsIn(replaced))));
-    extents.values().removeIf(reads -> reads.places().isEmpty());
+    for (List<EarlierScan> scans : scansOfCopies) {
+      List<EarlierScan> near = new ArrayList<>();
+      for (EarlierScan scan : scans) {
+        DirectoryReads reads = new DirectoryReads();
+        scan.scope.cover(reads, replaced);
+        if (!reads.places().isEmpty()) {
+          extents.put(scan, reads);
+          near.add(scan);
+        }
+      }
+      copies.add(near);
+    }
   }
 
   /** Whether any of the scans may have looked into the replaced directories. */
   boolean isNear() {
     return !extents.isEmpty();
-  }
-
-  List<ScanScope> scopes() {
-    return extents.keySet().stream().map(scan -> scan.scope).collect(Collectors.toList());
   }
 
   /** Names each present file but the missed ones, which the daemon then finds to be new. */
@@ -51,8 +55,7 @@ final class CopiedReads {
       // The latest copy whose scans have either seen or missed a file decides about that file.
       for (int i = 0; i < copies.size() && !open.isEmpty(); i++) {
         List<EarlierScan> scans = new ArrayList<>(copies.get(i));
-        scans.removeIf(it -> !extents.containsKey(it) || !extents.get(it).covers(place)
-            || !it.scope.filter.accepts(place));
+        scans.removeIf(it -> !extents.get(it).covers(place) || !it.scope.filter.accepts(place));
         open.stream().filter(file -> scans.stream().anyMatch(scan -> hasMissed(scan, file)))
             .forEach(file -> reads.filesIn(place).remove(file.getPath().getName()));
         open.removeIf(file -> scans.stream().anyMatch(scan -> scan.hasSeen(file)));

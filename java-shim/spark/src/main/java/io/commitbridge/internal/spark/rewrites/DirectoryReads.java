@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.FileStatus;
 
@@ -26,12 +25,6 @@ import org.apache.hadoop.fs.FileStatus;
 final class DirectoryReads {
   private final Map<Place, ReadExtent> extents = new HashMap<>();
   private final Map<Place, Map<String, FileStatus>> files = new HashMap<>();
-
-  static DirectoryReads of(Stream<FileStatus> files) {
-    DirectoryReads reads = new DirectoryReads();
-    files.forEach(file -> reads.add(Place.around(file), file));
-    return reads;
-  }
 
   void setExtent(Place place, ReadExtent extent) {
     extents.put(place, extent);
@@ -66,10 +59,6 @@ final class DirectoryReads {
     return files.getOrDefault(place, Collections.emptyMap());
   }
 
-  Stream<FileStatus> files() {
-    return files.values().stream().flatMap(byName -> byName.values().stream());
-  }
-
   Set<Place> withFiles() {
     return files.keySet();
   }
@@ -81,10 +70,9 @@ final class DirectoryReads {
     return all;
   }
 
-  /** Merges the scans of a query. A compaction has missed each file that none of them has read. */
-  static List<ReadDirectory> merge(
-      List<DirectoryReads> scans, Place destination, Places replaced, boolean isCompaction) {
-    Set<Place> places = new TreeSet<>(isCompaction ? replaced.all() : Collections.emptySet());
+  /** Merges the scans of a query. Directories outside the destination get a base of their own. */
+  static List<ReadDirectory> merge(List<DirectoryReads> scans, Place destination, Places replaced) {
+    Set<Place> places = new TreeSet<>();
     scans.forEach(scan -> places.addAll(scan.places()));
     List<ReadDirectory> directories = new ArrayList<>();
     for (Place place : places) {
@@ -95,7 +83,7 @@ final class DirectoryReads {
         directory.setBase(replaced.pathOf(base).toString());
       }
       directories.add(directory.setPath(place.below(base))
-          .setExtent(isCompaction ? READ_EXTENT_TREE : scans.stream().map(it -> it.extentOf(place))
+          .setExtent(scans.stream().map(scan -> scan.extentOf(place))
               .max(Comparator.naturalOrder()).get())
           .addAllFiles(mergeFiles(scans, place)).build());
     }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
@@ -38,17 +37,19 @@ public final class OverwriteCheck {
   private static final String ADVICE = ". Let no other job write there while this one runs. To turn"
       + " this warning off, run SET `" + ConfKeys.SPARK_LOST_UPDATE_CHECK + "`=false before the"
       + " write, and RESET that key after it";
+  private static final String ADVICE_FOR_COPY = "The query reads a checkpoint or files that this"
+      + " session has made from the table, so make that copy again. But if the program has deleted"
+      + " the table's old files, append the copy instead, because no other has those rows. To"
+      + " restore an old copy on purpose, set " + ConfKeys.SPARK_LOST_UPDATE_CHECK + "=false. ";
 
   private final Path destination;
   private final boolean keepsNewFiles;
   private final QueryReads reads;
-  private final Refusals refusals;
 
   private OverwriteCheck(Path destination, boolean keepsNewFiles, QueryReads reads) {
     this.destination = destination;
     this.keepsNewFiles = keepsNewFiles;
     this.reads = reads;
-    refusals = new Refusals(reads, destination, keepsNewFiles);
   }
 
   /** Runs during analysis, because Spark's own protocol deletes before any committer runs. */
@@ -82,9 +83,9 @@ public final class OverwriteCheck {
     }
     OverwriteCheck check = new OverwriteCheck(
         destination, keeps, new QueryReads(session, query, destination, conf, keeps));
-    Optional<String> obstacle = keeps ? check.obstacle() : Optional.empty();
-    if (obstacle.isPresent()) {
-      throw KeepNewFiles.refusal(destination, obstacle.get() + READ_IT);
+    String obstacle = keeps ? check.obstacle() : null;
+    if (obstacle != null) {
+      throw KeepNewFiles.refusal(destination, obstacle + READ_IT);
     }
     return check;
   }
@@ -109,10 +110,10 @@ public final class OverwriteCheck {
   /** Returns true if the answer is unknown. */
   private static boolean scans(QueryExecution query, Path destination) {
     Places replaced = new Places(Collections.singleton(destination));
+    Place place = Place.of(destination);
     try {
-      QueryInputs inputs = new QueryInputs(query);
-      return inputs.takesRowsFrom(replaced)
-          && inputs.plansFileScanOf(replaced, Place.of(destination));
+      return new InputRelations(query.analyzed()).takesRowsFrom(replaced)
+          && new ReplacedScans(query, place, replaced).hasFileScan();
     } catch (UnknownSparkException e) {
       return true;
     }
@@ -123,28 +124,22 @@ public final class OverwriteCheck {
         && History.OF_DRIVER.reads.hasRead(destination, replaced);
   }
 
-  private Optional<String> obstacle() {
+  private String obstacle() {
     try {
       return reads.obstacle();
     } catch (UnknownSparkException e) {
-      return Optional.of("Commitbridge does not know this version of Spark (" + e + ")");
+      return "Commitbridge does not know this version of Spark (" + e + ")";
     }
   }
 
   /** Returns null if the commit replaces nothing that the query has read. */
   public NamedReads readsOf(Collection<Path> replaced) throws IOException {
-    NamedReads named = name(replaced);
-    refusals.refuseSecondSpelling(new Places(replaced));
-    return named;
-  }
-
-  private NamedReads name(Collection<Path> replaced) throws IOException {
     String cause;
     try {
-      Optional<List<ReadDirectory>> found = reads.of(replaced);
-      if (found.isPresent()) {
-        logUncheckedReads(replaced, !found.get().isEmpty());
-        return found.get().isEmpty() ? null : new NamedReads(found.get(), keepsNewFiles);
+      List<ReadDirectory> directories = reads.of(replaced);
+      if (directories != null) {
+        logUncheckedReads(replaced, !directories.isEmpty());
+        return directories.isEmpty() ? null : new NamedReads(directories, keepsNewFiles);
       }
       cause = "Spark did not run its own scan of the destination. A query accelerator may have"
           + " replaced that scan";
@@ -165,13 +160,13 @@ public final class OverwriteCheck {
 
   /** Rows from the driver cause no warning, because an overwrite after a count looks alike. */
   private void logUncheckedReads(Collection<Path> replaced, boolean namesReads) {
-    Optional<String> cause = reads.uncheckedRead(replaced);
-    if (cause.isPresent()) {
-      ReadCheck.warn(destination, cause.get() + ADVICE);
+    String cause = reads.uncheckedRead(replaced);
+    if (cause != null) {
+      ReadCheck.warn(destination, cause + ADVICE);
     } else if (!namesReads && hasRead(destination, replaced)) {
       ReadCheck.inform(destination, "this application has read the destination, but the rows of"
           + " this write come neither from a scan of the replaced files nor from a copy of them");
-    } else if (!namesReads && reads.inputs.hasRddOfFiles()) {
+    } else if (!namesReads && reads.hasRddOfFiles()) {
       // Under another committer, such a write would delete its own input before it reads it.
       ReadCheck.inform(destination, "its query has an RDD, whose files may be in the destination");
     }
@@ -179,14 +174,35 @@ public final class OverwriteCheck {
 
   /** Whether Spark's cache must survive a refusal, because it may have the only copy of rows. */
   public boolean keepsCache() {
-    return reads.mayHaveOnlyCopy;
+    return reads.mayHaveOnlyCopy();
   }
 
-  /** Refreshes Spark's view of the table after the daemon's STALE_READ, and returns the error. */
-  public String refused(String message) {
-    if (!keepsCache()) {
-      reads.refresh();
+  /** Refreshes Spark's view of the table after a STALE_READ, and says how to go on. */
+  public String refused() {
+    if (keepsCache()) {
+      return adviceForOnlyCopy();
     }
-    return refusals.explain(message);
+    reads.refresh();
+    return (reads.hasNamedCopies() ? ADVICE_FOR_COPY : "")
+        + "Build the query from a new DataFrame, because the old one lacks any column that the"
+        + " other write has added. Read a table after REFRESH TABLE, and a path with mergeSchema if"
+        + " its files can have different columns"
+        + (reads.mayHaveReadByCatalog() ? ". If you read the table by name and the catalog lacks"
+            + " the file's partition, first run ALTER TABLE RECOVER PARTITIONS, or delete that"
+            + " partition's files" : "")
+        + (keepsNewFiles ? "" : ". If the job only compacts files, " + ConfKeys.KEEP_NEW_FILES
+            + "=true keeps the appended ones");
+  }
+
+  /** A file that the user has deleted by hand looks the same as another job's rewrite. */
+  private String adviceForOnlyCopy() {
+    String key = ConfKeys.SPARK_LOST_UPDATE_CHECK;
+    return "But the query may hold the only copy of some rows, so its cache is kept. A new"
+        + " application would lose those rows. If you have deleted the files yourself and no other"
+        + " job writes the table, repeat the write in this application with the option " + key
+        + "=false" + (keepsNewFiles ? " and without " + ConfKeys.KEEP_NEW_FILES : "")
+        + ". For SQL and insertInto, run SET `" + key + "`=false before the write, and RESET that"
+        + " key after it. If another job has replaced the files, unpersist the input, run REFRESH"
+        + " TABLE for a named table, and read again";
   }
 }

@@ -4,6 +4,9 @@ import io.commitbridge.internal.engine.Place;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /** A set of directories, which knows the path of each {@link Place}. */
@@ -14,13 +17,18 @@ final class Places {
     directories.forEach(directory -> paths.put(Place.of(directory), directory));
   }
 
+  /** Returns the directories of these files. */
+  static Set<Place> around(Collection<FileStatus> files) {
+    return files.stream().map(Place::around).collect(Collectors.toSet());
+  }
+
   /** Returns the directory of this set that holds the place, or null. */
   Place holderOf(Place place) {
     return place.nearestIn(paths.keySet());
   }
 
   boolean holds(Place place) {
-    return place != null && holderOf(place) != null;
+    return holderOf(place) != null;
   }
 
   /** Whether a directory of one set is in a directory of the other. */
@@ -30,10 +38,6 @@ final class Places {
 
   Collection<Place> all() {
     return paths.keySet();
-  }
-
-  Collection<Path> paths() {
-    return paths.values();
   }
 
   Path pathOf(Place place) {

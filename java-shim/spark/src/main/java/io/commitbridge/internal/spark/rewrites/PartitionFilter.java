@@ -1,7 +1,8 @@
-package io.commitbridge.internal.spark.scans;
+package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.engine.Place;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,30 +10,37 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.catalyst.expressions.PlanExpression;
 import org.apache.spark.sql.execution.datasources.PartitioningUtils;
-import org.apache.spark.sql.internal.SQLConf;
 import scala.Function;
 import scala.Function1;
 import scala.Option;
 
 /** Tells whether a scan would select a partition's directory, which need not exist. */
-public final class PartitionFilter {
+final class PartitionFilter {
   private final List<Expression> conditions;
-  private final ZoneId zone = DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone());
+  private final ZoneId zone;
 
-  public PartitionFilter(ScanSource source) {
-    conditions = source.filters;
+  /** Drops the conditions of dynamic pruning, which only saves the reading of listed files. */
+  PartitionFilter(List<Expression> filters, ZoneId zone) {
+    conditions = new ArrayList<>(filters);
+    conditions.removeIf(each -> each.find(part -> part instanceof PlanExpression).isDefined()
+        || each.find(part -> part instanceof Attribute).isEmpty());
+    this.zone = zone;
+  }
+
+  List<Expression> conditions() {
+    return conditions;
   }
 
   /** Returns false only if the values in the directory's path rule it out. */
-  public boolean accepts(Place place) {
+  boolean accepts(Place place) {
     Map<String, String> values = valuesIn(place);
     return conditions.stream().allMatch(condition -> mayHold(condition, values));
   }
 
   /** Whether the directory's path has all values that the conditions need. */
-  public boolean decides(Place place) {
+  boolean decides(Place place) {
     Map<String, String> values = valuesIn(place);
     return conditions.stream().noneMatch(condition -> needsMoreThan(condition, values));
   }
