@@ -15,7 +15,7 @@ const files = { [name]: randomBytes(8).toString('hex') };
 
 /** Node's timer for an attempt to connect also fires if this process gets no CPU for a second. */
 function neverTimeOutAttempts(): void {
-  const connect: (...args: unknown[]) => Socket = Reflect.get(Socket.prototype, 'connect');
+  const connect = Reflect.get(Socket.prototype, 'connect') as (...args: unknown[]) => Socket;
   const spy = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket, ...args) {
     Object.assign(args.flat()[0]!, { autoSelectFamilyAttemptTimeout: 3_600_000 });
     return connect.apply(this, args);
