@@ -74,7 +74,15 @@ const otherTeams = [
 ];
 
 /** These tests start many processes. In CI, cheaper tests of `protocol`, `company` and `node` cover their subjects. */
-const nodeInDepth = below('node', 'passing-faults. staging. gc-shares. hung-store. jobs-limit.');
+const nodeInDepth = below(
+  'node',
+  'passing-faults. staging. gc-shares. hung-store. jobs-limit. check-guarantees. publish-reports.',
+);
+const daemonInDepth = below(
+  'e2e',
+  'prometheus/troubled-tables. prometheus/real-series. daemon/load-balancers.',
+);
+const moreCrashes = ['oss/crash-points/', 'company/histories.', 'conformance/stuck-tables.', 'file/deaths.'];
 
 const quickScenarios = [
   'one job',
@@ -121,7 +129,6 @@ const table = [
   ['ci', 'spark/tour/short',          inMatrix('short-tour.'),                     hive, oldest],
   ['ci', 'java-on-spark',             runJavaOnSpark,                              ['daemon', 'bundle']],
   ['ci', 'install/packages',          ['install/'],                                [...s3, 'spark', 'python-build', 'pyspark']],
-  ['ci', 'e2e/plugin',                ['e2e/spark/plugin.'],                       spark],
   ['ci', 'python/tables',             () => testPythonPackage('tables'),           python],
   ['ci', 'python/package',            () => testPythonPackage('package'),          python],
   ['ci', 'e2e/daemon',                ['e2e/'],                                    [...s3, 'python', 'promtool', 'nginx']],
@@ -129,9 +136,7 @@ const table = [
   ['ci', 'node/library',              ['node/'],                                   [...s3, 'python-package']],
   ['ci', 'proof/guarantees',          proof('--core', ...guaranteeScenarios)],
   ['ci', 'proof/empty-markers',       proof('--core', '--store=empty-markers', ...markerScenarios)],
-  ['ci', 'store-faults',              inProtocol('stores', 'store-faults.'),       ['daemon', 's3proxy']],
   ['ci', 'strict-servers',            strictServers,                               ['daemon', 's3proxy']],
-  ['ci', 'e2e/table-kills',           ['e2e/tables/'],                             s3],
   ['ci', 'rust',                      testRustClient,                              [...s3, 'cargo']],
   ['ci', 'go',                        testGoClient,                                s3],
   ['ci', 'conformance/adapters',      ['conformance/'],                            s3],
@@ -159,6 +164,10 @@ const table = [
   ['release', 'differential/histories', inMatrix('histories/'),                      ['daemon', 'pip-spark'], newestPip],
   ['release', 'mapreduce/programs/tour', ['e2e/mapreduce/programs/tour.'],            programs],
   ['release', 's3a/newest',           inMatrix('s3a/'),                            hive],
+  ['release', 'e2e/plugin',           ['e2e/spark/plugin.'],                       spark],
+  ['release', 'store-faults',         inProtocol('stores', 'store-faults.'),       ['daemon', 's3proxy']],
+  ['release', 'e2e/table-kills',      ['e2e/tables/'],                             s3],
+  ['release', 'more-crashes',         moreCrashes,                                 s3],
   ['release', 'faults-and-load',      load,                                        ['daemon', 's3proxy']],
   ['release', 'odd-servers',          oddServers,                                  ['daemon', 's3proxy']],
   ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],
@@ -196,7 +205,7 @@ const table = [
   ['release', 'scale',                runScale,                                    s3],
   ['release', 'python/every-case',    () => testPythonPackage('cases'),            python],
   ['release', 'python/clusters',      () => testPythonPackage('full'),             [...python, 'pyspark', 'two-cores']],
-  ['release', 'e2e/alerts',           below('e2e/prometheus', 'troubled-tables. real-series.'), [...s3, 'promtool']],
+  ['release', 'e2e/in-depth',         daemonInDepth,                               [...s3, 'promtool', 'nginx']],
   ['release', 'node/in-depth',        nodeInDepth,                                 [...s3, 'python-package']],
   ['release', 'node/kills',           below('node', 'keyed-kills. reruns. publish-signals.'), [...s3, 'python-package']],
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
