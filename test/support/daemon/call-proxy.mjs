@@ -16,9 +16,12 @@ createInterface({ input: process.stdin })
   })
   .on('close', () => process.exit(0));
 
-function mayPass(when, path) {
+/** gRPC frames each message with this many bytes. */
+const prefixBytes = 5;
+
+function mayPass(when, name) {
   const id = String(questions++);
-  console.log(`${id} ${when} ${path.split('/').at(-1)}`);
+  console.log(`${id} ${when} ${name}`);
   return new Promise((resolve) => waiting.set(id, resolve));
 }
 
@@ -33,8 +36,10 @@ async function askDaemon(headers, body) {
 
 async function forward(stream, headers) {
   const body = await buffer(stream.iterator({ destroyOnReturn: false }));
-  const response = (await mayPass('before', headers[':path'])) && (await askDaemon(headers, body));
-  if (response === false || !(await mayPass('after', headers[':path']))) {
+  // While a call is slow, a timer makes the jar send an empty GetServerInfo. That is no step of its statement.
+  const name = body.length === prefixBytes ? 'Ping' : headers[':path'].split('/').at(-1);
+  const response = (await mayPass('before', name)) && (await askDaemon(headers, body));
+  if (response === false || !(await mayPass('after', name))) {
     // FAILED_PRECONDITION, which no client retries.
     const status = { 'grpc-status': '9', 'grpc-message': 'failed by the proof' };
     stream.respond({ 'content-type': 'application/grpc', ...status }, { endStream: true });
