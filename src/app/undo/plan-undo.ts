@@ -52,7 +52,7 @@ export async function inspect(ctx: JobContext, directory: StoreUri, token: strin
   const files = new Map(Array.from(found.files(), (file) => [joinKey(destination.key, file.path), file]));
   const undone = { job, writtenMs, destination, table, files };
   const survey = await surveyTable(ctx, undone);
-  // The undo's commit writes these anew.
+  // The undo's commit writes new manifests, so it must not restore or remove the old ones.
   for (const { name } of survey.hasManifest ? manifestFormats : [])
     files.delete(joinKey(destination.key, name));
   // After the survey, so that the history has every ended job whose files the survey has seen.
@@ -97,7 +97,11 @@ export async function planUndo(ctx: JobContext, directory: StoreUri, token: stri
   };
 }
 
-/** @param isDue false if the job is undone already. Its command may have died before it printed these. */
+/**
+ * Returns the partitions that the undo fills or empties.
+ *
+ * @param isDue false if the job is undone already. That command may have died before it printed them.
+ */
 function partitionChanges({ job, destination }: Undone, survey: Survey, isDue: boolean): PartitionChanges {
   const among = (directories: PastJob['directories']): Partition[] =>
     partitionsAmong(

@@ -33,7 +33,7 @@ export interface UndoRequest extends Pick<Restoring, 'stop' | 'onCopied'> {
 }
 
 export interface UndoResult {
-  /** As it was checked in the undo's turn, because another job may have filled a partition since the plan. */
+  /** The plan as checked just before the commit, because another job may have filled a partition by then. */
   readonly plan: UndoPlan;
   /** The token of the undo, which may be that of an earlier run. */
   readonly token: string;

@@ -36,7 +36,7 @@ async function askDaemon(headers, body) {
 
 async function forward(stream, headers) {
   const body = await buffer(stream.iterator({ destroyOnReturn: false }));
-  // While a call is slow, a timer makes the jar send an empty GetServerInfo. That is no step of its statement.
+  // While a call is slow, a timer makes the jar send an empty GetServerInfo. The proof does not count it.
   const name = body.length === prefixBytes ? 'Ping' : headers[':path'].split('/').at(-1);
   const response = (await mayPass('before', name)) && (await askDaemon(headers, body));
   if (response === false || !(await mayPass('after', name))) {
