@@ -211,7 +211,7 @@ const table = [
   ['release', 'conformance/more',     below('conformance', 's3-minio. s3-double. own-store-command.'), [...s3, 'minio']],
   ['release', 'conformance/crashes',  ['gcs', 'azure', 'file'].map((store) => `${store}/crash-points.`), ['daemon', 'azurite']],
   ['release', 'undo',                 inProtocol('history', 'large-undo. undo-crashes.')],
-  ['release', 'bad-nodes',            inProtocol('stores', 'bad-node-table.')],
+  ['release', 'bad-nodes',            inProtocol('stores', 'bad-node-table. silent-completes.')],
   ['release', 'oss/protocol',         () => runVitest(['--project=oss-protocol']), s3],
   ['release', 'oss/clients',          ['oss/clients/'],                            ['oss-clients']],
   ['release', 'servers/swift',        ['servers/swift.'],                          [...spark, 's3-servers', 'two-cores']],

@@ -90,7 +90,7 @@ export class StoreNode {
     this.served++;
     const { socket } = request;
     this.busy.set(socket, response);
-    response.on('close', () => this.busy.delete(socket));
+    response.on('close', () => this.busy.get(socket) === response && this.busy.delete(socket));
     const { method, headers, url: path } = request;
     const passed = forward(this.target, { method, headers, path }, (answer) => {
       // A fault may begin between a request's effect and its response.
