@@ -19,6 +19,8 @@ export interface SinkSettings {
   /** A Complete takes effect after a median of `complete_ms`, plus `complete_part_ms` for each of its parts. */
   complete_ms: number;
   complete_part_ms: number;
+  /** The added time of a listing's page of 1,000 keys. A shorter page takes its share. */
+  page_ms: number;
   /** The share of the parts whose response comes `stall_ms` late. */
   stall_share: number;
   stall_ms: number;

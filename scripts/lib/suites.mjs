@@ -171,6 +171,7 @@ const table = [
   ['release', 'faults-and-load',      load,                                        ['daemon', 's3proxy']],
   ['release', 'odd-servers',          oddServers,                                  ['daemon', 's3proxy']],
   ['release', 'bench/own-bucket',     ['e2e/bench/spark.'],                        [...s3, 'bench-spark']],
+  ['release', 'bench/busy-table',     ['e2e/bench/busy-table.'],                   [...s3, 'bench-spark']],
   ['release', 'e2e/spark',            ['e2e/spark/'],                              [...s3, 'spark']],
   ['release', 'e2e/rolling-restart',  ['e2e/spark/rolling-restart.'],              spark],
   ['release', 'pyspark/newest',       inMatrix('settings/ servers. pyspark/'),     pyspark, newestPip],

@@ -294,6 +294,7 @@ func (c *call) list() func() {
 	}
 	found := c.store.list(c.bucket, c.query.Get("prefix"), after, c.query.Get("delimiter"), max)
 	c.listed = len(found.objects) + len(found.prefixes)
+	c.work(milliseconds(c.settings.PageMs * float64(c.listed) / 1000))
 	encode := escape
 	if c.query.Get("encoding-type") == "url" {
 		encode = func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "%2F", "/") }

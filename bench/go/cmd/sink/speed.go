@@ -17,6 +17,8 @@ type speed struct {
 	// A Complete takes effect after a median of CompleteMs, plus CompletePartMs for each of its parts.
 	CompleteMs     float64 `json:"complete_ms"`
 	CompletePartMs float64 `json:"complete_part_ms"`
+	// PageMs is the added time of a listing's page of 1,000 keys.
+	PageMs float64 `json:"page_ms"`
 	// StallShare is the share of the parts whose response comes StallMs late.
 	StallShare float64 `json:"stall_share"`
 	StallMs    float64 `json:"stall_ms"`

@@ -21,6 +21,15 @@ import { pipVersions } from '../versions.js';
 import { outputPattern, stepsOf, uuid, type Step } from '../../../support/manual/steps.js';
 import { Terminal } from '../../../support/manual/terminal.js';
 
+/** A new application runs this while the daemon is still dead. */
+const readsAfterTheCrash = `
+def outcome(frame):
+    try: return frame.count()
+    except Exception as error: return "refused" if "jobs repair" in str(error) else error
+print(outcome(spark.read.parquet("s3a://my-bucket/events"))) # refused
+print(outcome(spark.read.text("s3a://my-bucket/quiet"))) # 1
+`;
+
 it.each(pipVersions())(
   'the commands and programs of the guide print what it shows, on PySpark %s',
   { timeout: 1_800_000 },
@@ -66,6 +75,8 @@ it.each(pipVersions())(
     await followThrough('--open');
     gate.drop();
     await expect.poll(table).toEqual({ rows: 1203, hasSuccess: false });
+    await bucket.putObject('quiet/a.txt', 'row\n');
+    await follow({ do: 'paste', text: readsAfterTheCrash });
 
     await followThrough('jobs repair');
     expect(await table()).toEqual({ rows: 1200, hasSuccess: false });

@@ -26,6 +26,7 @@ import io.commitbridge.internal.spark.modes.CommitterOverwrites;
 import io.commitbridge.internal.spark.modes.ExistingPaths;
 import io.commitbridge.internal.spark.rewrites.ReadRecorder;
 import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.SessionMemory;
 import io.commitbridge.internal.spark.setup.S3aProtocol;
 import io.commitbridge.internal.spark.setup.SparkSettings;
 import io.commitbridge.internal.spark.stale.StaleReads;
@@ -91,6 +92,7 @@ public final class GuardedRules {
         Arrays.asList("Subquery", "SetCommand", "ResetCommand", "CommandResult");
 
     private final SparkSession session;
+    private volatile SessionMemory memory;
 
     /** Spark creates one per session. */
     public Reads(SparkSession session) {
@@ -106,7 +108,9 @@ public final class GuardedRules {
         if (!SparkRule.CONSISTENT_READS.isSupported()) {
           return;
         }
-        NewListings listings = SessionReads.of(session).newListings();
+        memory = memory == null ? SessionMemory.of(session) : memory;
+        memory.restore(session);
+        NewListings listings = SessionReads.of(session).newListings;
         if (!isStrict() && !isDefault()) {
           listings.skip();
           return;
@@ -176,10 +180,9 @@ public final class GuardedRules {
       }
       try {
         if (SparkRule.CONSISTENT_READS.isSupported()) {
-          SessionReads.of(session).newListings().planning();
+          SessionReads.of(session).newListings.planning();
         }
-        if (!isStrict
-            && Plans.nodes(plan).stream().noneMatch(it -> ScanSource.of(it).isPresent())) {
+        if (!isStrict && !ScanSource.among(Plans.nodes(plan)).findAny().isPresent()) {
           return plan;
         }
         Configuration conf = Catalogs.configuration(session);

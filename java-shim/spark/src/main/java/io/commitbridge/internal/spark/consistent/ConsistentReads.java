@@ -1,12 +1,14 @@
 package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.ConfKeys;
+import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Undeclared;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkFrame;
 import io.commitbridge.internal.spark.internals.SparkMethod;
-import io.commitbridge.internal.spark.scans.ScanFilters;
 import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.ScanSource.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,12 +24,13 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.PruneFileSourcePartitions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives file scans their files from ListCommittedFiles. A table or a DataFrame keeps them for as
@@ -35,6 +38,7 @@ import org.apache.spark.sql.execution.datasources.PruneFileSourcePartitions;
  * if it cannot. See docs/design/reads.md#a-dataframe-keeps-its-files.
  */
 public final class ConsistentReads {
+  private static final Logger LOG = LoggerFactory.getLogger(ConsistentReads.class);
   /** How often a query lists again because a commit has ended after Spark's listing. */
   private static final int MAX_REFRESHES = 5;
 
@@ -42,7 +46,7 @@ public final class ConsistentReads {
   private final ReadPolicy policy;
   private final Lister lister;
   private final MixtureGuard guard;
-  private final UncoveredScans uncovered;
+  private final Set<String> warned;
 
   /** Makes the reads of one statement, whose session has this configuration. */
   public ConsistentReads(SparkSession session, Configuration conf, ReadPolicy policy) {
@@ -50,19 +54,19 @@ public final class ConsistentReads {
     this.policy = policy;
     lister = new Lister(session, conf, policy);
     guard = new MixtureGuard(session, conf, lister);
-    uncovered = new UncoveredScans(session, conf, policy);
+    warned = SessionReads.of(session).warnings;
   }
 
   /** Lists now, because a query that runs later must not see the files that arrive meanwhile. */
   public void keepFiles(NewListings.Found found) throws IOException {
     Map<KeptListings, List<FileScan>> tables = new HashMap<>();
     for (HadoopFsRelation relation : found.relations) {
-      ScanSource source = ScanSource.of(relation);
+      ScanSource source = new ScanSource(relation, Optional.empty(), Collections.emptyList());
       Optional<FileScan> scan = policy.covers(source, conf)
-          ? Optional.of(new FileScan(relation, false, conf)) : Optional.empty();
+          ? Optional.of(new FileScan(relation, source, false, conf)) : Optional.empty();
       scan.filter(FileScan::needsFiles).ifPresent(
           it -> tables.put(TableLookups.keptBy(relation, it), Collections.singletonList(it)));
-      if (scan.map(FileScan::hasGap).orElse(true) && needsGuard(source)) {
+      if (scan.map(FileScan::hasGap).orElse(true)) {
         guard.judge(source);
       }
     }
@@ -92,31 +96,28 @@ public final class ConsistentReads {
   /** Returns an optimized query with the committed files in its scans. */
   public LogicalPlan apply(LogicalPlan query) throws IOException {
     for (int refreshes = 0; ; refreshes++) {
+      List<UnlistedPartitions> caches = new ArrayList<>();
+      LogicalPlan plan = selectPartitions(query, caches);
+      Map<LogicalPlan, ScanSource> sources = ScanSource.in(plan);
       Map<LogicalPlan, FileScan> scans = new IdentityHashMap<>();
-      Map<LogicalPlan, List<Expression>> filters = new IdentityHashMap<>();
-      LogicalPlan plan = findScans(query, scans, filters);
+      sources.entrySet().removeIf(it -> !addScan(it.getKey(), it.getValue(), scans));
+      caches.forEach(UnlistedPartitions::close);
       Map<FileScan, Listing> chosen = choose(scans);
       boolean isOutdated = false;
-      for (LogicalPlan node : filters.keySet()) {
+      for (LogicalPlan node : sources.keySet()) {
         FileScan scan = scans.get(node);
-        if (scan != null && !scan.hasGap()
-            && !chosen.getOrDefault(scan, Listing.NONE).hasFailedFor(scan)) {
-          continue;
-        }
-        ScanSource source = scan == null ? ScanSource.of(node).get() : scan.source;
-        if (!node.isStreaming() && needsGuard(source) && guard.check(source, filters.get(node))) {
+        boolean isCorrected = scan != null && !scan.hasGap()
+            && !chosen.getOrDefault(scan, Listing.NONE).hasFailedFor(scan);
+        ScanSource source = scan == null ? sources.get(node) : scan.source;
+        if (!isCorrected && !node.isStreaming() && guard.check(source)) {
           source.index.ifPresent(FileIndex::refresh);
-          isOutdated = source.index.isPresent() || isOutdated;
+          isOutdated |= source.index.isPresent();
         }
       }
       if (!isOutdated || refreshes == MAX_REFRESHES) {
         return withFiles(plan, scans, chosen);
       }
     }
-  }
-
-  private boolean needsGuard(ScanSource source) {
-    return source.kind != ScanSource.Kind.OTHER && !FileScan.infersSchema(source);
   }
 
   private LogicalPlan withFiles(LogicalPlan plan, Map<LogicalPlan, FileScan> scans,
@@ -128,7 +129,7 @@ public final class ConsistentReads {
     for (Map.Entry<LogicalPlan, FileScan> entry : scans.entrySet()) {
       FileScan scan = entry.getValue();
       if (chosen.containsKey(scan)) {
-        uncovered.warn(scan.missingIn(chosen.get(scan)), "it is outside the daemon's roots");
+        warn(scan.missingIn(chosen.get(scan)), "it is outside the daemon's roots");
         replacements.put(entry.getKey(), scan.withFiles(
             (LogicalRelation) entry.getKey(), chosen.get(scan), oldestNanos, fileSets, policy));
       }
@@ -136,83 +137,69 @@ public final class ConsistentReads {
     return replacements.isEmpty() ? plan : Plans.replace(plan, replacements);
   }
 
-  /**
-   * Returns the plan that has the scans.
-   *
-   * @param scans gets the scans that the daemon is asked about
-   * @param filters gets each scan that may need a check, with its filters
-   */
-  private LogicalPlan findScans(LogicalPlan query, Map<LogicalPlan, FileScan> scans,
-      Map<LogicalPlan, List<Expression>> filters) {
+  /** Spark prunes only after this rule, but the daemon should list only the needed partitions. */
+  private LogicalPlan selectPartitions(LogicalPlan query, List<UnlistedPartitions> caches) {
     Map<LogicalPlan, LogicalPlan> tables = new IdentityHashMap<>();
-    List<UnlistedPartitions> caches = new ArrayList<>();
     for (LogicalPlan node : Plans.nodes(query)) {
-      HadoopFsRelation relation = Plans.fileSource(node);
-      if (relation != null && selectsPartitionsHere(relation)) {
-        UnlistedPartitions cache = new UnlistedPartitions(relation);
+      HadoopFsRelation table = Plans.fileSource(node);
+      if (table != null && selectsPartitionsHere(table, ScanSource.of(node).get())) {
+        UnlistedPartitions cache = new UnlistedPartitions(table);
         caches.add(cache);
         tables.put(node, SparkMethod.COPY_WITH_RELATION.copy(node, cache.relation()));
       }
     }
-    // Spark prunes only after this rule, but the daemon should list only the needed partitions.
-    LogicalPlan plan =
-        tables.isEmpty() ? query : PruneFileSourcePartitions.apply(Plans.replace(query, tables));
-    LogicalPlan previous = plan;
-    for (LogicalPlan node : Plans.nodes(plan)) {
-      // A node follows its parent. If it occurs twice, it may have two different filters.
-      LogicalPlan parent = filters.containsKey(node) ? node : previous;
-      ScanSource.of(node).ifPresent(source -> {
-        filters.put(node, ScanFilters.of(parent));
-        addScan(node, source, scans, filters);
-      });
-      previous = node;
-    }
-    caches.forEach(UnlistedPartitions::close);
-    return plan;
+    return tables.isEmpty() ? query : PruneFileSourcePartitions.apply(Plans.replace(query, tables));
   }
 
   /** For a table that the daemon will not list, that would only cost the catalog a second call. */
-  private boolean selectsPartitionsHere(HadoopFsRelation table) {
-    ScanSource source = ScanSource.of(table);
-    return source.kind == ScanSource.Kind.CATALOG && policy.covers(source, conf)
-        && !(policy.fallsBack()
-            && (isUnserved(table) || source.roots.stream().anyMatch(lister::isAbsent)));
+  private boolean selectsPartitionsHere(HadoopFsRelation table, ScanSource source) {
+    return source.kind == Kind.CATALOG && policy.covers(source, conf)
+        && !(policy.fallsBack() && (isUnserved(table) || lister.isAbsent(source.roots)));
   }
 
   private static boolean isUnserved(HadoopFsRelation table) {
     return SessionReads.of(table).unserved.contains(table.location());
   }
 
-  private void addScan(LogicalPlan node, ScanSource source, Map<LogicalPlan, FileScan> scans,
-      Map<LogicalPlan, List<Expression>> filters) {
+  /** Adds a scan if the daemon is asked for its files. Returns false if it needs no check. */
+  private boolean addScan(LogicalPlan node, ScanSource source, Map<LogicalPlan, FileScan> scans) {
     HadoopFsRelation relation = Plans.fileSource(node);
     if (relation == null) {
-      uncovered.warnOfOwnListing(source);
-      return;
+      warn(source.roots, source.kind == Kind.HIVE
+          ? "a Hive SerDe lists its own files. Read the table by its path instead"
+          : "DataSource V2 lists its own files. Add the format to"
+              + " spark.sql.sources.useV1SourceList");
+      return true;
     }
     // A table whose listing was held back must get its files, whatever has changed since.
     if (policy.fallsBack() && relation.options().get(FileScan.FILE_SET).isEmpty()
-        && (!policy.covers(source, conf) || source.kind == ScanSource.Kind.CATALOG
+        && (!policy.covers(source, conf) || source.kind == Kind.CATALOG
             || guard.hasPassed(source) && !source.namesFiles())) {
-      if (isUnserved(relation)) {
-        filters.remove(node);
-      }
-      return;
+      return !isUnserved(relation);
     }
     try {
-      FileScan scan = new FileScan(relation, node.isStreaming(), conf);
-      scan.warnIfUncovered(uncovered, source.table.isPresent());
-      scan.setFilters(filters.get(node));
-      scans.put(node, scan);
+      scans.put(node, new FileScan(relation, source, node.isStreaming(), conf));
+      scans.get(node).reportGaps(this::warn);
+      return true;
     } catch (Exception e) {
       if (!(e instanceof NoSuchTableException)) {
         throw e;
       }
       // Spark's own saveAsTable plans cached queries again between its drop and its create.
       // An error here would leave the catalog without the table.
-      uncovered.warn(source.roots, "its table was dropped. If the query is cached, uncache it");
-      filters.remove(node);
+      warn(source.roots, "its table was dropped. If the query is cached, uncache it");
+      return false;
     }
+  }
+
+  /** Reports a scan that the daemon cannot correct, once per table and reason. */
+  private void warn(List<Path> paths, String reason) {
+    paths.stream().filter(it -> policy.reportsGaps() && Destination.isBridged(it, conf)).limit(1)
+        // Everything from the first partition directory on differs between scans of one table.
+        .map(path -> path.toString().replaceFirst("/[^/]*=.*", ""))
+        .filter(table -> warned.add(table + " " + reason))
+        .forEach(table -> LOG.warn("{} does not cover the scan of {}, because {}",
+            ConfKeys.SPARK_CONSISTENT_READS, table, reason));
   }
 
   /** Gives the scans of each table the files that it had before, or else the current ones. */
@@ -249,12 +236,14 @@ public final class ConsistentReads {
   }
 
   /** Returns the files that the scans of one table had before, unless the query would then fail. */
-  private static Listing choose(KeptListings table, List<FileScan> scans, Listing current)
-      throws IOException {
+  private static Listing choose(KeptListings table, List<FileScan> scans, Listing current) {
     Map<Path, Object> directories = directories(scans);
     table.share(directories, current);
     Listing kept = table.find(directories);
-    if (kept != null && !opensAny(scans, kept, KeptListings.gone(kept, current))) {
+    Set<Path> gone = kept == null ? Collections.emptySet() : KeptListings.gone(kept, current);
+    // A program may delete what inputFiles() returns, so that call never switches to new files.
+    if (kept != null && (gone.isEmpty() || SparkFrame.INPUT_FILES.isOnStack()
+        || scans.stream().noneMatch(scan -> Undeclared.call(() -> scan.opensAny(kept, gone))))) {
       return kept;
     }
     table.keep(directories, current);
@@ -287,20 +276,6 @@ public final class ConsistentReads {
         }
       }
     }
-  }
-
-  private static boolean opensAny(List<FileScan> scans, Listing kept, Set<Path> files)
-      throws IOException {
-    // A program may delete what inputFiles() returns, so that call never switches to new files.
-    if (files.isEmpty() || SparkFrame.INPUT_FILES.isOnStack()) {
-      return false;
-    }
-    for (FileScan scan : scans) {
-      if (scan.opensAny(kept, files)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static Map<Path, Object> directories(Collection<FileScan> scans) {

@@ -1,15 +1,13 @@
 package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.internal.daemon.CommittedFiles;
-import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.spark.history.ReadHistory;
 import io.commitbridge.internal.spark.internals.ByName;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.internals.SparkField;
 import io.commitbridge.internal.spark.internals.SparkMethod;
-import io.commitbridge.internal.spark.scans.Glob;
-import io.commitbridge.internal.spark.scans.ScanFilters;
+import io.commitbridge.internal.spark.scans.ScanPartitions;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,17 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.PathFilter;
-import org.apache.hadoop.mapred.FileInputFormat;
-import org.apache.hadoop.mapred.JobConf;
 import org.apache.spark.sql.catalyst.catalog.CatalogStatistics;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.FileStatusCache;
@@ -58,20 +54,16 @@ final class FileScan {
   /** The roots that are empty in the index only because nobody has listed them yet. */
   private final Set<Path> unlisted = new HashSet<>();
   private final List<Path> parentsOfFiles = new ArrayList<>();
-  private List<Expression> filters = Collections.emptyList();
   private FileStatusCache sparkCache;
   private Optional<UnlistedPartitions> heldBack = Optional.empty();
   private Optional<GlobListing> glob = Optional.empty();
   private SparkListing sparkListing;
 
-  FileScan(HadoopFsRelation relation, boolean isStreaming, Configuration conf) {
+  FileScan(HadoopFsRelation relation, ScanSource whole, boolean isStreaming, Configuration conf) {
     this.relation = relation;
     this.isStreaming = isStreaming;
     this.conf = conf;
-    ScanSource whole = ScanSource.of(relation);
-    source = whole.kind != ScanSource.Kind.CATALOG ? whole : ScanSource.of(copy(relation,
-        (FileIndex) SparkMethod.FILTER_PARTITIONS.call(
-            relation.location(), ByName.seq(Collections.emptyList())), relation.options()));
+    source = ScanPartitions.list(whole, Collections.emptyList());
     index = source.index.get();
     if (source.kind != ScanSource.Kind.LISTED) {
       return;
@@ -82,14 +74,10 @@ final class FileScan {
       sparkCache = heldBack.get().ofTable;
       source.roots.stream().filter(heldBack.get().paths::contains).forEach(unlisted::add);
     }
-    if (!obstacle().isPresent() && !isListed(relation)) {
+    // A relation may have its files already, because some commands optimize their query twice.
+    if (!obstacle().isPresent() && relation.options().get(ReadHistory.LISTED_AT).isEmpty()) {
       findDirectories();
     }
-  }
-
-  /** Whether a relation has got its files already. Some commands optimize their query twice. */
-  static boolean isListed(HadoopFsRelation relation) {
-    return relation.options().get(ReadHistory.LISTED_AT).isDefined();
   }
 
   /** Returns the roots or the glob to list, each with its key for {@link KeptListings}. */
@@ -116,22 +104,19 @@ final class FileScan {
   private void findDirectories() {
     sparkListing = new SparkListing(source);
     boolean isPruned = source.isPruned();
-    glob = (isPruned ? Optional.<Glob>empty() : source.glob())
+    glob = source.glob()
         .filter(it -> Destination.isBridged(it.pattern, conf)
             && source.roots.stream().allMatch(root -> it.matchOf(root).equals(Optional.of(root))))
         .map(it -> new GlobListing(it, source, sparkListing))
-        .filter(it -> !it.directories().isEmpty());
+        .filter(it -> !it.directories.isEmpty());
     if (glob.isPresent()) {
       directories.put(glob.get().glob.pattern, sparkListing.files);
       return;
     }
     for (Path root : source.roots) {
-      // A glob also matches files that Spark leaves out of its index, such as _SUCCESS.
-      boolean isSkipped = !root.isRoot() && !DataFiles.isData(root.getName())
-          && !sparkListing.hasFilesIn(root) && !isPruned;
       if (source.isFile(root)) {
         parentsOfFiles.add(root.getParent());
-      } else if (!isSkipped && Destination.isBridged(root, conf)) {
+      } else if ((isPruned || sparkListing.reads(root)) && Destination.isBridged(root, conf)) {
         directories.put(root, isPruned ? cachedListing(root) : sparkListing.files);
       }
     }
@@ -139,12 +124,12 @@ final class FileScan {
 
   /** Returns the directories that the daemon should list. */
   Set<Path> requested() {
-    return glob.map(GlobListing::directories).orElse(directories.keySet());
+    return glob.map(it -> it.directories).orElse(directories.keySet());
   }
 
   /** Returns the requested directories whose subdirectories count too. */
   Set<Path> trees() {
-    return glob.map(GlobListing::trees).orElse(directories.keySet());
+    return glob.map(it -> it.trees).orElse(directories.keySet());
   }
 
   /** Returns true if the scan now needs more directories than those that were listed. */
@@ -177,13 +162,11 @@ final class FileScan {
   /** Whether Spark has itself listed exactly these files in one of the scan's directories. */
   boolean hasListed(Path directory, List<FileStatus> files) {
     return directories.containsKey(directory) && !unlisted.contains(directory)
-        && ownFiles(directory).size() == files.size() && sparkListing.hasAll(files);
+        && sparkListing.isEqual(ownFiles(directory), files);
   }
 
   boolean hasListedPartition(Path partition, List<FileStatus> files) {
-    return sparkListing.hasAll(files) && source.listed().leafDirToChildrenFiles().get(partition)
-        .exists(own -> Arrays.stream(own)
-            .filter(file -> DataFiles.isData(file.getPath().getName())).count() == files.size());
+    return sparkListing.isEqual(sparkListing.dataFilesIn(partition), files);
   }
 
   /** Shares a new listing with Spark, whose cache gets the partitions that it has not listed. */
@@ -216,41 +199,25 @@ final class FileScan {
     return directories.keySet().stream().anyMatch(listing.files::containsKey);
   }
 
-  void warnIfUncovered(UncoveredScans uncovered, boolean isCatalogTable) {
+  /** Passes on the paths that the daemon cannot correct, each time with the reason. */
+  void reportGaps(BiConsumer<List<Path>, String> report) {
     // The roots of a stream are the files of one batch.
-    obstacle().ifPresent(obstacle -> uncovered.warn(source.roots.stream()
+    obstacle().ifPresent(obstacle -> report.accept(source.roots.stream()
         .map(root -> isStreaming && !root.isRoot() ? root.getParent() : root)
         .collect(Collectors.toList()), obstacle));
-    if (!infersSchema(source)) {
-      uncovered.warn(parentsOfFiles, "it names files. Read their directory instead");
+    if (!source.infersSchema()) {
+      report.accept(parentsOfFiles, "it names files. Read their directory instead");
     }
-    if (!isCatalogTable && directories.size() > 1) {
-      uncovered.warn(new ArrayList<>(directories.keySet()), "a list of directories leaves out the"
+    if (!source.table.isPresent() && directories.size() > 1) {
+      report.accept(new ArrayList<>(directories.keySet()), "a list of directories leaves out the"
           + " directories that a job adds. Read the table's directory with a filter instead");
     }
   }
 
-  /** Spark sets this option on the scans with which it infers the schema of CSV or JSON files. */
-  static boolean infersSchema(ScanSource source) {
-    return !source.option("__globPaths__", "").isEmpty();
-  }
-
-  void setFilters(List<Expression> conditions) {
-    filters = conditions;
-  }
-
   /** Whether the partitions that the scan's filter selects have any of the files. */
   boolean opensAny(Listing listing, Set<Path> files) throws IOException {
-    return Plans.selectedFiles(committedIndex(listing.files), filters).stream()
+    return Plans.selectedFiles(committedIndex(listing.files), source.filters).stream()
         .anyMatch(file -> files.contains(file.getPath()));
-  }
-
-  /** Returns nothing unless the scan has a filter, and Spark has inferred its partitions. */
-  Optional<List<Path>> selectedPartitions() {
-    return directories.isEmpty() || source.isPruned()
-        || ScanFilters.on(index.partitionSchema(), filters).isEmpty() ? Optional.empty()
-        : Optional.of(Plans.selectedFiles(index, filters).stream()
-            .map(file -> file.getPath().getParent()).distinct().collect(Collectors.toList()));
   }
 
   private Optional<String> obstacle() {
@@ -344,15 +311,14 @@ final class FileScan {
 
   /** Returns what Spark's own listing of each root would be, if it had only whole jobs. */
   private Map<Path, List<FileStatus>> filesByRoot(Map<Path, List<FileStatus>> listing) {
-    PathFilter filter =
-        FileInputFormat.getInputPathFilter(new JobConf(source.listed().hadoopConf()));
+    Predicate<Path> filter = source.pathFilter().orElse(any -> true);
     Map<Path, List<FileStatus>> files = new LinkedHashMap<>();
     directories.keySet().stream().filter(listing::containsKey).forEach(root -> files.putAll(
         glob.isPresent() ? glob.get().byRoot(listing.get(root))
             : Collections.singletonMap(root, listing.get(root))));
     files.replaceAll((root, listed) ->
         Stream.concat(listed.stream(), sparkListing.otherFiles(root).stream())
-            .filter(file -> filter == null || filter.accept(file.getPath()))
+            .filter(file -> filter.test(file.getPath()))
             .collect(Collectors.toList()));
     return files;
   }

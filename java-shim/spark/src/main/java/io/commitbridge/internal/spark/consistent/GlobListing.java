@@ -25,9 +25,9 @@ import org.apache.hadoop.fs.Path;
 final class GlobListing {
   final Glob glob;
   private final ScanSource source;
-  private final Set<Path> directories = new LinkedHashSet<>();
+  final Set<Path> directories = new LinkedHashSet<>();
   /** The others are parents of files, and may have large subdirectories that do not match. */
-  private final Set<Path> trees = new HashSet<>();
+  final Set<Path> trees = new HashSet<>();
 
   GlobListing(Glob glob, ScanSource source, SparkListing listed) {
     this.glob = glob;
@@ -35,19 +35,11 @@ final class GlobListing {
     for (Path root : source.roots) {
       if (source.isFile(root)) {
         directories.add(root.getParent());
-      } else if (DataFiles.isData(root.getName()) || listed.hasFilesIn(root)) {
+      } else if (listed.reads(root)) {
         directories.add(root);
         trees.add(root);
       }
     }
-  }
-
-  Set<Path> directories() {
-    return directories;
-  }
-
-  Set<Path> trees() {
-    return trees;
   }
 
   /**

@@ -2,6 +2,8 @@ package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.internal.daemon.CommittedFiles;
 import io.commitbridge.internal.daemon.FailureKind;
+import io.commitbridge.internal.spark.scans.ScanPartitions;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.store.Stores;
 import io.commitbridge.proto.v1.ListCommittedFilesRequest.Builder;
 import java.io.IOException;
@@ -40,9 +42,9 @@ final class Lister {
     outages = SessionReads.of(session).outages;
   }
 
-  /** Whether the daemon or its store is known to be unavailable for this directory. */
-  boolean isAbsent(Path directory) {
-    return outages.affects(directory, conf);
+  /** Whether the daemon or its store is known to be unavailable for one table's directories. */
+  boolean isAbsent(Collection<Path> directories) {
+    return directories.stream().limit(1).anyMatch(it -> outages.affects(it, conf));
   }
 
   /**
@@ -62,8 +64,7 @@ final class Lister {
       UnaryOperator<Builder> options) throws IOException {
     List<FileScan> scans = new ArrayList<>();
     for (List<FileScan> table : tables) {
-      if (policy.fallsBack() && table.stream()
-          .anyMatch(scan -> scan.requested().stream().limit(1).anyMatch(this::isAbsent))) {
+      if (policy.fallsBack() && table.stream().anyMatch(scan -> isAbsent(scan.requested()))) {
         table.forEach(scan -> listing.failed.addAll(scan.directories().keySet()));
       } else {
         scans.addAll(table);
@@ -113,7 +114,7 @@ final class Lister {
     }
   }
 
-  static Builder withShallow(Builder request, Set<Path> directories) {
+  private static Builder withShallow(Builder request, Set<Path> directories) {
     directories.forEach(directory -> request.addShallowDirectories(directory.toString()));
     return request;
   }
@@ -125,7 +126,7 @@ final class Lister {
   }
 
   /** Remembers an outage, and throws the error if Spark's listing cannot stand in. */
-  void noteFailure(List<Path> directories, Exception error) throws IOException {
+  private void noteFailure(List<Path> directories, Exception error) throws IOException {
     FailureKind kind = FailureKind.of(error);
     if (kind == FailureKind.INTERRUPTED || kind == FailureKind.HALF_PUBLISHED) {
       throw (IOException) error;
@@ -141,16 +142,27 @@ final class Lister {
    * waits for the jobs in those partitions, and fails if one of them stays half published.
    */
   boolean confirms(FileScan scan) throws IOException {
-    Optional<List<Path>> selected = scan.selectedPartitions();
-    if (!selected.isPresent() || selected.get().isEmpty()) {
-      return selected.isPresent();
-    }
-    try {
-      return Stores.impatient(conf).listCommittedFiles(selected.get()).entrySet().stream()
-          .allMatch(it -> scan.hasListedPartition(it.getKey(), it.getValue()));
-    } catch (IOException e) {
-      noteFailure(selected.get(), e);
+    if (scan.directories().isEmpty() || !scan.source.filtersOwnListing()) {
       return false;
+    }
+    List<Path> selected = ScanPartitions.directories(scan.source, session);
+    return selected.isEmpty() || ask(scan.source, selected, request -> request)
+        .filter(result -> result.files.entrySet().stream()
+            .allMatch(it -> scan.hasListedPartition(it.getKey(), it.getValue()))).isPresent();
+  }
+
+  /** Asks about a scan that keeps its own files. It returns nothing if the daemon cannot answer. */
+  Optional<CommittedFiles> ask(ScanSource source, List<Path> directories,
+      UnaryOperator<Builder> options) throws IOException {
+    Set<Path> shallow = new HashSet<>(source.directories());
+    source.roots.forEach(shallow::remove);
+    try {
+      return isAbsent(directories) ? Optional.empty()
+          : Optional.of(Stores.impatient(conf).listCommittedFiles(directories,
+              request -> withShallow(options.apply(request), shallow), (any, files) -> true));
+    } catch (IOException | IllegalArgumentException e) {
+      noteFailure(directories, e);
+      return Optional.empty();
     }
   }
 }

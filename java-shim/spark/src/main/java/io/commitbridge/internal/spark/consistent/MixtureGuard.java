@@ -1,35 +1,27 @@
 package io.commitbridge.internal.spark.consistent;
 
 import io.commitbridge.CommitbridgeException;
+import io.commitbridge.internal.daemon.CommittedFiles;
 import io.commitbridge.internal.daemon.FailureKind;
 import io.commitbridge.internal.daemon.Retry;
 import io.commitbridge.internal.engine.Destination;
-import io.commitbridge.internal.spark.internals.ByName;
-import io.commitbridge.internal.spark.internals.Catalogs;
-import io.commitbridge.internal.spark.internals.Plans;
-import io.commitbridge.internal.spark.internals.SparkMethod;
-import io.commitbridge.internal.spark.scans.ScanFilters;
+import io.commitbridge.internal.spark.scans.ScanPartitions;
 import io.commitbridge.internal.spark.scans.ScanSource;
 import io.commitbridge.internal.store.Stores;
 import io.commitbridge.proto.v1.UnfinishedJob;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,17 +63,17 @@ final class MixtureGuard {
    *
    * @return true if Spark's listing may have a part of a job that has ended since
    */
-  boolean check(ScanSource source, List<Expression> filters) throws IOException {
+  boolean check(ScanSource source) throws IOException {
     if (hasPassed(source)) {
       return false;
     }
     boolean wasMixed = listingOf(source).filter(state.verdicts::containsKey).isPresent();
-    if (isWhole(source)) {
-      listingOf(source).ifPresent(listing -> state.verdicts.put(listing, !wasMixed));
+    boolean isWhole = isWhole(source);
+    listingOf(source).ifPresent(listing -> state.verdicts.put(listing, isWhole && !wasMixed));
+    if (isWhole) {
       return wasMixed;
     }
-    listingOf(source).ifPresent(listing -> state.verdicts.put(listing, false));
-    List<Path> scanned = selectedDirectories(source, filters);
+    List<Path> scanned = bridged(ScanPartitions.directories(source, session));
     List<UnfinishedJob> jobs = find(source, scanned, UnfinishedJob::getPartlyVisible);
     Optional<UnfinishedJob> stuck = await(source, scanned, jobs, UnfinishedJob::getPartlyVisible);
     if (stuck.isPresent()) {
@@ -95,7 +87,7 @@ final class MixtureGuard {
 
   /** A scan that skips missing files must not list the old files that a commit will delete. */
   void awaitDeletions(ScanSource source, List<Path> directories) throws IOException {
-    if (directories.stream().limit(1).noneMatch(lister::isAbsent)) {
+    if (!lister.isAbsent(directories)) {
       await(source, directories, find(source, directories, UnfinishedJob::getDeletesFiles),
           UnfinishedJob::getDeletesFiles);
     }
@@ -108,62 +100,29 @@ final class MixtureGuard {
 
   private boolean isWhole(ScanSource source) throws IOException {
     // A program that names one file has chosen it. Several may be the matches of a glob.
-    if (source.roots.size() == 1 && source.namesFiles()) {
+    if (source.kind == ScanSource.Kind.OTHER || source.infersSchema()
+        || source.roots.size() == 1 && source.namesFiles()) {
       return true;
     }
+    List<Path> directories = bridged(source.directories());
     try {
-      return find(source, directoriesOf(source), UnfinishedJob::getPartlyVisible).isEmpty()
-          || namesOnlyCommittedFiles(source);
+      return find(source, directories, UnfinishedJob::getPartlyVisible).isEmpty()
+          || source.namesFiles() && lister.ask(source, directories, request -> request)
+              .filter(committed -> hasNamedFiles(committed, source)).isPresent();
     } catch (CommitbridgeException e) {
       // The table is damaged, but maybe not in the partitions that the scan selects.
       return false;
     }
   }
 
-  private boolean namesOnlyCommittedFiles(ScanSource source) throws IOException {
-    List<Path> named = source.roots.stream().filter(source::isFile).collect(Collectors.toList());
-    if (!source.namesFiles() || lister.isAbsent(named.get(0))) {
-      return false;
-    }
-    try {
-      return Stores.impatient(conf).listCommittedFiles(directoriesOf(source),
-          request -> Lister.withShallow(request, parentsOfFiles(source)), (any, files) -> true)
-          .files.values().stream()
-          .flatMap(List::stream).map(FileStatus::getPath).collect(Collectors.toSet())
-          .containsAll(named);
-    } catch (IOException e) {
-      lister.noteFailure(named, e);
-      return false;
-    }
+  private static boolean hasNamedFiles(CommittedFiles committed, ScanSource source) {
+    Set<Path> files = committed.files.values().stream().flatMap(List::stream)
+        .map(FileStatus::getPath).collect(Collectors.toSet());
+    return source.roots.stream().filter(source::isFile).allMatch(files::contains);
   }
 
-  private static Set<Path> parentsOfFiles(ScanSource source) {
-    Set<Path> parents = source.roots.stream().filter(source::isFile).map(Path::getParent)
-        .collect(Collectors.toCollection(HashSet::new));
-    source.roots.forEach(parents::remove);
-    return parents;
-  }
-
-  private List<Path> directoriesOf(ScanSource source) {
-    return bridged(source.roots.stream().map(it -> source.isFile(it) ? it.getParent() : it));
-  }
-
-  private List<Path> selectedDirectories(ScanSource source, List<Expression> filters) {
-    if (source.kind == ScanSource.Kind.LISTED) {
-      return filters.isEmpty() || source.isPruned() ? directoriesOf(source)
-          : bridged(Plans.selectedFiles(source.listed(), filters).stream()
-              .map(it -> it.getPath().getParent()));
-    }
-    CatalogTable table = source.table.get();
-    return table.partitionSchema().fields().length == 0 ? directoriesOf(source)
-        : bridged(SparkMethod.PARTITIONS_BY_FILTER.<CatalogTablePartition>list(
-            Catalogs.state(session).catalog(), table.identifier(),
-            ByName.seq(ScanFilters.on(table.partitionSchema(), filters)))
-            .stream().map(it -> new Path(it.location())));
-  }
-
-  private List<Path> bridged(Stream<Path> directories) {
-    return directories.distinct().filter(it -> Destination.isBridged(it, conf))
+  private List<Path> bridged(List<Path> directories) {
+    return directories.stream().filter(it -> Destination.isBridged(it, conf))
         .collect(Collectors.toList());
   }
 
@@ -198,16 +157,10 @@ final class MixtureGuard {
 
   private List<UnfinishedJob> unfinishedIn(ScanSource source, List<Path> directories)
       throws IOException {
-    Path first = directories.get(0);
-    try {
-      if (!lister.isAbsent(first)) {
-        return Stores.impatient(conf).listCommittedFiles(directories,
-            request -> Lister.withShallow(request, parentsOfFiles(source)).setFailFast(true)
-                .setOnlyUnfinishedJobs(true), (any, files) -> true)
-            .header.getUnfinishedJobsList();
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      lister.noteFailure(directories, e);
+    Optional<CommittedFiles> answer = lister.ask(
+        source, directories, request -> request.setFailFast(true).setOnlyUnfinishedJobs(true));
+    if (answer.isPresent()) {
+      return answer.get().header.getUnfinishedJobsList();
     }
     try {
       return Stores.impatient(conf).unfinishedJobsInStore(directories);
@@ -215,8 +168,9 @@ final class MixtureGuard {
       if (FailureKind.of(e) == FailureKind.INTERRUPTED) {
         throw e;
       }
+      Path first = directories.get(0);
       // An outage has had its warning.
-      if (!lister.isAbsent(first) && state.warnings.add(Outages.bucketOf(first))) {
+      if (!lister.isAbsent(directories) && state.warnings.add(Outages.bucketOf(first))) {
         LOG.warn("Queries may see part of a job in {}, because neither the daemon nor Spark can"
             + " read its job state: {}", first, e.getMessage());
       }

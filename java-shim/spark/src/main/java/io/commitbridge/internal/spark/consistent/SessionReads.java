@@ -2,6 +2,7 @@ package io.commitbridge.internal.spark.consistent;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.MapMaker;
+import io.commitbridge.internal.spark.scans.SessionMemory;
 import io.commitbridge.proto.v1.UnfinishedJob;
 import java.util.Collections;
 import java.util.Map;
@@ -10,15 +11,9 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.execution.datasources.FileIndex;
 import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 
-/**
- * What the consistent reads of one session remember. The files of a relation belong to the session
- * that has made it, so the clone that runs a stream or fills a cache finds them too.
- */
+/** What the consistent reads of one session remember. */
 public final class SessionReads {
-  /** An application can load the extension twice, and both copies must find the same state. */
-  private static final Map<SparkSession, SessionReads> ALL = weakMap();
-
-  final NewListings newListings = new NewListings();
+  public final NewListings newListings = new NewListings();
   final TableLookups lookups = new TableLookups();
   final Outages outages = new Outages();
   /** The tables that the daemon does not serve. Spark makes a new index in each refresh. */
@@ -34,15 +29,12 @@ public final class SessionReads {
   private SessionReads() {}
 
   public static SessionReads of(SparkSession session) {
-    return ALL.computeIfAbsent(session, any -> new SessionReads());
+    return SessionMemory.of(session).part(SessionReads.class, SessionReads::new);
   }
 
+  /** Any session can query a relation, but its files belong to the one that has made it. */
   static SessionReads of(HadoopFsRelation relation) {
     return of(relation.sparkSession());
-  }
-
-  public NewListings newListings() {
-    return newListings;
   }
 
   /** Compares keys by identity. With one segment, every write releases values of dead keys. */

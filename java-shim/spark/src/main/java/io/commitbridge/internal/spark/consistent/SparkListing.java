@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import scala.Option;
@@ -20,6 +21,7 @@ import scala.collection.Iterator;
 final class SparkListing {
   /** Every refresh of the index replaces this object. */
   final scala.collection.mutable.LinkedHashMap<Path, FileStatus> files;
+  private final scala.collection.immutable.Map<Path, FileStatus[]> children;
   /** The data files below each root that has any file. */
   private final Map<Path, List<FileStatus>> data = new HashMap<>();
   /** The files in directories that are no data for the daemon, but that this Spark reads. */
@@ -28,15 +30,12 @@ final class SparkListing {
   SparkListing(ScanSource source) {
     files = source.listed().leafFiles();
     Set<Path> roots = new HashSet<>(source.roots);
-    scala.collection.immutable.Map<Path, FileStatus[]> children =
-        source.listed().leafDirToChildrenFiles();
+    children = source.listed().leafDirToChildrenFiles();
     // The partitions of a table have few parents, and Path.getParent is slow.
     Map<Path, Path> parents = new HashMap<>();
     for (Iterator<Path> it = children.keysIterator(); it.hasNext(); ) {
       Path directory = it.next();
-      List<FileStatus> own = new ArrayList<>(Arrays.asList(children.apply(directory)));
-      // Spark lists Parquet's summary files, but reads no rows from them.
-      own.removeIf(file -> !DataFiles.isData(file.getPath().getName()));
+      List<FileStatus> own = dataFilesIn(directory);
       boolean isData = true;
       for (; directory != null; directory = parents.computeIfAbsent(directory, Path::getParent)) {
         if (roots.contains(directory)) {
@@ -48,8 +47,15 @@ final class SparkListing {
     }
   }
 
-  boolean hasFilesIn(Path root) {
-    return data.containsKey(root);
+  /** False for the matches of a glob that Spark leaves out of its index, such as _SUCCESS. */
+  boolean reads(Path root) {
+    return root.isRoot() || DataFiles.isData(root.getName()) || data.containsKey(root);
+  }
+
+  /** Spark lists Parquet's summary files too, but reads no rows from them. */
+  List<FileStatus> dataFilesIn(Path directory) {
+    return Arrays.stream(children.get(directory).<FileStatus[]>getOrElse(() -> new FileStatus[0]))
+        .filter(file -> DataFiles.isData(file.getPath().getName())).collect(Collectors.toList());
   }
 
   /** Returns the data files below a root, or the root itself if it is one. */
@@ -62,9 +68,9 @@ final class SparkListing {
     return others.getOrDefault(root, Collections.emptyList());
   }
 
-  /** Whether Spark has each of these files. */
-  boolean hasAll(List<FileStatus> listed) {
-    return listed.stream().allMatch(file -> equalTo(file).isPresent());
+  /** Whether the daemon has listed exactly some of Spark's files. */
+  boolean isEqual(List<FileStatus> own, List<FileStatus> listed) {
+    return own.size() == listed.size() && listed.stream().allMatch(it -> equalTo(it).isPresent());
   }
 
   /** Puts Spark's objects in the place of equal ones, so that the driver holds each file once. */

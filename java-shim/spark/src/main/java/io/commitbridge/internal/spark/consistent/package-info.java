@@ -7,7 +7,8 @@
  *       keeps its own listing.
  *   <li>A scan that gets no files from the daemon passes {@link MixtureGuard} instead.
  *   <li>By default, only a half published directory that the query scans is an error.
- *   <li>All state is in {@link SessionReads}, and none keeps a session or an index alive.
+ *   <li>All state is in the session's {@link SessionReads}, and none keeps a session or an index
+ *       alive.
  * </ul>
  */
 package io.commitbridge.internal.spark.consistent;

@@ -14,25 +14,16 @@ import org.apache.hadoop.fs.FileStatus;
  */
 final class CopiedReads {
   private final Replaced replaced;
+  /** A list for each copy, from the latest to the oldest. */
+  private final List<List<EarlierScan>> copies;
   /** The scans that may have looked into the replaced directories, with their extents. */
   private final Map<EarlierScan, DirectoryReads> extents = new IdentityHashMap<>();
-  /** Those scans, with a list for each copy, from the latest to the oldest. */
-  private final List<List<EarlierScan>> copies = new ArrayList<>();
 
-  CopiedReads(List<List<EarlierScan>> scansOfCopies, Replaced replaced) {
+  CopiedReads(List<List<EarlierScan>> copies, Replaced replaced) {
     this.replaced = replaced;
-    for (List<EarlierScan> scans : scansOfCopies) {
-      List<EarlierScan> near = new ArrayList<>();
-      for (EarlierScan scan : scans) {
-        DirectoryReads reads = new DirectoryReads();
-        scan.scope.cover(reads, replaced);
-        if (!reads.places().isEmpty()) {
-          extents.put(scan, reads);
-          near.add(scan);
-        }
-      }
-      copies.add(near);
-    }
+    this.copies = copies;
+    copies.forEach(scans -> scans.forEach(it -> extents.put(it, it.scope.extentsIn(replaced))));
+    extents.values().removeIf(reads -> reads.places().isEmpty());
   }
 
   /** Whether any of the scans may have looked into the replaced directories. */
@@ -55,7 +46,8 @@ final class CopiedReads {
       // The latest copy whose scans have either seen or missed a file decides about that file.
       for (int i = 0; i < copies.size() && !open.isEmpty(); i++) {
         List<EarlierScan> scans = new ArrayList<>(copies.get(i));
-        scans.removeIf(it -> !extents.get(it).covers(place) || !it.scope.filter.accepts(place));
+        scans.removeIf(it -> !extents.containsKey(it) || !extents.get(it).covers(place)
+            || !it.scope.filter.accepts(place));
         open.stream().filter(file -> scans.stream().anyMatch(scan -> hasMissed(scan, file)))
             .forEach(file -> reads.filesIn(place).remove(file.getPath().getName()));
         open.removeIf(file -> scans.stream().anyMatch(scan -> scan.hasSeen(file)));

@@ -4,36 +4,33 @@ import com.google.common.collect.MapMaker;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.spark.history.FinishedJob;
 import io.commitbridge.internal.spark.history.WriteAuthor;
+import io.commitbridge.internal.spark.scans.SessionMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.SparkSession;
 
 /**
- * Remembers the scans from which the driver's writes and checkpoints were made. An overwrite that
+ * Remembers the scans from which a session's writes and checkpoints were made. An overwrite that
  * reads such a copy has missed what those scans have missed. See docs/design/rewrites.md#copies.
  */
 final class Copies {
-  static final Copies OF_DRIVER = new Copies(32 << 20);
-
   private final long maxBytes;
-  /** From the oldest to the latest. */
+  /** From the latest to the oldest. */
   private final Deque<Copy> all = new ArrayDeque<>();
   private final Map<String, Copy> byId = new HashMap<>();
   private final Map<Object, Copy> byRdd = new MapMaker().weakKeys().makeMap();
-  private long count;
   private long bytes;
 
   /** The output of one write or checkpoint. */
@@ -46,7 +43,6 @@ final class Copies {
     private List<EarlierScan> scans;
     /** The copies that its query has read. */
     private Collection<Copy> inputs;
-    private long number;
 
     Copy(WriteAuthor author, Place place, String id, List<EarlierScan> scans,
         Collection<Copy> inputs) {
@@ -72,10 +68,13 @@ final class Copies {
     this.maxBytes = maxBytes;
   }
 
+  static Copies of(SparkSession session) {
+    return SessionMemory.of(session).part(Copies.class, () -> new Copies(32 << 20));
+  }
+
   /** Adds a copy, and forgets the oldest ones if needed. The RDD is null for a write. */
   synchronized void add(Copy copy, Object rdd) {
-    copy.number = count++;
-    all.add(copy);
+    all.addFirst(copy);
     bytes += copy.bytes();
     if (rdd != null) {
       byRdd.put(rdd, copy);
@@ -83,7 +82,7 @@ final class Copies {
       byId.put(copy.id, copy);
     }
     while (bytes > maxBytes && all.size() > 1) {
-      Copy oldest = all.remove();
+      Copy oldest = all.removeLast();
       bytes -= oldest.bytes();
       byId.remove(oldest.id);
       // Later copies may still refer to it.
@@ -92,36 +91,33 @@ final class Copies {
     }
   }
 
-  synchronized Set<Copy> ofCheckpoint(Object rdd, WriteAuthor author) {
-    Copy copy = byRdd.get(rdd);
-    return copy != null && copy.author.isSameAs(author)
-        ? Collections.singleton(copy) : Collections.emptySet();
+  /** Returns the author's copies that each input of a query reads, with that input's files. */
+  synchronized Map<Set<Copy>, List<FileStatus>> readBy(
+      List<ExecutedScan> scans, List<RDD<?>> rdds, WriteAuthor author) {
+    Map<Set<Copy>, List<FileStatus>> inputs = new HashMap<>();
+    for (ExecutedScan scan : scans) {
+      List<FileStatus> files = scan.files.orElse(Collections.emptyList());
+      inputs.computeIfAbsent(ofFiles(scan.places, files, author), any -> new ArrayList<>())
+          .addAll(files);
+    }
+    rdds.stream().map(byRdd::get).filter(copy -> copy != null && copy.author.isSameAs(author))
+        .forEach(copy -> inputs.put(Collections.singleton(copy), Collections.emptyList()));
+    inputs.keySet().removeIf(Set::isEmpty);
+    return inputs;
   }
 
   /**
    * Returns the author's writes that a scan reads. The names of the files show them, wherever the
    * program has moved those files. Without such names, the latest write to that place counts.
-   *
-   * @param files null if they are not known
    */
-  synchronized Set<Copy> ofFiles(Places roots, List<FileStatus> files, WriteAuthor author) {
-    Set<Copy> found = new HashSet<>();
-    for (FileStatus file : files == null ? Collections.<FileStatus>emptyList() : files) {
-      Matcher id = FinishedJob.UUID.matcher(file.getPath().getName());
-      Copy copy = id.find() ? byId.get(id.group()) : null;
-      if (copy != null && copy.author.isSameAs(author)) {
-        found.add(copy);
-      }
-    }
-    for (Iterator<Copy> it = all.descendingIterator(); found.isEmpty() && it.hasNext(); ) {
-      Copy copy = it.next();
-      if (copy.place != null && copy.author.isSameAs(author)
-          && roots.all().stream().anyMatch(copy.place::overlaps)) {
-        boolean mayBeRead = copy.id == null || files == null || files.isEmpty();
-        return mayBeRead ? Collections.singleton(copy) : found;
-      }
-    }
-    return found;
+  private Set<Copy> ofFiles(Places roots, List<FileStatus> files, WriteAuthor author) {
+    Set<Copy> named = files.stream().map(FinishedJob::idIn).map(byId::get)
+        .filter(copy -> copy != null && copy.author.isSameAs(author)).collect(Collectors.toSet());
+    return !named.isEmpty() ? named : all.stream()
+        .filter(copy -> copy.place != null && copy.author.isSameAs(author)
+            && roots.all().stream().anyMatch(copy.place::overlaps))
+        .findFirst().filter(copy -> copy.id == null || files.isEmpty())
+        .map(Collections::singleton).orElse(named);
   }
 
   /**
@@ -141,10 +137,9 @@ final class Copies {
       }
     }
     found.addAll(input);
-    List<List<EarlierScan>> scans = new ArrayList<>();
-    found.stream().sorted(Comparator.comparingLong(copy -> -copy.number))
-        .forEach(copy -> scans.add(!copy.isPartOf(destination) ? copy.scans
-            : copy.scans.stream().filter(hasSetAside).collect(Collectors.toList())));
-    return scans;
+    return all.stream().filter(found::contains)
+        .map(copy -> !copy.isPartOf(destination) ? copy.scans
+            : copy.scans.stream().filter(hasSetAside).collect(Collectors.toList()))
+        .collect(Collectors.toList());
   }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.FileStatus;
 
@@ -25,6 +26,12 @@ import org.apache.hadoop.fs.FileStatus;
 final class DirectoryReads {
   private final Map<Place, ReadExtent> extents = new HashMap<>();
   private final Map<Place, Map<String, FileStatus>> files = new HashMap<>();
+
+  static DirectoryReads of(Stream<FileStatus> files) {
+    DirectoryReads reads = new DirectoryReads();
+    files.forEach(file -> reads.add(Place.around(file), file));
+    return reads;
+  }
 
   void setExtent(Place place, ReadExtent extent) {
     extents.put(place, extent);

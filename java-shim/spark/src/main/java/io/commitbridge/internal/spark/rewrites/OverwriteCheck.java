@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SaveMode;
@@ -83,9 +84,9 @@ public final class OverwriteCheck {
     }
     OverwriteCheck check = new OverwriteCheck(
         destination, keeps, new QueryReads(session, query, destination, conf, keeps));
-    String obstacle = keeps ? check.obstacle() : null;
-    if (obstacle != null) {
-      throw KeepNewFiles.refusal(destination, obstacle + READ_IT);
+    Optional<String> obstacle = keeps ? check.obstacle() : Optional.empty();
+    if (obstacle.isPresent()) {
+      throw KeepNewFiles.refusal(destination, obstacle.get() + READ_IT);
     }
     return check;
   }
@@ -110,10 +111,10 @@ public final class OverwriteCheck {
   /** Returns true if the answer is unknown. */
   private static boolean scans(QueryExecution query, Path destination) {
     Places replaced = new Places(Collections.singleton(destination));
-    Place place = Place.of(destination);
     try {
-      return new InputRelations(query.analyzed()).takesRowsFrom(replaced)
-          && new ReplacedScans(query, place, replaced).hasFileScan();
+      QueryInputs inputs = new QueryInputs(query);
+      return inputs.takesRowsFrom(replaced)
+          && inputs.plansFileScanOf(replaced, Place.of(destination));
     } catch (UnknownSparkException e) {
       return true;
     }
@@ -124,11 +125,11 @@ public final class OverwriteCheck {
         && History.OF_DRIVER.reads.hasRead(destination, replaced);
   }
 
-  private String obstacle() {
+  private Optional<String> obstacle() {
     try {
       return reads.obstacle();
     } catch (UnknownSparkException e) {
-      return "Commitbridge does not know this version of Spark (" + e + ")";
+      return Optional.of("Commitbridge does not know this version of Spark (" + e + ")");
     }
   }
 
@@ -136,10 +137,10 @@ public final class OverwriteCheck {
   public NamedReads readsOf(Collection<Path> replaced) throws IOException {
     String cause;
     try {
-      List<ReadDirectory> directories = reads.of(replaced);
-      if (directories != null) {
-        logUncheckedReads(replaced, !directories.isEmpty());
-        return directories.isEmpty() ? null : new NamedReads(directories, keepsNewFiles);
+      Optional<List<ReadDirectory>> found = reads.of(replaced);
+      if (found.isPresent()) {
+        logUncheckedReads(replaced, !found.get().isEmpty());
+        return found.get().isEmpty() ? null : new NamedReads(found.get(), keepsNewFiles);
       }
       cause = "Spark did not run its own scan of the destination. A query accelerator may have"
           + " replaced that scan";
@@ -160,13 +161,13 @@ public final class OverwriteCheck {
 
   /** Rows from the driver cause no warning, because an overwrite after a count looks alike. */
   private void logUncheckedReads(Collection<Path> replaced, boolean namesReads) {
-    String cause = reads.uncheckedRead(replaced);
-    if (cause != null) {
-      ReadCheck.warn(destination, cause + ADVICE);
+    Optional<String> cause = reads.uncheckedRead(replaced);
+    if (cause.isPresent()) {
+      ReadCheck.warn(destination, cause.get() + ADVICE);
     } else if (!namesReads && hasRead(destination, replaced)) {
       ReadCheck.inform(destination, "this application has read the destination, but the rows of"
           + " this write come neither from a scan of the replaced files nor from a copy of them");
-    } else if (!namesReads && reads.hasRddOfFiles()) {
+    } else if (!namesReads && reads.inputs.hasRddOfFiles()) {
       // Under another committer, such a write would delete its own input before it reads it.
       ReadCheck.inform(destination, "its query has an RDD, whose files may be in the destination");
     }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 
@@ -44,12 +43,9 @@ public final class OwnWrites {
 
   /** Returns the write that has published a file, or null if it is not one of these. */
   FinishedJob writerOf(FileStatus file) {
-    Matcher id = FinishedJob.UUID.matcher(file.getPath().getName());
-    if (id.find() && named.containsKey(id.group())) {
-      return named.get(id.group());
-    }
+    FinishedJob byName = named.get(FinishedJob.idIn(file));
     long dateMs = file.getModificationTime();
-    return unnamed.stream()
+    return byName != null ? byName : unnamed.stream()
         .filter(write -> dateMs > write.startMs - DATE_PRECISION_MS && dateMs <= write.endMs
             && Place.of(file.getPath()).isWithin(write.place))
         .reduce((earlier, later) -> later).orElse(null);

@@ -1,8 +1,8 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.engine.Place;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,8 +10,9 @@ import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.PlanExpression;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.execution.datasources.PartitioningUtils;
+import org.apache.spark.sql.internal.SQLConf;
 import scala.Function;
 import scala.Function1;
 import scala.Option;
@@ -19,18 +20,10 @@ import scala.Option;
 /** Tells whether a scan would select a partition's directory, which need not exist. */
 final class PartitionFilter {
   private final List<Expression> conditions;
-  private final ZoneId zone;
+  private final ZoneId zone = DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone());
 
-  /** Drops the conditions of dynamic pruning, which only saves the reading of listed files. */
-  PartitionFilter(List<Expression> filters, ZoneId zone) {
-    conditions = new ArrayList<>(filters);
-    conditions.removeIf(each -> each.find(part -> part instanceof PlanExpression).isDefined()
-        || each.find(part -> part instanceof Attribute).isEmpty());
-    this.zone = zone;
-  }
-
-  List<Expression> conditions() {
-    return conditions;
+  PartitionFilter(ScanSource source) {
+    conditions = source.filters;
   }
 
   /** Returns false only if the values in the directory's path rule it out. */

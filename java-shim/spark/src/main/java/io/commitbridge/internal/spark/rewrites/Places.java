@@ -4,9 +4,6 @@ import io.commitbridge.internal.engine.Place;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /** A set of directories, which knows the path of each {@link Place}. */
@@ -15,11 +12,6 @@ final class Places {
 
   Places(Collection<Path> directories) {
     directories.forEach(directory -> paths.put(Place.of(directory), directory));
-  }
-
-  /** Returns the directories of these files. */
-  static Set<Place> around(Collection<FileStatus> files) {
-    return files.stream().map(Place::around).collect(Collectors.toSet());
   }
 
   /** Returns the directory of this set that holds the place, or null. */
@@ -38,6 +30,10 @@ final class Places {
 
   Collection<Place> all() {
     return paths.keySet();
+  }
+
+  Collection<Path> paths() {
+    return paths.values();
   }
 
   Path pathOf(Place place) {

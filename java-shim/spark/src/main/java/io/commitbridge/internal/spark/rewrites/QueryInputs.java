@@ -1,81 +1,173 @@
 package io.commitbridge.internal.spark.rewrites;
 
-import io.commitbridge.internal.engine.Destination;
 import io.commitbridge.internal.engine.Place;
-import io.commitbridge.internal.spark.history.WriteAuthor;
-import io.commitbridge.internal.spark.internals.Catalogs;
-import io.commitbridge.internal.spark.rewrites.Copies.Copy;
+import io.commitbridge.internal.spark.internals.Plans;
+import io.commitbridge.internal.spark.internals.SparkMethod;
+import io.commitbridge.internal.spark.scans.ScanSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FileStatus;
-import org.apache.spark.sql.SparkSession;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.Dependency;
+import org.apache.spark.rdd.HadoopRDD;
+import org.apache.spark.rdd.NewHadoopRDD;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.plans.logical.CTERelationDef;
+import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.execution.ExternalRDD;
 import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.QueryExecution;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
+import org.apache.spark.sql.execution.columnar.InMemoryRelation;
+import scala.runtime.BoxedUnit;
 
-/** The scans and copies from which a query has taken rows. Create it after the query has run. */
+/** Tells from which scans and RDDs a query takes rows. */
 final class QueryInputs {
-  final List<Scan> scans;
-  private final SparkSession session;
-  private final InputRelations relations;
+  private final QueryExecution query;
+  /** The nodes outside the values of filters. */
+  private final List<LogicalPlan> inputs = new ArrayList<>();
+  private final Places scanned;
+  private final Places givingRows;
 
-  QueryInputs(SparkSession session, QueryExecution query) {
-    this.session = session;
-    relations = new InputRelations(query.analyzed());
-    scans = QueryScans.of(query.executedPlan());
-    scans.removeIf(scan -> relations.onlyFiltersBy(scan.places()));
+  QueryInputs(QueryExecution query) {
+    this.query = query;
+    // This needs the analyzed plan, because the optimizer also turns EXISTS into a scalar subquery.
+    List<LogicalPlan> nodes = Plans.nodes(query.analyzed());
+    Map<Long, LogicalPlan> ctes = new HashMap<>();
+    nodes.stream().filter(CTERelationDef.class::isInstance).map(CTERelationDef.class::cast)
+        .forEach(definition -> ctes.put(definition.id(), definition.child()));
+    addInputs(query.analyzed(), ctes);
+    scanned = rootsOf(nodes);
+    givingRows = rootsOf(inputs);
   }
 
-  static PartitionFilter filterOf(Scan scan, SparkSession session) {
-    return new PartitionFilter(scan.partitionFilters(),
-        DateTimeUtils.getZoneId(Catalogs.state(session).conf().sessionLocalTimeZone()));
+  /**
+   * Whether the query scans these places, but only in uncorrelated scalar subqueries of filters, as
+   * in {@code WHERE day >= (SELECT max(day) FROM t)}. None of their rows reaches the output.
+   */
+  boolean onlyFiltersBy(Places places) {
+    return !takesRowsFrom(places) && scanned.overlaps(places);
   }
 
-  /** Returns the session's copies that each input of the query reads, with that input's files. */
-  Map<Set<Copy>, List<FileStatus>> copies() {
-    WriteAuthor author = WriteAuthor.of(session);
-    Map<Set<Copy>, List<FileStatus>> copies = new HashMap<>();
-    for (Scan scan : scans) {
-      List<FileStatus> files = scan.files();
-      copies.computeIfAbsent(Copies.OF_DRIVER.ofFiles(scan.places(), files, author),
-          any -> new ArrayList<>()).addAll(files == null ? Collections.emptyList() : files);
+  boolean takesRowsFrom(Places places) {
+    return givingRows.overlaps(places);
+  }
+
+  /** Returns the scans whose rows may reach the output. Call it after the query has run. */
+  List<ExecutedScan> scans() {
+    List<ExecutedScan> scans = QueryScans.of(query.executedPlan());
+    scans.removeIf(scan -> onlyFiltersBy(scan.places));
+    return scans;
+  }
+
+  /** Returns the RDDs whose rows may reach the output. A checkpoint is one too. */
+  List<RDD<?>> rdds() {
+    return rddsOf(inputs);
+  }
+
+  boolean hasRdd() {
+    return !rddsOf(Plans.nodes(query.analyzed())).isEmpty();
+  }
+
+  /** Whether an RDD reads files, as {@code sc.textFile} does. A plan does not show which ones. */
+  boolean hasRddOfFiles() {
+    List<RDD<?>> lineage = rddsOf(Plans.nodes(query.analyzed()));
+    Set<Integer> seen = new HashSet<>();
+    for (int i = 0; i < lineage.size(); i++) {
+      if (seen.add(lineage.get(i).id())) {
+        SparkMethod.DEPENDENCIES.<Dependency<?>>list(lineage.get(i))
+            .forEach(it -> lineage.add(it.rdd()));
+      }
     }
-    for (LogicalPlan node : relations.nodesOutsideFilterValues) {
+    return lineage.stream().anyMatch(it -> it instanceof HadoopRDD || it instanceof NewHadoopRDD);
+  }
+
+  private static List<RDD<?>> rddsOf(List<LogicalPlan> nodes) {
+    List<RDD<?>> rdds = new ArrayList<>();
+    for (LogicalPlan node : nodes) {
       if (node instanceof LogicalRDD) {
-        copies.put(Copies.OF_DRIVER.ofCheckpoint(((LogicalRDD) node).rdd(), author),
-            Collections.emptyList());
+        rdds.add(((LogicalRDD) node).rdd());
+      } else if (node instanceof ExternalRDD) {
+        rdds.add(((ExternalRDD<?>) node).rdd());
       }
     }
-    copies.keySet().removeIf(Set::isEmpty);
-    return copies;
+    return rdds;
   }
 
-  /** Records the query's output: either the files of a write, or the RDD of a checkpoint. */
-  void recordCopy(Place place, String id, Object rdd, Configuration conf) {
-    List<EarlierScan> earlier = new ArrayList<>();
-    for (Scan scan : scans) {
-      Places places = scan.places();
-      List<FileStatus> files =
-          places.all().stream().anyMatch(it -> Destination.isBridged(places.pathOf(it), conf))
-              ? scan.files() : null;
-      ScanScope scope = files == null ? null : scan.scope(filterOf(scan, session));
-      if (scope != null) {
-        DirectoryReads read = new DirectoryReads();
-        files.forEach(file -> read.add(Place.around(file), file));
-        List<FileStatus> seen = new ArrayList<>(files);
-        seen.addAll(scan.skippedFiles(scope.filter, read));
-        earlier.add(new EarlierScan(scope, seen));
-      }
+  /**
+   * Returns the scans that may read replaced files, for a query whose listings do not show it. A
+   * scan counts unless the optimizer has removed it, or its partition filters rule those files out.
+   */
+  Stream<ScanSource> plannedScansOf(Places replaced, Place destination) {
+    return plannedScans(query.optimizedPlan()).filter(source -> {
+      Places roots = new Places(source.roots);
+      return roots.all().stream().anyMatch(replaced::holds)
+          || (roots.holds(destination) || roots.overlaps(replaced))
+              && replaced.all().stream().anyMatch(new PartitionFilter(source)::accepts);
+    });
+  }
+
+  /** The same question for the scans that Spark lists on the driver. */
+  boolean plansFileScanOf(Places replaced, Place destination) {
+    return plannedScansOf(replaced, destination).anyMatch(it -> it.kind != ScanSource.Kind.HIVE);
+  }
+
+  private Stream<ScanSource> plannedScans(LogicalPlan plan) {
+    return Stream.concat(ScanSource.in(plan).values().stream(),
+        Plans.nodes(plan).stream().filter(InMemoryRelation.class::isInstance)
+            .flatMap(it -> plannedScans(originOf(((InMemoryRelation) it).cachedPlan()))));
+  }
+
+  /** Returns the optimized plan from which Spark has made a cached one, or else the whole query. */
+  private LogicalPlan originOf(SparkPlan plan) {
+    if (plan instanceof AdaptiveSparkPlanExec) {
+      return originOf(((AdaptiveSparkPlanExec) plan).inputPlan());
     }
-    Set<Copy> inputs = new HashSet<>();
-    copies().keySet().forEach(inputs::addAll);
-    Copies.OF_DRIVER.add(new Copy(WriteAuthor.of(session), place, id, earlier, inputs), rdd);
+    List<SparkPlan> children = SparkMethod.CHILDREN.list(plan);
+    return plan.logicalLink()
+        .getOrElse(() -> children.size() == 1 ? originOf(children.get(0)) : query.analyzed());
+  }
+
+  /** A common table expression counts where the query uses it, and not where it is defined. */
+  private void addInputs(LogicalPlan node, Map<Long, LogicalPlan> unvisitedCtes) {
+    List<LogicalPlan> below = new ArrayList<>();
+    if (node instanceof CTERelationRef) {
+      Optional.ofNullable(unvisitedCtes.remove(((CTERelationRef) node).cteId()))
+          .ifPresent(below::add);
+    } else if (!(node instanceof CTERelationDef)) {
+      inputs.add(node);
+      below.addAll(SparkMethod.CHILDREN.list(node));
+      below.addAll(node instanceof Filter ? subqueriesExceptValues((Filter) node)
+          : SparkMethod.SUBQUERIES.<LogicalPlan>list(node));
+    }
+    below.forEach(each -> addInputs(each, unvisitedCtes));
+  }
+
+  private static List<LogicalPlan> subqueriesExceptValues(Filter filter) {
+    List<LogicalPlan> subqueries = new ArrayList<>();
+    filter.condition().foreach(part -> {
+      boolean isValue =
+          part instanceof ScalarSubquery && !SubqueryExpression.hasCorrelatedSubquery(part);
+      if (part instanceof SubqueryExpression && !isValue) {
+        subqueries.add(((SubqueryExpression) part).plan());
+      }
+      return BoxedUnit.UNIT;
+    });
+    return subqueries;
+  }
+
+  private static Places rootsOf(List<LogicalPlan> nodes) {
+    return new Places(
+        ScanSource.among(nodes).flatMap(it -> it.roots.stream()).collect(Collectors.toList()));
   }
 }

@@ -8,6 +8,8 @@ import io.commitbridge.internal.spark.history.History;
 import io.commitbridge.internal.spark.history.WriteAuthor;
 import io.commitbridge.internal.spark.internals.Plans;
 import io.commitbridge.internal.spark.rewrites.Copies.Copy;
+import io.commitbridge.internal.spark.scans.ScanSource;
+import io.commitbridge.internal.spark.scans.ScanSource.Kind;
 import io.commitbridge.proto.v1.ReadDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,22 +17,17 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.QueryPlanningTracker;
-import org.apache.spark.sql.catalyst.catalog.CatalogTable;
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.execution.ExternalRDD;
-import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.QueryExecution;
-import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +40,7 @@ final class QueryReads {
   /** The most files whose dates are worth a listing, which then takes one request. */
   private static final int MAX_DATED_FILES = 1_000;
 
+  final QueryInputs inputs;
   private final SparkSession session;
   private final QueryExecution query;
   private final Place destination;
@@ -50,7 +48,7 @@ final class QueryReads {
   private final Configuration conf;
   private final boolean keepsNewFiles;
   /** The scans that the commit has named. */
-  private final List<Scan> named = new ArrayList<>();
+  private final List<ExecutedScan> named = new ArrayList<>();
   private boolean hasNamedCopies;
   private boolean hasWarned;
   private boolean mayHaveOnlyCopy;
@@ -59,92 +57,66 @@ final class QueryReads {
       boolean keepsNewFiles) {
     this.session = session;
     this.query = query;
+    inputs = new QueryInputs(query);
     this.destination = Place.of(destination);
     whole = new Places(Collections.singleton(destination));
     this.conf = conf;
     this.keepsNewFiles = keepsNewFiles;
   }
 
-  /** Returns why the new files of the destination are unknown, or null if they are known. */
-  String obstacle() {
-    if (Plans.nodes(query.analyzed()).stream()
-        .anyMatch(node -> node instanceof LogicalRDD || node instanceof ExternalRDD)) {
-      return "its query has a checkpoint or an RDD, which may hold rows of the table";
+  /** Returns why the new files of the destination are unknown. */
+  Optional<String> obstacle() {
+    if (inputs.hasRdd()) {
+      return Optional.of("its query has a checkpoint or an RDD, which may hold rows of the table");
     }
-    List<Scan> scans = QueryScans.of(query.executedPlan());
-    scans.removeIf(scan -> !isNear(scan));
-    return scans.isEmpty() ? "its query has no scan of the destination"
-        : describe(scans, Scan::selection);
+    List<ExecutedScan> scans = QueryScans.of(query.executedPlan());
+    scans.removeIf(scan -> !scan.places.overlaps(whole));
+    return scans.isEmpty() ? Optional.of("its query has no scan of the destination")
+        : describe(scans.stream().map(ExecutedScan::selection));
   }
 
   /**
    * Describes how the query takes rows from the replaced directories with a scan that would not
-   * show a new file, or returns null. Call it after the last task.
+   * show a new file. Call it after the last task.
    */
-  String uncheckedRead(Collection<Path> directories) {
+  Optional<String> uncheckedRead(Collection<Path> directories) {
     Places replaced = new Places(directories);
-    InputRelations relations = new InputRelations(query.analyzed());
-    if (relations.onlyFiltersBy(replaced) || relations.onlyFiltersBy(whole)) {
-      return null;
+    if (inputs.onlyFiltersBy(replaced) || inputs.onlyFiltersBy(whole)) {
+      return Optional.empty();
     }
-    ReplacedScans planned = new ReplacedScans(query, destination, replaced);
-    List<Scan> scans = new QueryInputs(session, query).scans;
-    scans.removeIf(scan -> !isNear(scan) && !scan.places().overlaps(replaced));
-    if (planned.hasHiveScan()
-        && scans.stream().anyMatch(scan -> scan instanceof HiveScan && scan.files() == null)) {
-      return "its query " + HiveScan.CAUSE + ", and Commitbridge's extension has not listed it";
+    List<ExecutedScan> scans = inputs.scans();
+    scans.removeIf(scan -> !scan.places.overlaps(whole) && !scan.places.overlaps(replaced));
+    if (scans.stream().anyMatch(it -> it.source.kind == Kind.HIVE && !it.files.isPresent())
+        && inputs.plannedScansOf(replaced, destination).anyMatch(it -> it.kind == Kind.HIVE)) {
+      return Optional.of("its query " + ExecutedScan.THROUGH_SERDE
+          + ", and Commitbridge's extension has not listed it");
     }
-    if (scans.isEmpty() && (planned.hasFileScan() || planned.hasHiveScan())) {
-      return "its scan of the destination is not in Spark's physical plan, as in a recursive CTE";
+    if (scans.isEmpty()) {
+      return inputs.plannedScansOf(replaced, destination).findAny().map(any ->
+          "its scan of the destination is not in Spark's physical plan, as in a recursive CTE");
     }
-    scans.removeIf(scan -> scan.blindSpot() == null || scan.files() == null
-        || Places.around(scan.files()).stream().noneMatch(replaced::holds));
-    return describe(scans, Scan::blindSpot);
+    return describe(scans.stream().map(scan -> scan.blindSpot().filter(any -> scan.files.isPresent()
+        && scan.files.get().stream().map(Place::around).anyMatch(replaced::holds))));
   }
 
-  /** Whether the query's plan has a file scan that may read the replaced directories. */
-  boolean plansScanOf(Collection<Path> directories) {
-    return new ReplacedScans(query, destination, new Places(directories)).hasFileScan();
-  }
-
-  boolean hasRddOfFiles() {
-    return RddInputs.readFiles(query.analyzed());
-  }
-
-  /** Returns the first cause that one of the scans has, or null. */
-  private static String describe(List<Scan> scans, Function<Scan, String> cause) {
-    return scans.stream().map(cause).filter(Objects::nonNull).findFirst()
-        .map(it -> "its scan of the destination " + it).orElse(null);
-  }
-
-  private boolean isNear(Scan scan) {
-    return scan.places().overlaps(whole);
-  }
-
-  static boolean isNear(CatalogTable table, Place destination) {
-    return table != null && table.storage().locationUri()
-        .exists(uri -> Place.of(new Path(uri)).overlaps(destination));
+  private static Optional<String> describe(Stream<Optional<String>> causes) {
+    return causes.filter(Optional::isPresent).findFirst()
+        .map(cause -> "its scan of the destination " + cause.get());
   }
 
   /**
    * Returns what the query has read of the directories that its commit replaces. Call it after the
-   * last task. The result is null if scans of the destination were planned, but none has run.
+   * last task. It returns nothing if scans of the destination were planned, but none has run.
    */
-  List<ReadDirectory> of(Collection<Path> directories) throws IOException {
+  Optional<List<ReadDirectory>> of(Collection<Path> directories) throws IOException {
     Replaced replaced = new Replaced(destination, directories, session, conf);
-    QueryInputs inputs = new QueryInputs(session, query);
-    long startMs =
-        query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs();
-    OwnWrites own = ownWrites(replaced, startMs);
-    List<DirectoryReads> all = new ArrayList<>();
-    boolean isPlanned = false;
-    boolean hasRun = false;
+    OwnWrites own = ownWrites(replaced,
+        query.tracker().phases().apply(QueryPlanningTracker.OPTIMIZATION()).startTimeMs());
     // A job that keeps new files has asked for the comparison of every scan.
-    for (Scan scan : keepsNewFiles ? QueryScans.of(query.executedPlan()) : inputs.scans) {
-      List<FileStatus> files = scan.files();
-      isPlanned |= scan instanceof ListedScan && isNear(scan);
-      hasRun |= files != null && isNear(scan);
-      DirectoryReads reads = files == null ? new DirectoryReads() : readsOf(scan, files, replaced);
+    List<ExecutedScan> scans = keepsNewFiles ? QueryScans.of(query.executedPlan()) : inputs.scans();
+    List<DirectoryReads> all = new ArrayList<>();
+    for (ExecutedScan scan : scans) {
+      DirectoryReads reads = readsOf(scan, replaced);
       if (!reads.places().isEmpty()) {
         correct(scan, reads, replaced, own);
         all.add(reads);
@@ -152,24 +124,31 @@ final class QueryReads {
       }
     }
     // A copy has missed the very files that such a job must keep.
-    Map<Set<Copy>, List<FileStatus>> copies =
-        keepsNewFiles ? Collections.emptyMap() : inputs.copies();
-    for (Map.Entry<Set<Copy>, List<FileStatus>> input : copies.entrySet()) {
-      CopiedReads copied = new CopiedReads(Copies.OF_DRIVER.scansBehind(
+    if (!keepsNewFiles) {
+      addCopies(scans, replaced, all);
+    }
+    replaced.refuseLinksAround(
+        all.stream().flatMap(reads -> reads.places().stream()).collect(Collectors.toSet()));
+    scans.removeIf(scan -> !scan.places.overlaps(whole));
+    boolean isUnknown = scans.stream().anyMatch(scan -> scan.source.kind != Kind.HIVE)
+        && scans.stream().noneMatch(scan -> scan.files.isPresent())
+        && (keepsNewFiles || inputs.plansFileScanOf(replaced.places, destination));
+    return isUnknown ? Optional.empty()
+        : Optional.of(DirectoryReads.merge(all, destination, replaced.places));
+  }
+
+  private void addCopies(List<ExecutedScan> scans, Replaced replaced, List<DirectoryReads> all)
+      throws IOException {
+    Copies copies = Copies.of(session);
+    for (Map.Entry<Set<Copy>, List<FileStatus>> input
+        : copies.readBy(scans, inputs.rdds(), WriteAuthor.of(session)).entrySet()) {
+      CopiedReads copied = new CopiedReads(copies.scansBehind(
           input.getKey(), destination, hasSetAside(input.getValue(), replaced)), replaced);
       if (copied.isNear()) {
         all.add(copied.find(ownWrites(replaced, Long.MAX_VALUE)));
         hasNamedCopies = true;
       }
     }
-    if (destination.hasScheme("file")) {
-      for (Place place : all.stream().flatMap(reads -> reads.places().stream())
-          .map(replaced.places::holderOf).collect(Collectors.toSet())) {
-        SymbolicLinks.refuseIn(replaced.places.pathOf(place).toUri().getPath());
-      }
-    }
-    return isPlanned && !hasRun && (keepsNewFiles || plansScanOf(directories)) ? null
-        : DirectoryReads.merge(all, destination, replaced.places);
   }
 
   /** Tests that files are outside both the replaced directories and the scan that made them. */
@@ -177,14 +156,8 @@ final class QueryReads {
     Replaced aside = new Replaced(destination,
         files.stream().map(it -> it.getPath().getParent()).collect(Collectors.toSet()), session,
         conf);
-    if (files.isEmpty() || aside.places.overlaps(replaced.places)) {
-      return scan -> false;
-    }
-    return scan -> {
-      DirectoryReads reads = new DirectoryReads();
-      scan.scope.cover(reads, aside);
-      return reads.places().isEmpty();
-    };
+    boolean isOutside = !files.isEmpty() && !aside.places.overlaps(replaced.places);
+    return scan -> isOutside && scan.scope.extentsIn(aside).places().isEmpty();
   }
 
   private OwnWrites ownWrites(Replaced replaced, long endedByMs) {
@@ -194,22 +167,18 @@ final class QueryReads {
   }
 
   /** Names the files that a scan has read, and those that it leaves out on purpose. */
-  private DirectoryReads readsOf(Scan scan, List<FileStatus> files, Replaced replaced)
-      throws IOException {
-    DirectoryReads reads = new DirectoryReads();
-    ScanScope scope = scan.scope(QueryInputs.filterOf(scan, session));
+  private static DirectoryReads readsOf(ExecutedScan scan, Replaced replaced) throws IOException {
+    ScanScope scope = scan.scope().orElse(null);
     if (scope == null) {
-      return reads;
+      return new DirectoryReads();
     }
-    DirectoryReads given = new DirectoryReads();
-    files.forEach(file -> given.add(Place.around(file), file));
-    given.withFiles().stream().filter(replaced.places::holds)
-        .forEach(place -> given.filesIn(place).values().forEach(file -> reads.add(place, file)));
+    DirectoryReads reads = DirectoryReads.of(scan.files.get().stream());
+    reads.withFiles().removeIf(place -> !replaced.places.holds(place));
     boolean isExact = scope.cover(reads, replaced);
     if (reads.places().isEmpty()) {
       return reads;
     }
-    for (FileStatus file : scan.skippedFiles(scope.filter, given)) {
+    for (FileStatus file : scan.skippedFiles(scope.filter)) {
       if (reads.covers(Place.around(file))) {
         reads.add(Place.around(file), file);
       }
@@ -234,7 +203,8 @@ final class QueryReads {
 
   /** Whether the commit has named a scan that may have taken its partitions from the catalog. */
   boolean mayHaveReadByCatalog() {
-    return hasNamedCopies || named.stream().anyMatch(scan -> scan.partitionedTable() != null);
+    return hasNamedCopies
+        || named.stream().anyMatch(scan -> scan.source.partitionedTable().isPresent());
   }
 
   boolean hasNamedCopies() {
@@ -242,7 +212,7 @@ final class QueryReads {
   }
 
   /** Takes into account what Spark's listing cannot tell. Most scans need no new listing. */
-  private void correct(Scan scan, DirectoryReads reads, Replaced replaced, OwnWrites own)
+  private void correct(ExecutedScan scan, DirectoryReads reads, Replaced replaced, OwnWrites own)
       throws IOException {
     // With keep-new-files, the session's own overwrites must cause a refusal.
     boolean outlivesFiles = scan.outlivesFiles(conf);
@@ -268,7 +238,7 @@ final class QueryReads {
    * compaction gets no such exception, because it would keep a second copy that another job made.
    */
   private void allowEmptied(
-      Scan scan, DirectoryReads reads, DirectoryReads present, OwnWrites own) {
+      ExecutedScan scan, DirectoryReads reads, DirectoryReads present, OwnWrites own) {
     for (Place place : reads.withFiles()) {
       Map<String, FileStatus> now = present.filesIn(place);
       if (now.keySet().containsAll(reads.filesIn(place).keySet())) {
@@ -304,8 +274,7 @@ final class QueryReads {
   }
 
   private static boolean mayBeRewrittenUnnoticed(FileStatus file) {
-    return DirectoryReads.etagOf(file).isEmpty()
-        && !FinishedJob.UUID.matcher(file.getPath().getName()).find();
+    return DirectoryReads.etagOf(file).isEmpty() && FinishedJob.idIn(file).isEmpty();
   }
 
   /** Names a file that has a later date now as empty, so that the daemon finds it changed. */
@@ -319,13 +288,17 @@ final class QueryReads {
   /** Makes Spark list and cache again what the commit has named, so that a retry can succeed. */
   void refresh() {
     // A cached query has indexes of its own, and a consistent read has replaced the DataFrame's.
-    for (LogicalPlan node : Plans.nodes(query.analyzed())) {
-      HadoopFsRelation source = Plans.fileSource(node);
-      if (source != null && Plans.roots(source.location()).stream()
-          .anyMatch(root -> Place.of(root).overlaps(destination))) {
-        ListedScan.refresh(source.location(), session);
-      }
+    ScanSource.among(Plans.nodes(query.analyzed()))
+        .filter(it -> new Places(it.roots).overlaps(whole)).forEach(it -> refresh(it, false));
+    named.forEach(scan -> refresh(scan.source, scan.isCached));
+  }
+
+  private void refresh(ScanSource source, boolean isCached) {
+    if (source.index.isPresent()) {
+      source.index.get().refresh();
+      source.roots.stream().limit(1).forEach(it -> session.catalog().refreshByPath(it.toString()));
+    } else if (isCached) {
+      session.catalog().refreshTable(source.table.get().identifier().quotedString());
     }
-    named.forEach(scan -> scan.refresh(session));
   }
 }

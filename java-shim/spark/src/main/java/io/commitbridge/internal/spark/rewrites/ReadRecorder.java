@@ -13,6 +13,10 @@ import io.commitbridge.internal.spark.statement.HiveInsert;
 import io.commitbridge.internal.spark.statement.RunningStatement;
 import io.commitbridge.internal.spark.statement.RunningWrite;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -44,7 +48,7 @@ public final class ReadRecorder {
         && Plans.nodes(plan).stream().anyMatch(HiveTableRelation.class::isInstance)
         && (plan.find(Command.class::isInstance).isDefined() || SparkFrame.CHECKPOINT.isOnStack()
             || SparkFrame.CACHE.isOnStack())) {
-      record(Catalogs.configuration(session), conf -> HiveScan.listTablesOf(plan, session, conf));
+      record(Catalogs.configuration(session), conf -> HiveListing.addTo(plan, session, conf));
     }
   }
 
@@ -75,12 +79,26 @@ public final class ReadRecorder {
     });
   }
 
+  /** Records the running query's output: either the files of a write, or a checkpoint's RDD. */
   private static void recordCopy(
       SparkSession session, Place place, String id, Object rdd, Configuration conf) {
     QueryExecution query = new RunningStatement(session).execution();
-    if (query != null) {
-      new QueryInputs(session, query).recordCopy(place, id, rdd, conf);
+    if (query == null) {
+      return;
     }
+    QueryInputs inputs = new QueryInputs(query);
+    List<ExecutedScan> scans = inputs.scans();
+    List<EarlierScan> earlier = new ArrayList<>();
+    for (ExecutedScan scan : scans) {
+      if (scan.places.paths().stream().anyMatch(it -> Destination.isBridged(it, conf))) {
+        scan.scope().ifPresent(scope -> earlier.add(new EarlierScan(scan, scope)));
+      }
+    }
+    WriteAuthor author = WriteAuthor.of(session);
+    Copies copies = Copies.of(session);
+    Set<Copies.Copy> read = new HashSet<>();
+    copies.readBy(scans, inputs.rdds(), author).keySet().forEach(read::addAll);
+    copies.add(new Copies.Copy(author, place, id, earlier, read), rdd);
   }
 
   private static void record(Configuration conf, Step step) {

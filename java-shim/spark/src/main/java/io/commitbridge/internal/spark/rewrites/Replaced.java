@@ -1,13 +1,16 @@
 package io.commitbridge.internal.spark.rewrites;
 
 import io.commitbridge.internal.daemon.Progress;
+import io.commitbridge.internal.engine.DataFiles;
 import io.commitbridge.internal.engine.Place;
 import io.commitbridge.internal.store.Stores;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,8 +42,7 @@ final class Replaced {
 
   /** Returns the committed files with rows, in the replaced directories that hold these places. */
   DirectoryReads filesAround(Collection<Place> wanted) throws IOException {
-    Set<Path> directories = new LinkedHashSet<>();
-    wanted.forEach(place -> directories.add(places.pathOf(places.holderOf(place))));
+    Set<Path> directories = directoriesAround(wanted);
     List<Path> missing =
         directories.stream().filter(it -> !listed.containsKey(it)).collect(Collectors.toList());
     if (!missing.isEmpty()) {
@@ -48,12 +50,31 @@ final class Replaced {
       missing.forEach(directory -> listed.put(directory, Collections.emptyList()));
       listed.putAll(new Stores(conf, Progress.NONE).listCommittedFiles(missing));
     }
-    DirectoryReads files = new DirectoryReads();
-    for (Path directory : directories) {
-      listed.get(directory).stream().filter(DirectoryReads::mayHaveRows)
-          .forEach(file -> files.add(Place.around(file), file));
+    return DirectoryReads.of(directories.stream().flatMap(it -> listed.get(it).stream())
+        .filter(DirectoryReads::mayHaveRows));
+  }
+
+  /** Spark follows a link on a disk, but the daemon takes it for a file, which seems changed. */
+  void refuseLinksAround(Collection<Place> wanted) {
+    if (destination.hasScheme("file")) {
+      directoriesAround(wanted).forEach(it -> refuseLinks(new File(it.toUri().getPath())));
     }
-    return files;
+  }
+
+  private static void refuseLinks(File file) {
+    boolean isLink = Files.isSymbolicLink(file.toPath());
+    if (isLink && !DataFiles.isHidden(file.getName())) {
+      throw new UnsupportedOperationException(file + " is a symbolic link");
+    }
+    // A new partition has no directory yet, and another job may delete one during the search.
+    File[] children = isLink || file.getName().startsWith(".") ? null : file.listFiles();
+    if (children != null) {
+      Arrays.stream(children).forEach(Replaced::refuseLinks);
+    }
+  }
+
+  private Set<Path> directoriesAround(Collection<Place> wanted) {
+    return wanted.stream().map(places::holderOf).map(places::pathOf).collect(Collectors.toSet());
   }
 
   CatalogPartitions partitionsOf(CatalogTable table) {

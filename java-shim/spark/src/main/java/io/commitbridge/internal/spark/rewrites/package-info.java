@@ -9,6 +9,7 @@
  *   <li>The files come from the scans that have run, never from an index that may be newer.
  *   <li>A doubt causes a refusal, unless the job may hold the only copy of the rows.
  *   <li>Recording a read never fails its statement.
+ *   <li>Each session has its own {@link Copies}, so no other session can make it forget one.
  * </ul>
  */
 package io.commitbridge.internal.spark.rewrites;
